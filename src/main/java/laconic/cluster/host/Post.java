@@ -1,6 +1,8 @@
 package laconic.cluster.host;
 
 import akka.actor.typed.ActorRef;
+import java.util.HashMap;
+import java.util.Map;
 import laconic.cluster.protocol.Commands;
 import laconic.cluster.tls.Pace;
 import laconic.cluster.wire.Assembly;
@@ -36,6 +38,7 @@ public final class Post {
     private final StepTimer timer;
     private final ActorRef<Commands.Node>[] nodes;
     private final Lane[] lanes;
+    private final Map<Integer, BulkPort.Route> routes = new HashMap<>();
     private final Assembly[] assemblies;
     private final FramePhases phases;
     private final Pace joins;
@@ -66,6 +69,7 @@ public final class Post {
         ActorRef<Commands.Node>[] none = new ActorRef[hub + 1];
         nodes = none;
         lanes = new Lane[hub + 1];
+
         assemblies = new Assembly[hub + 1];
         phases = codec == null ? null : new FramePhases(hub + 1);
     }
@@ -76,7 +80,7 @@ public final class Post {
         return this;
     }
 
-    /** Large frames go and come over connections of their own where they can. */
+    /** Frames go and come over connections of their own where they can. */
     public Post bulk(BulkPort port) {
         bulk = port;
         return this;
@@ -89,6 +93,7 @@ public final class Post {
         }
         boolean remote = actor.path().address().hasGlobalScope();
         nodes[number] = actor;
+        routes.remove(number);
         lanes[number] = remote ? new Lane(self, false, QUEUE_MAX, wireTo(number)) : null;
         assemblies[number] = remote ? new Assembly() : null;
     }
@@ -102,7 +107,17 @@ public final class Post {
 
             @Override
             public Lane.Bulk sendWhole(Carried.Whole whole) {
-                return bulk == null ? null : bulk.send(nodes[number], whole);
+                return bulk == null ? null : route(number).send(whole);
+            }
+
+            @Override
+            public boolean connects() {
+                return bulk != null;
+            }
+
+            @Override
+            public boolean sendDirect(Carried.Frame frame) {
+                return direct(number, frame);
             }
 
             @Override
@@ -115,6 +130,19 @@ public final class Post {
                 metrics.dropped(Traffic.Loss.TRANSPORT);
             }
         };
+    }
+
+    private BulkPort.Route route(int to) {
+        return routes.computeIfAbsent(to, node -> bulk.to(nodes[node]));
+    }
+
+    /** Sends a small message past Akka; false where that is not possible. */
+    private boolean direct(int to, Carried carried) {
+        boolean sent = bulk != null && route(to).send(carried) != null;
+        if (sent) {
+            count(to, carried.size());
+        }
+        return sent;
     }
 
     private void dispatch(int to, Carried carried) {
@@ -204,20 +232,25 @@ public final class Post {
         Rope frame = null;
         if (carried instanceof Carried.Frame whole) {
             frame = Rope.of(whole.bytes());
+        } else if (carried instanceof Carried.Piece piece && piece.first() && piece.last()) {
+            frame = Rope.of(piece.bytes()); // A small frame: it has a number only to get credit.
+            if (connected(piece.from())) {
+                assemblies[piece.from()].add(piece);
+                giveCredit(piece.from());
+            }
         } else if (carried instanceof Carried.Piece piece && connected(piece.from())) {
             frame = assemblies[piece.from()].add(piece);
             if (assemblies[piece.from()].overflows()) {
                 metrics.dropped(Traffic.Loss.OVERSIZED);
             }
-            giveCredit(piece.from());
+            if (assemblies[piece.from()].creditDue()) {
+                giveCredit(piece.from());
+            }
         } else if (carried instanceof Carried.Whole whole && connected(whole.from())) {
             frame = assemblies[whole.from()].add(whole);
             giveCredit(whole.from());
         } else if (carried instanceof Carried.Credit credit && connected(credit.from())) {
-            if (bulk != null && credit.port() != 0) {
-                bulk.offered(nodes[credit.from()], credit.port(), credit.key());
-            }
-            lanes[credit.from()].credit(credit.received(), System.nanoTime());
+            take(credit);
         }
         FrameCodec.Letter letter = frame == null ? null : codec.decode(self, frame);
         if (letter != null && letter.message() instanceof Message.Join && !joins.admits(System.nanoTime())) {
@@ -227,14 +260,25 @@ public final class Post {
         return letter;
     }
 
+    private void take(Carried.Credit credit) {
+        Lane lane = lanes[credit.from()];
+        if (bulk != null && credit.port() != 0) {
+            route(credit.from()).offered(BulkPort.Size.SMALL, credit.port(), credit.key());
+            if (lane.hasLarge()) {
+                route(credit.from()).offered(BulkPort.Size.LARGE, credit.port(), credit.key());
+            }
+        }
+        lane.credit(credit.received(), System.nanoTime());
+    }
+
+    /** Credits need no order, so they take whichever way is open. */
     private void giveCredit(int to) {
-        if (assemblies[to].creditDue()) {
-            long received = assemblies[to].received();
-            dispatch(
-                    to,
-                    bulk == null
-                            ? new Carried.Credit(self, received)
-                            : new Carried.Credit(self, received, bulk.port(), bulk.key()));
+        long received = assemblies[to].received();
+        Carried.Credit credit = bulk == null
+                ? new Carried.Credit(self, received)
+                : new Carried.Credit(self, received, bulk.port(), bulk.key());
+        if (!direct(to, credit)) {
+            dispatch(to, credit);
         }
     }
 

@@ -14,23 +14,27 @@ import laconic.frame.RopeWriter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The way of large frames to one member: a connection to its {@link BulkPort}. What is under way when it breaks is lost. */
+/** A connection to one member's {@link BulkPort}, for large frames or for small messages. What is under way when it breaks is lost. */
 final class BulkLink implements Lane.Bulk {
 
     /** @param to the actor's name, by which its own member finds it */
-    private record Parcel(String to, Carried.Whole frame) {}
+    private record Parcel(String to, Carried message) {}
 
     private static final Logger LOG = LoggerFactory.getLogger("laconic.cluster");
     private static final int ANSWER_MILLIS = 5000;
     private static final long AGAIN_NANOS = 60_000_000_000L;
     private static final int BUFFER = 1 << 16;
+    /** As many as Akka's own queue takes. */
+    private static final int QUEUE_MAX = 1 << 14;
 
     private final String host;
     private final int port;
     private final long key;
     private final TlsEngines tls;
+    private final BulkPort.Size size;
     private final boolean again;
-    private final BlockingQueue<Parcel> queue = new LinkedBlockingQueue<>();
+    private final Silence silence = new Silence();
+    private final BlockingQueue<Parcel> queue = new LinkedBlockingQueue<>(QUEUE_MAX);
     private final Socket socket = new Socket();
     private final long begun = System.nanoTime();
     private volatile Thread writer;
@@ -42,7 +46,8 @@ final class BulkLink implements Lane.Bulk {
      * @param tls null without
      * @param again whether this is a further try, of which nobody need hear that it fails, too
      */
-    BulkLink(String host, int port, long key, TlsEngines tls, boolean again) {
+    BulkLink(String host, int port, long key, BulkPort.Size size, TlsEngines tls, boolean again) {
+        this.size = size;
         this.again = again;
         this.host = host;
         this.port = port;
@@ -66,17 +71,20 @@ final class BulkLink implements Lane.Bulk {
             plain.setSoTimeout(ANSWER_MILLIS);
             Socket talking = tls == null ? plain : tls.secure(plain, host, port);
             DataOutputStream out = new DataOutputStream(new BufferedOutputStream(talking.getOutputStream(), BUFFER));
-            out.write(BulkPort.greeting(key));
+            out.write(BulkPort.greeting(size, key));
             out.flush();
             if (talking.getInputStream().read() != BulkPort.WELCOME) {
                 throw new IOException("it does not answer as a member");
             }
             talking.setSoTimeout(0);
             writer = thread(Thread.currentThread().getName() + "-writer", () -> write(out));
+            silence.heard(System.nanoTime());
             opened.complete(null);
-            talking.getInputStream().read(); // the other end says nothing more
+            while (talking.getInputStream().read() >= 0) {
+                silence.heard(System.nanoTime());
+            }
         } catch (IOException e) {
-            if (!again && !opened.isDone() && !ended.isDone()) {
+            if (size == BulkPort.Size.LARGE && !again && !opened.isDone() && !ended.isDone()) {
                 LOG.warn(
                         "large messages to {} go in pieces, which takes longer: its port for them, {}, cannot be reached: {}",
                         host,
@@ -90,17 +98,24 @@ final class BulkLink implements Lane.Bulk {
 
     private void write(DataOutputStream out) {
         RopeWriter frames = new RopeWriter(out);
+        SmallMessages.Writer small = new SmallMessages.Writer(out);
         try {
             while (true) {
                 Parcel parcel = queue.take();
-                out.writeUTF(parcel.to);
-                out.writeInt(parcel.frame.from());
-                out.writeLong(parcel.frame.number());
-                frames.write(parcel.frame.frame(), this::next, () -> movedAt = System.nanoTime());
-                out.flush();
+                if (parcel.message instanceof Carried.Whole whole) {
+                    out.writeUTF(parcel.to);
+                    out.writeInt(whole.from());
+                    out.writeLong(whole.number());
+                    frames.write(whole.frame(), this::next, () -> movedAt = System.nanoTime());
+                } else {
+                    small.write(parcel.to, parcel.message);
+                }
+                if (queue.isEmpty()) {
+                    out.flush();
+                }
             }
         } catch (IOException | InterruptedException e) {
-            LOG.debug("a connection for large messages has ended", e);
+            LOG.debug("a connection to a member has ended", e);
         } finally {
             close();
         }
@@ -108,7 +123,7 @@ final class BulkLink implements Lane.Bulk {
 
     private Rope next() {
         Parcel next = queue.peek();
-        return next == null ? null : next.frame.frame();
+        return next != null && next.message instanceof Carried.Whole whole ? whole.frame() : null;
     }
 
     /** Whether frames can go. */
@@ -136,9 +151,17 @@ final class BulkLink implements Lane.Bulk {
         return closed() && System.nanoTime() - begun > AGAIN_NANOS;
     }
 
-    void send(String to, Carried.Whole frame) {
+    /** Returns false if the link is not open, is full or has fallen silent; then the message does not go. */
+    boolean send(String to, Carried message) {
+        if (!open()) {
+            return false;
+        }
         movedAt = System.nanoTime();
-        queue.add(new Parcel(to, frame));
+        if (size == BulkPort.Size.SMALL && !silence.admits(movedAt)) {
+            close();
+            return false;
+        }
+        return queue.offer(new Parcel(to, message));
     }
 
     @Override

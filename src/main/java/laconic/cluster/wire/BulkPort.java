@@ -13,6 +13,7 @@ import com.typesafe.config.Config;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -34,18 +35,65 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where a member takes frames that are large, and whence it sends them: over connections beside Akka's, which copies every byte
- * half a dozen times more. A member that has got a large frame in pieces says in its credit which port and key it has; from then
- * on the sender has a {@link BulkLink} to it, or goes on with pieces where that port cannot be reached.
+ * Where a member takes the frames of runs, and whence it sends them: over connections beside Akka's. Akka copies every byte half a dozen
+ * times more, and passes every message through several threads and much code that has to be compiled.
+ *
+ * <p>A member that has got a frame in pieces says in its credit which port and key it has. From then on the sender has a {@link BulkLink}
+ * to it, or goes on by way of Akka where that port cannot be reached.
  */
 public final class BulkPort implements Extension {
+
+    /** Each has a connection of its own, so that small messages do not wait behind large ones. */
+    public enum Size {
+        LARGE(2),
+        SMALL(3);
+
+        /** The last byte of the greeting. */
+        private final int mark;
+
+        Size(int mark) {
+            this.mark = mark;
+        }
+    }
+
+    /** The way to one actor of another member. */
+    public final class Route {
+
+        private final Address member;
+        private final String name;
+
+        private Route(ActorRef<?> to) {
+            member = to.path().address();
+            name = names.toSerializationFormat(to);
+        }
+
+        /**
+         * Sends a frame or a credit.
+         *
+         * @return the link that it goes over; null where none is open: then it does not go
+         */
+        public BulkLink send(Carried message) {
+            BulkLink link = links.get(message instanceof Carried.Whole ? Size.LARGE : Size.SMALL)
+                    .get(member);
+            return link != null && link.send(name, message) ? link : null;
+        }
+
+        /**
+         * The actor's member takes messages at a port of its own, from whoever knows the key.
+         *
+         * @return the link to it
+         */
+        public BulkLink offered(Size size, int port, long key) {
+            return link(member, size, port, key);
+        }
+    }
 
     /** Key in Akka's settings of the port; 0 for any. */
     public static final String PORT = "laconic.bulk-port";
 
-    private static final int GREETING = 'L' << 24 | 'b' << 16 | 'l' << 8 | 2;
+    private static final int GREETING = 'L' << 24 | 'b' << 16 | 'l' << 8;
 
-    /** The answer to a key that fits. */
+    /** The answer to a key that fits, and a heartbeat. */
     static final int WELCOME = 1;
 
     private static final ExtensionId<BulkPort> ID = new ExtensionId<>() {
@@ -76,7 +124,8 @@ public final class BulkPort implements Extension {
     private final Semaphore greeted = new Semaphore(GREETED_MAX);
 
     private final Set<Socket> taken = ConcurrentHashMap.newKeySet();
-    private final Map<Address, BulkLink> links = new ConcurrentHashMap<>();
+    private final Map<Size, Map<Address, BulkLink>> links =
+            Map.of(Size.LARGE, new ConcurrentHashMap<>(), Size.SMALL, new ConcurrentHashMap<>());
 
     private BulkPort(ActorSystem<?> system) throws IOException, ClusterException {
         Config settings = system.settings().config();
@@ -112,28 +161,13 @@ public final class BulkPort implements Extension {
         return key;
     }
 
-    /**
-     * Sends a large frame to an actor of another member.
-     *
-     * @return the link that it goes over; null where none is open: then it does not go
-     */
-    public BulkLink send(ActorRef<?> to, Carried.Whole frame) {
-        BulkLink link = links.get(to.path().address());
-        if (link == null || !link.open()) {
-            return null;
-        }
-        link.send(names.toSerializationFormat(to), frame);
-        return link;
+    /** The way to an actor of another member. */
+    public Route to(ActorRef<?> actor) {
+        return new Route(actor);
     }
 
-    /**
-     * The member of this actor takes large frames at a port of its own, from whoever knows the key.
-     *
-     * @return the link to it
-     */
-    public synchronized BulkLink offered(ActorRef<?> actor, int port, long key) {
-        Address member = actor.path().address();
-        BulkLink known = links.get(member);
+    private synchronized BulkLink link(Address member, Size size, int port, long key) {
+        BulkLink known = links.get(size).get(member);
         boolean same = known != null && known.leadsTo(port, key);
         if (same && !known.isOver()) {
             return known;
@@ -141,9 +175,9 @@ public final class BulkPort implements Extension {
         if (known != null) {
             known.close();
         }
-        BulkLink link = new BulkLink(member.getHost().orElseThrow(), port, key, tls, same);
-        links.put(member, link);
-        BulkLink.thread("bulk-to-" + member.hostPort(), link::keep);
+        BulkLink link = new BulkLink(member.getHost().orElseThrow(), port, key, size, tls, same);
+        links.get(size).put(member, link);
+        BulkLink.thread((size == Size.LARGE ? "bulk-to-" : "small-to-") + member.hostPort(), link::keep);
         return link;
     }
 
@@ -167,54 +201,78 @@ public final class BulkPort implements Extension {
     }
 
     private void serve(Socket socket) {
-        try (Socket plain = socket;
-                Socket talking = greets(plain)) {
-            if (talking != null) {
-                talking.setSoTimeout(0);
-                DataInputStream in = new DataInputStream(new BufferedInputStream(talking.getInputStream()));
-                RopeReader frames = new RopeReader(in, Lane.FRAME_BYTES_MAX);
-                while (true) {
-                    take(in, frames);
+        try (Socket plain = socket) {
+            Greeted known = greets(plain);
+            if (known != null) {
+                try (Socket talking = known.talking) {
+                    talking.setSoTimeout(0);
+                    DataInputStream in = new DataInputStream(new BufferedInputStream(talking.getInputStream()));
+                    if (known.size == Size.LARGE) {
+                        takeLarge(in);
+                    } else {
+                        takeSmall(in, talking.getOutputStream());
+                    }
                 }
             }
         } catch (IOException e) {
-            LOG.debug("a connection for large messages has ended", e);
+            LOG.debug("a connection from a member has ended", e);
         } finally {
             taken.remove(socket);
         }
     }
 
-    /** The connection, encrypted if it is to be, of somebody who knows the key; null where he does not. */
-    private Socket greets(Socket plain) throws IOException {
+    /** @param talking the connection, encrypted if it is to be */
+    private record Greeted(Socket talking, Size size) {}
+
+    /** The connection of somebody who knows the key; null where he does not. */
+    private Greeted greets(Socket plain) throws IOException {
         try {
             plain.setSoTimeout(GREETING_MILLIS);
             plain.setKeepAlive(true);
             Socket talking = tls == null ? plain : tls.secure(plain, null, 0);
             byte[] greeting = talking.getInputStream().readNBytes(Integer.BYTES + Long.BYTES);
-            if (!Arrays.equals(greeting, greeting(key))) {
-                return null;
+            for (Size size : Size.values()) {
+                if (Arrays.equals(greeting, greeting(size, key))) {
+                    talking.getOutputStream().write(WELCOME);
+                    return new Greeted(talking, size);
+                }
             }
-            talking.getOutputStream().write(WELCOME);
-            return talking;
+            return null;
         } finally {
             greeted.release();
         }
     }
 
     /** What a connection begins with. */
-    static byte[] greeting(long key) {
+    static byte[] greeting(Size size, long key) {
         return ByteBuffer.allocate(Integer.BYTES + Long.BYTES)
-                .putInt(GREETING)
+                .putInt(GREETING | size.mark)
                 .putLong(key)
                 .array();
     }
 
-    /** Takes a frame as {@link BulkLink} writes it, and hands it to the actor that it is for. */
-    private void take(DataInputStream in, RopeReader frames) throws IOException {
-        String to = in.readUTF();
-        int from = in.readInt();
-        long number = in.readLong();
-        names.<Carried>resolveActorRef(to).tell(new Carried.Whole(from, number, frames.read()));
+    /** Takes frames as {@link BulkLink} writes them, and hands each to the actor that it is for. */
+    private void takeLarge(DataInputStream in) throws IOException {
+        RopeReader frames = new RopeReader(in, Lane.FRAME_BYTES_MAX);
+        while (true) {
+            String to = in.readUTF();
+            int from = in.readInt();
+            long number = in.readLong();
+            names.<Carried>resolveActorRef(to).tell(new Carried.Whole(from, number, frames.read()));
+        }
+    }
+
+    /** The same for small messages, with the heartbeats that {@link Silence} waits for. */
+    private void takeSmall(DataInputStream in, OutputStream heartbeats) throws IOException {
+        SmallMessages.Reader messages = new SmallMessages.Reader(in, to -> names.<Carried>resolveActorRef(to)::tell);
+        long answeredAt = System.nanoTime();
+        while (true) {
+            messages.deliver();
+            if (System.nanoTime() - answeredAt > Silence.HEARTBEAT_NANOS) {
+                answeredAt = System.nanoTime();
+                heartbeats.write(WELCOME);
+            }
+        }
     }
 
     private void close() {
@@ -226,6 +284,6 @@ public final class BulkPort implements Extension {
         } catch (IOException e) {
             LOG.warn("the port for large messages did not close: {}", e.toString());
         }
-        links.values().forEach(BulkLink::close);
+        links.values().forEach(ofSize -> ofSize.values().forEach(BulkLink::close));
     }
 }

@@ -83,7 +83,7 @@ public final class CarriedSerializer extends SerializerWithStringManifest implem
     }
 
     /** Members of earlier versions know of no port, and do not look at what comes behind the number. */
-    private static Carried.Credit credit(ByteBuffer bytes) throws NotSerializableException {
+    static Carried.Credit credit(ByteBuffer bytes) throws NotSerializableException {
         int from = node(bytes);
         long received = number(bytes);
         if (!bytes.hasRemaining()) {

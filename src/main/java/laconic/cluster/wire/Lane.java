@@ -9,6 +9,9 @@ import laconic.frame.Rope;
  * <p>Akka drops what is larger than its frame, and what overflows its queue, without a word to the sender. So a large frame
  * goes in pieces, of which no more than a window are under way until the receiver has given credit; frames behind it wait.
  * Where there is a connection for them, large frames go over that as a whole, one at a time.
+ *
+ * <p>Small frames have a connection of their own, too. They must not overtake those that Akka still carries. So some of them go as
+ * numbered pieces, and the lane changes over when the newest frame has its credit.
  */
 public final class Lane {
 
@@ -26,7 +29,17 @@ public final class Lane {
             return null;
         }
 
-        /** A frame that went over such a connection has arrived. */
+        /** Whether small frames may get a connection of their own. */
+        default boolean connects() {
+            return false;
+        }
+
+        /** Sends a small frame over that connection; false where it is not open: then nothing was sent. */
+        default boolean sendDirect(Carried.Frame frame) {
+            return false;
+        }
+
+        /** A frame that went as a whole has arrived. */
         default void arrived(Rope frame) {}
 
         /** A frame that was under way is given up. */
@@ -55,6 +68,15 @@ public final class Lane {
 
     private static final long STALLED_NANOS = 5_000_000_000L;
 
+    /** So many small frames in a row go as numbered pieces, to change over. */
+    private static final int TRIES = 32;
+
+    /** If that has failed, it is tried again after so many. */
+    private static final int TRY_EVERY = 256;
+
+    /** Small frames that go by way of Akka in any case. They follow its messages that set up their receiver. */
+    private static final int FIRST = 2;
+
     private final int from;
     private final boolean counted;
     private final int queueMax;
@@ -66,6 +88,14 @@ public final class Lane {
     private long progressAt;
     /** Over which the first of the queue is under way as a whole; null where it is not. */
     private Bulk bulk;
+
+    /** Small frames that Akka has carried since one went directly, without the {@link #FIRST}. */
+    private long indirect = -FIRST;
+
+    /** Whether Akka may still carry a frame that no credit will tell of. */
+    private boolean unconfirmed = true;
+
+    private boolean large;
 
     /**
      * @param from the sending node
@@ -92,9 +122,10 @@ public final class Lane {
                     "a frame of " + frame.length() + " bytes; at most " + FRAME_BYTES_MAX + " are sent");
         }
         if (!counted && queue.isEmpty() && frame.length() <= PIECE_BYTES) {
-            wire.send(new Carried.Frame(frame.toBytes()));
+            sendSmall(frame.toBytes(), nanos);
             return true;
         }
+        large |= frame.length() > PIECE_BYTES;
         restartIfStalled(nanos);
         if (queue.size() >= queueMax) {
             return false;
@@ -102,6 +133,26 @@ public final class Lane {
         queue.add(frame);
         pump(nanos);
         return true;
+    }
+
+    private void sendSmall(byte[] bytes, long nanos) {
+        Carried.Frame frame = new Carried.Frame(bytes);
+        if (!unconfirmed && credited == next && wire.sendDirect(frame)) {
+            indirect = 0;
+            return;
+        }
+        boolean tries = wire.connects() && Math.floorMod(indirect++, TRY_EVERY) < TRIES;
+        if (tries && (credited == next || nanos - progressAt > STALLED_NANOS)) {
+            credited = next; // Pieces that were lost do not keep it from trying.
+            progressAt = nanos;
+        }
+        unconfirmed = !tries || next - credited >= WINDOW / 2;
+        wire.send(unconfirmed ? frame : new Carried.Piece(from, next++, true, true, bytes));
+    }
+
+    /** Whether it has had a frame that is larger than a piece. */
+    public boolean hasLarge() {
+        return large;
     }
 
     /** The receiver has seen that many pieces. */
@@ -163,8 +214,7 @@ public final class Lane {
         while (!queue.isEmpty() && bulk == null && next - credited < WINDOW) {
             Rope frame = queue.peek();
             if (!counted && frame.length() <= PIECE_BYTES) {
-                wire.send(new Carried.Frame(frame.toBytes()));
-                queue.remove();
+                sendSmall(queue.remove().toBytes(), nanos);
             } else if (!goesWhole(frame)) {
                 sendPiece(frame);
             }

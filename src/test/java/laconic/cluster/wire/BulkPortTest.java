@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Connections for large frames, between actor systems on real sockets. */
+/** Connections for frames, between actor systems on real sockets. */
 class BulkPortTest {
 
     private final List<ActorSystem<Void>> systems = new ArrayList<>();
@@ -96,21 +96,32 @@ class BulkPortTest {
         BulkPort port = receiving(settings, sender);
         BulkPort own = BulkPort.of(sender);
         Carried.Whole small = new Carried.Whole(3, 0, Rope.of(bytes(100)));
-        assertThat(own.send(receiver, small)).as("before a port is known").isNull();
-        BulkLink link = own.offered(receiver, port.port(), port.key());
+        assertThat(own.to(receiver).send(small)).as("before a port is known").isNull();
+        BulkLink link = own.to(receiver).offered(BulkPort.Size.LARGE, port.port(), port.key());
         link.settled().join();
-        assertThat(own.offered(receiver, port.port(), port.key()))
+        assertThat(own.to(receiver).offered(BulkPort.Size.LARGE, port.port(), port.key()))
                 .as("one link to a member")
                 .isSameAs(link);
         Rope large = Rope.of(List.of(bytes(7), bytes(3_000_000), new byte[0], bytes(4)));
-        assertThat(own.send(receiver, small)).isSameAs(link);
-        assertThat(own.send(receiver, new Carried.Whole(3, 1L << 40, large))).isSameAs(link);
+        assertThat(own.to(receiver).send(small)).isSameAs(link);
+        assertThat(own.to(receiver).send(new Carried.Whole(3, 1L << 40, large))).isSameAs(link);
         Carried.Whole first = (Carried.Whole) arrived.take();
         assertThat(first.frame().toBytes()).isEqualTo(small.frame().toBytes());
         Carried.Whole second = (Carried.Whole) arrived.take();
         assertThat(second.from()).isEqualTo(3);
         assertThat(second.number()).isEqualTo(1L << 40);
         assertThat(second.frame().toBytes()).isEqualTo(large.toBytes());
+
+        BulkPort.Route route = own.to(receiver);
+        Carried.Credit credit = new Carried.Credit(3, 17, 4000, 99);
+        assertThat(route.send(credit))
+                .as("small messages do not take the link of large ones")
+                .isNull();
+        route.offered(BulkPort.Size.SMALL, port.port(), port.key()).settled().join();
+        route.send(new Carried.Frame(bytes(Lane.PIECE_BYTES)));
+        route.send(credit);
+        assertThat(((Carried.Frame) arrived.take()).bytes()).isEqualTo(bytes(Lane.PIECE_BYTES));
+        assertThat(arrived.take()).isEqualTo(credit);
     }
 
     @Test
@@ -118,14 +129,17 @@ class BulkPortTest {
         ActorSystem<Void> sender = system(ConfigFactory.empty());
         BulkPort port = receiving(ConfigFactory.empty(), sender);
         BulkPort own = BulkPort.of(sender);
-        own.offered(receiver, port.port(), port.key() + 1).ended().join();
-        assertThat(own.send(receiver, new Carried.Whole(0, 0, Rope.of(bytes(10)))))
+        own.to(receiver)
+                .offered(BulkPort.Size.LARGE, port.port(), port.key() + 1)
+                .ended()
+                .join();
+        assertThat(own.to(receiver).send(new Carried.Whole(0, 0, Rope.of(bytes(10)))))
                 .isNull();
         try (Socket stranger = new Socket("127.0.0.1", port.port())) {
             stranger.getOutputStream().write("GET / HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
             assertThat(stranger.getInputStream().read()).isEqualTo(-1);
         }
-        BulkLink link = own.offered(receiver, port.port(), port.key());
+        BulkLink link = own.to(receiver).offered(BulkPort.Size.LARGE, port.port(), port.key());
         link.settled().join();
         assertThat(link.open()).isTrue();
     }
@@ -138,7 +152,7 @@ class BulkPortTest {
             try (Socket member = new Socket("127.0.0.1", port.port())) {
                 DataOutputStream out = new DataOutputStream(member.getOutputStream());
                 DataInputStream in = new DataInputStream(member.getInputStream());
-                out.write(BulkPort.greeting(port.key()));
+                out.write(BulkPort.greeting(BulkPort.Size.LARGE, port.key()));
                 assertThat(in.read()).isEqualTo(BulkPort.WELCOME);
                 out.writeUTF("akka://laconic/user/receiver");
                 out.writeInt(0);
@@ -154,13 +168,13 @@ class BulkPortTest {
         ActorSystem<Void> sender = system(ConfigFactory.empty());
         BulkPort port = receiving(ConfigFactory.empty(), sender);
         BulkPort own = BulkPort.of(sender);
-        BulkLink link = own.offered(receiver, port.port(), port.key());
+        BulkLink link = own.to(receiver).offered(BulkPort.Size.LARGE, port.port(), port.key());
         link.settled().join();
         systems.get(1).terminate();
         link.ended().join();
-        assertThat(own.send(receiver, new Carried.Whole(0, 0, Rope.of(bytes(10)))))
+        assertThat(own.to(receiver).send(new Carried.Whole(0, 0, Rope.of(bytes(10)))))
                 .isNull();
-        BulkLink nowhere = own.offered(receiver, Ports.reserve(), 1);
+        BulkLink nowhere = own.to(receiver).offered(BulkPort.Size.LARGE, Ports.reserve(), 1);
         nowhere.settled().join();
         assertThat(nowhere.closed()).isTrue();
     }
