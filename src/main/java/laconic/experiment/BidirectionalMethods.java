@@ -9,7 +9,9 @@ import static laconic.experiment.MethodKeys.ETA;
 import static laconic.experiment.MethodKeys.GROUPS;
 import static laconic.experiment.MethodKeys.INIT;
 import static laconic.experiment.MethodKeys.INVERSE_SMOOTHNESS;
+import static laconic.experiment.MethodKeys.MOMENTUM;
 import static laconic.experiment.MethodKeys.MOMENTUM_RATE;
+import static laconic.experiment.MethodKeys.NESTEROV;
 import static laconic.experiment.MethodKeys.SMOOTHNESS;
 import static laconic.experiment.MethodKeys.STEP;
 import static laconic.experiment.MethodKeys.STRONG_CONVEXITY;
@@ -66,7 +68,8 @@ final class BidirectionalMethods {
                     "double-squeeze",
                     "error feedback at workers and server",
                     "Tang, Yu, Lian, Zhang, Liu 2019, arXiv:1905.05957, algorithm 1",
-                    List.of(STEP, UP, DOWN),
+                    // Without defaults, so that a run without them can be told to members of earlier releases.
+                    List.of(STEP, UP, DOWN, MOMENTUM.defaulting(null), NESTEROV.defaulting(null)),
                     "step = 0.05, " + TOP_K_BOTH,
                     BidirectionalMethods::doubleSqueeze),
             entry(
@@ -165,7 +168,12 @@ final class BidirectionalMethods {
     }
 
     private static Method doubleSqueeze(Recipe r) {
-        return new DoubleSqueeze(r.n(), r.x0(), r.givenSteps(), r.contractive(UP), r.contractive(DOWN));
+        return new DoubleSqueeze(
+                r.n(),
+                r.x0(),
+                new Optimiser.Sgd(r.givenSteps(), r.momentum(), r.nesterov()),
+                r.contractive(UP),
+                r.contractive(DOWN));
     }
 
     private static Method dore(Recipe r) {

@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalDouble;
 import java.util.function.DoubleSupplier;
 import java.util.function.Function;
@@ -351,10 +352,15 @@ public final class Recipe {
         }
     }
 
+    /** The key {@link MethodKeys#MOMENTUM}; 0 where it is absent. */
+    double momentum() {
+        return Objects.requireNonNullElse(settings.get(MethodKeys.MOMENTUM), 0.0);
+    }
+
     /** The key {@link MethodKeys#NESTEROV}; refuses true if there is no momentum. */
     public boolean nesterov() {
-        boolean nesterov = settings.get(MethodKeys.NESTEROV);
-        if (nesterov && settings.get(MethodKeys.MOMENTUM) == 0) {
+        boolean nesterov = Boolean.TRUE.equals(settings.get(MethodKeys.NESTEROV));
+        if (nesterov && momentum() == 0) {
             throw refuse(MethodKeys.NESTEROV, "= true contradicts momentum = 0; give momentum a number in (0, 1)");
         }
         return nesterov;

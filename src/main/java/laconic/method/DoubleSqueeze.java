@@ -15,19 +15,30 @@ import laconic.replica.Writer;
  * <p>Round t: worker i sends m_i = C(g_i + e_i) and keeps e_i = g_i + e_i − m_i; the server takes v = mean_i m_i + e, broadcasts
  * m = C(v), keeps e = v − m; both sides take x ← x − γm. A missing uplink contributes nothing and leaves its residual as it was.
  *
- * <p>Symbols (paper → here): x → {@code x}, a replica; δ, e → {@code residual}; γ → {@code gamma}.
+ * <p>With momentum, which the paper does not have, the optimiser's direction takes the place of mean_i m_i. After local steps that is the
+ * outer momentum of DiLoCo (2311.08105).
+ *
+ * <p>Symbols (paper → here): x → {@code x}, a replica; δ, e → {@code residual}; γ → {@code optimiser}.
  */
-public record DoubleSqueeze(Stream x, Stream c) implements ServerMethod {
+public record DoubleSqueeze(Optimiser.Sgd optimiser, Stream x, Stream c) implements ServerMethod {
+
+    /** As published, without momentum. */
+    public DoubleSqueeze(int n, double[] x0, StepSize gamma, Compressor up, Compressor down) {
+        this(n, x0, Optimiser.plain(gamma), up, down);
+    }
 
     /**
      * @param n workers
      * @param x0 the start, shape (d)
-     * @param gamma step size
+     * @param optimiser step size, and the server's momentum
      * @param up contractive uplink compressor
      * @param down contractive downlink compressor
      */
-    public DoubleSqueeze(int n, double[] x0, StepSize gamma, Compressor up, Compressor down) {
-        this(Stream.broadcast("x", x0, Fold.add(t -> -gamma.at(t)), down), Stream.messages("c", n, x0.length, up));
+    public DoubleSqueeze(int n, double[] x0, Optimiser.Sgd optimiser, Compressor up, Compressor down) {
+        this(
+                optimiser,
+                Stream.broadcast("x", x0, Fold.add(t -> -optimiser.gamma().at(t)), down),
+                Stream.messages("c", n, x0.length, up));
     }
 
     @Override
@@ -51,9 +62,12 @@ public record DoubleSqueeze(Stream x, Stream c) implements ServerMethod {
     public ServerHalf server(ServerEnds ends) {
         Writer x = ends.down(this.x);
         double[] residual = ends.vector(new double[this.x.width()]);
+        // A step of −1 adds the direction to the residual.
+        Descent add =
+                new Descent(ends, residual, new Optimiser.Sgd(t -> -1, optimiser.momentum(), optimiser.nesterov()));
         Messages messages = new Messages(ends, c);
         return ServerHalf.of(x::now, (t, responders) -> {
-            messages.plainMean(responders).addTo(residual, 1);
+            add.step(t, messages.plainMean(responders));
             x.write(t, residual).addTo(residual, -1);
         });
     }

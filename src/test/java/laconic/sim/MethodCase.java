@@ -90,7 +90,11 @@ enum MethodCase {
             (plain, schedule) -> plain.downlink().artemis(0.1, 0.2, qsgd(), qsgd(), schedule)),
     DOUBLE_SQUEEZE(
             p -> new DoubleSqueeze(p.n, p.start(), StepSize.constant(0.1), top(), top()),
-            (plain, schedule) -> plain.downlink().doubleSqueeze(0.1, top(), top(), schedule)),
+            (plain, schedule) -> plain.downlink().doubleSqueeze(0.1, 0, top(), top(), schedule)),
+    DOUBLE_SQUEEZE_MOMENTUM(
+            p -> new DoubleSqueeze(
+                    p.n, p.start(), new Optimiser.Sgd(StepSize.constant(0.05), 0.5, false), top(), top()),
+            (plain, schedule) -> plain.downlink().doubleSqueeze(0.05, 0.5, top(), top(), schedule)),
     DORE(
             p -> new Dore(p.n, p.start(), StepSize.constant(0.1), 0.2, 0.2, 0.3, qsgd(), qsgd(), false),
             (plain, schedule) -> plain.downlink().dore(0.1, 0.2, 0.2, 0.3, qsgd(), qsgd(), schedule)),

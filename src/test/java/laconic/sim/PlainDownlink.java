@@ -50,7 +50,9 @@ final class PlainDownlink {
     }
 
     /** Both residuals stay where they are when a round passes without their worker; a worker's is lost with its process. */
-    double[] doubleSqueeze(double gamma, Compressor up, Compressor down, List<Scenario.Round> schedule) {
+    double[] doubleSqueeze(
+            double gamma, double momentum, Compressor up, Compressor down, List<Scenario.Round> schedule) {
+        double[] m = new double[d];
         double[] x = plain.start();
         double[] v = new double[d];
         double[][] residual = new double[n][d];
@@ -63,7 +65,10 @@ final class PlainDownlink {
                 c.addTo(sum, 1);
                 c.addTo(residual[i], -1);
             }
-            PlainMethods.add(1, mean(sum), v);
+            double[] next = mean(sum);
+            PlainMethods.add(momentum, m, next);
+            m = next;
+            PlainMethods.add(1, m, v);
             broadcast(round.round(), v, down, x, -gamma).addTo(v, -1);
         }
         return x;
