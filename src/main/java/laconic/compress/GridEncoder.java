@@ -42,12 +42,14 @@ final class GridEncoder extends LevelEncoder {
                 double signed = x[offset + from + j];
                 int shifted = signed == 0 ? 0 : round(Math.abs(signed), uniform[j], out);
                 most = Math.max(most, shifted);
-                level[from + j] = signed < 0 ? -shifted : shifted;
+                int sign = (int)
+                        (Double.doubleToRawLongBits(signed) >> 63); // A branch would be guessed wrong every other time.
+                level[from + j] = (shifted ^ sign) - sign;
             }
         }
         for (int j = 0; j < m; j++) {
             int shifted = level[j];
-            level[j] = shifted == 0 ? 0 : shifted < 0 ? -(most + 1 + shifted) : most + 1 - shifted;
+            level[j] = Integer.signum(shifted) * (most + 1) - shifted;
         }
         grid.write(most + first - 1, out);
         return out.levels.write(code, level, m, out);
@@ -68,7 +70,7 @@ final class GridEncoder extends LevelEncoder {
         double upper = above < value.length ? value[above] : grid.value(above + first);
         boolean down =
                 unbiased ? uniform < (upper - magnitude) / (upper - lower) : magnitude - lower <= upper - magnitude;
-        if (!down && above == value.length) {
+        if (above == value.length && !down) {
             out.finite(Double.POSITIVE_INFINITY);
         }
         return down ? above : above + 1;

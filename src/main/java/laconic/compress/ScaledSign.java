@@ -1,6 +1,7 @@
 package laconic.compress;
 
 import laconic.math.Draw;
+import laconic.math.Formula;
 import laconic.math.Kernels;
 
 /**
@@ -28,11 +29,24 @@ public record ScaledSign() implements Compressor.Contractive {
 
         @Override
         boolean write(double[] x, int offset, int m, Draw draw, Output out) {
+            return write(Formula.written(), x, offset, m, out);
+        }
+
+        @Override
+        boolean write(Formula formula, double[] x, Draw draw, Output out) {
+            return write(formula, x, 0, x.length, out);
+        }
+
+        private static boolean write(Formula formula, double[] x, int offset, int m, Output out) {
             int whole = m / Integer.SIZE;
             int[] below = new int[(m + Integer.SIZE - 1) / Integer.SIZE];
             int[] zero = new int[below.length];
             double[] lane = new double[4];
-            Kernels.of(m).signs(x, offset, whole, below, zero, lane);
+            for (int from = 0; from < m; from += Formula.PART) {
+                int count = Math.min(Formula.PART, m - from);
+                formula.write(x, offset + from, offset + from + count);
+                Kernels.of(x.length).signs(x, offset, from / Integer.SIZE, count / Integer.SIZE, below, zero, lane);
+            }
             int fours = m & -4;
             for (int j = whole * Integer.SIZE; j < m; j++) {
                 double value = x[offset + j];

@@ -33,6 +33,15 @@ public interface Kernels {
     /** Adds rate times so many values to those of v from {@code to} on. Returns 0. */
     long add(byte[] bytes, int at, int count, double rate, double[] v, int to);
 
+    /** into_j := start_j + z_j, rounded to float32, for j = from … to − 1. */
+    void narrow(float[] start, double[] z, float[] into, int from, int to);
+
+    /** into_j := x_j for j = from … to − 1. Returns {@link #NOT_FINITE} or 0. */
+    long widen(float[] x, double[] into, int from, int to);
+
+    /** {@code v[to + j]} += rate · (part_j · inverse), and part_j := 0, for j &lt; count. */
+    void drain(double[] part, int count, double inverse, double rate, double[] v, int to);
+
     /**
      * Finds the entries {@code from} … {@code to} − 1 of x, counted from {@code offset} on, whose magnitude reaches a bound ≥ 1, as the
      * bits of their doubles compare, and puts them behind the {@code found} that the arrays have. Returns how many these are then; -1
@@ -60,10 +69,10 @@ public interface Kernels {
     void addSigns(int[] below, int[] zero, int from, int count, long step, double[] v, int to);
 
     /**
-     * Sets the bits of {@link #addSigns} for {@code count} words of 32 entries of x from {@code from} on, the first in each word's lowest
-     * bit, and adds the magnitudes to four sums in turn.
+     * Sets the bits of {@link #addSigns} for {@code count} words from the {@code first} on, and adds the magnitudes to four sums in turn.
+     * The lowest bit of word 0 stands for {@code x[from]}.
      */
-    void signs(double[] x, int from, int count, int[] below, int[] zero, double[] sums);
+    void signs(double[] x, int from, int first, int count, int[] below, int[] zero, double[] sums);
 
     /** The part of {@link Vectors#digest(double[])} that the entries {@code start} … {@code end} − 1 add. */
     long digest(double[] x, int start, int end);

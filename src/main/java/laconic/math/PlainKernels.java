@@ -15,8 +15,8 @@ final class PlainKernels implements Kernels {
     /** From so many floats on, a view of them pays. */
     private static final int VIEWED_FROM = 64;
 
-    /** Hashes at a time: those of which {@link SeededRandomness#STEP} has the steps. */
-    private static final int HASHED = SeededRandomness.STEP.length;
+    /** The bits of 1. */
+    private static final long ONE = 0x3FF0000000000000L;
 
     private static final long GAMMA = SeededRandomness.GAMMA;
 
@@ -79,6 +79,31 @@ final class PlainKernels implements Kernels {
         return 0;
     }
 
+    @Override
+    public void narrow(float[] start, double[] z, float[] into, int from, int to) {
+        for (int j = from; j < to; j++) {
+            into[j] = (float) (start[j] + z[j]);
+        }
+    }
+
+    @Override
+    public long widen(float[] x, double[] into, int from, int to) {
+        int carry = 0;
+        for (int j = from; j < to; j++) {
+            carry |= (Float.floatToRawIntBits(x[j]) & Integer.MAX_VALUE) + EXPONENT_UNIT;
+            into[j] = x[j];
+        }
+        return carry >= 0 ? 0 : NOT_FINITE;
+    }
+
+    @Override
+    public void drain(double[] part, int count, double inverse, double rate, double[] v, int to) {
+        for (int j = 0; j < count; j++) {
+            v[to + j] += rate * (part[j] * inverse);
+            part[j] = 0;
+        }
+    }
+
     private static float[] block(int count) {
         return new float[Math.min(count, BLOCK)];
     }
@@ -125,50 +150,42 @@ final class PlainKernels implements Kernels {
 
     @Override
     public int[] reaching(double[] x, int offset, int start, int end, double factor, long key) {
-        long[] integer = new long[HASHED];
-        int[] found = new int[2 * HASHED];
+        int[] found = new int[2 * BLOCK];
         int count = 0;
-        for (int from = start; from < end; from += HASHED) {
-            int n = Math.min(HASHED, end - from);
-            found = found.length < count + n ? Arrays.copyOf(found, 2 * found.length) : found;
-            SeededRandomness.integers(key + from * GAMMA, n, integer);
-            for (int j = 0; j < n; j++) {
-                found[count] = from + j;
-                count += Math.abs(x[offset + from + j]) * factor + integer[j] * 0x1p-53 >= 1 ? 1 : 0;
-            }
+        for (int from = start; from < end; from += BLOCK) {
+            found = found.length < count + BLOCK ? Arrays.copyOf(found, 2 * found.length) : found;
+            count = reaching(x, offset, from, Math.min(end, from + BLOCK), factor, key, found, count);
         }
         return Arrays.copyOf(found, count);
+    }
+
+    /** The hash's last step leaves its first 31 bits as they are, and these rule out nearly all entries. */
+    private static int reaching(
+            double[] x, int offset, int from, int to, double factor, long key, int[] into, int found) {
+        int count = found;
+        long counter = key + from * GAMMA;
+        for (int j = from; j < to; j++) {
+            counter += GAMMA;
+            long z = (counter ^ counter >>> 30) * SeededRandomness.FIRST;
+            z = (z ^ z >>> 27) * SeededRandomness.SECOND;
+            double value = Math.abs(x[offset + j]) * factor;
+            if (value + Double.longBitsToDouble(z >>> 12 | ONE) >= 2 - 0x1p-30) {
+                into[count] = j;
+                count += value + SeededRandomness.unit(z ^ z >>> 31) >= 1 ? 1 : 0;
+            }
+        }
+        return count;
     }
 
     @Override
     public long digest(double[] x, int start, int end) {
         long sum = 0;
-        int whole = end - start < HASHED ? start : end - (end - start) % HASHED;
-        if (whole > start) {
-            long[] bits = new long[HASHED];
-            long[] lanes = new long[HASHED];
-            for (int from = start; from < whole; from += HASHED) {
-                for (int j = 0; j < HASHED; j++) {
-                    bits[j] = Double.doubleToRawLongBits(x[from + j]);
-                }
-                addMixed(bits, from * GAMMA, lanes);
-            }
-            for (long lane : lanes) {
-                sum += lane;
-            }
-        }
-        for (int j = whole; j < end; j++) {
-            sum += SeededRandomness.mix(Double.doubleToRawLongBits(x[j]) + (j + 1) * GAMMA);
+        long counter = start * GAMMA;
+        for (int j = start; j < end; j++) {
+            counter += GAMMA;
+            sum += SeededRandomness.mix(Double.doubleToRawLongBits(x[j]) + counter);
         }
         return sum;
-    }
-
-    /** The counters come from a table, without which no compiler makes vector code of the hash. */
-    private static void addMixed(long[] bits, long offset, long[] lanes) {
-        long[] step = SeededRandomness.STEP;
-        for (int j = 0; j < HASHED; j++) {
-            lanes[j] += SeededRandomness.mix(bits[j] + (offset + step[j]));
-        }
     }
 
     @Override
@@ -208,12 +225,12 @@ final class PlainKernels implements Kernels {
     }
 
     @Override
-    public void signs(double[] x, int from, int count, int[] below, int[] zero, double[] sums) {
+    public void signs(double[] x, int from, int first, int count, int[] below, int[] zero, double[] sums) {
         double s0 = sums[0];
         double s1 = sums[1];
         double s2 = sums[2];
         double s3 = sums[3];
-        for (int w = 0; w < count; w++) {
+        for (int w = first; w < first + count; w++) {
             int start = from + w * Integer.SIZE;
             int negative = 0;
             int none = 0;

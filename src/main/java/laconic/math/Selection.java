@@ -20,12 +20,8 @@ public final class Selection {
     private static final double SURPLUS_MIN = 0.25;
 
     private static final double SURPLUS_MAX = 2;
-    /** From so many entries on, a look at some of them says between which two the k-th largest is. */
-    private static final int NARROWED_FROM = 1 << 14;
-
-    private static final int SAMPLE = 1024;
-    /** Three standard deviations of a rank within the sample, at most. */
-    private static final int SPREAD = 48;
+    /** Buckets of a histogram that says between which two the k-th largest is; fewer entries need none. */
+    private static final int NARROW = 1 << 10;
 
     private long[] keys = new long[0];
     private long[] ranked = new long[0];
@@ -111,7 +107,7 @@ public final class Selection {
         int size = sampleSize(m);
         double expected = (double) k * size / m;
         int rank = (int) (expected + 3 * Math.sqrt(expected) + 4);
-        if (rank > size / 4) {
+        if (rank > size / 2) {
             return -1;
         }
         reserve(size);
@@ -159,9 +155,11 @@ public final class Selection {
         expected = Math.max(0, threshold - (long) ((threshold - bound) * (surplus * k / (count - k + 1))) - 1);
         int ties = k - above(keys, count, threshold);
         int found = 0;
-        for (int i = 0; i < count; i++) {
-            if (keys[i] > threshold || keys[i] == threshold && ties-- > 0) {
-                into[found++] = candidates[i];
+        for (int i = 0; i < count && found < k; i++) {
+            into[found] = candidates[i];
+            found += (int) (threshold - keys[i] >>> 63); // without a branch, which nothing would predict
+            if (keys[i] == threshold && ties-- > 0) {
+                found++;
             }
         }
         return found;
@@ -241,7 +239,7 @@ public final class Selection {
     private static int above(long[] keys, int count, long threshold) {
         int above = 0;
         for (int i = 0; i < count; i++) {
-            above += keys[i] > threshold ? 1 : 0;
+            above += (int) (threshold - keys[i] >>> 63);
         }
         return above;
     }
@@ -294,30 +292,37 @@ public final class Selection {
         return found;
     }
 
-    /** The k-th largest of a[0 … n-1], 1 ≤ k ≤ n, which are reordered. */
+    /** The k-th largest of a[0 … n-1], 1 ≤ k ≤ n, which are not negative and are overwritten. */
     static long select(long[] a, int n, int k) {
-        if (n < NARROWED_FROM) {
+        if (n < NARROW) {
             return quickselect(a, n, k);
         }
-        long[] sample = new long[SAMPLE];
-        for (int i = 0; i < SAMPLE; i++) {
-            sample[i] = a[(int) ((long) i * n / SAMPLE)];
+        long least = a[0];
+        long most = a[0];
+        for (int i = 0; i < n; i++) {
+            least = Math.min(least, a[i]);
+            most = Math.max(most, a[i]);
         }
-        Arrays.sort(sample);
-        int rank = SAMPLE - (int) ((long) k * SAMPLE / n);
-        long low = rank < SPREAD ? 0 : sample[rank - SPREAD];
-        long high = rank + SPREAD >= SAMPLE ? Long.MAX_VALUE : sample[rank + SPREAD];
-        int above = 0;
-        int between = 0;
-        for (int i = 0; i < n; i++) { // without a branch, which nothing would predict
-            long key = a[i];
-            a[i] = a[between];
-            a[between] = key;
-            above += key > high ? 1 : 0;
-            between += key >= low & key <= high ? 1 : 0;
+        if (least == most) {
+            return most;
         }
-        boolean found = k > above && k <= above + between;
-        return found ? quickselect(a, between, k - above) : quickselect(a, n, k);
+        int shift = Long.SIZE - Long.numberOfLeadingZeros((most - least) / NARROW);
+        int[] counts = new int[NARROW];
+        for (int i = 0; i < n; i++) {
+            counts[(int) (a[i] - least >>> shift)]++;
+        }
+        int bucket = NARROW - 1;
+        int rank = k;
+        while (rank > counts[bucket]) {
+            rank -= counts[bucket--];
+        }
+        int kept = 0;
+        for (int i = 0; i < n; i++) {
+            if (a[i] - least >>> shift == bucket) {
+                a[kept++] = a[i];
+            }
+        }
+        return select(a, kept, rank);
     }
 
     /** Quickselect, then a sort where that does not shrink. */

@@ -179,6 +179,15 @@ public final class Vectors {
         });
     }
 
+    /** The same for the entries {@code from} … {@code to} − 1 of {@code into}; x has the first of them at 0. */
+    public static void drain(double[] x, double rate, int divisor, double[] into, int from, int to) {
+        boolean exact = Integer.bitCount(divisor) == 1; // Then the product with the inverse is the quotient.
+        if (!exact) {
+            divide(x, divisor, 0, to - from);
+        }
+        Kernels.of(into.length).drain(x, to - from, exact ? 1.0 / divisor : 1, rate, into, from);
+    }
+
     /** into := from. */
     public static void copy(double[] from, double[] into) {
         if (Pieces.shares(into.length)) {

@@ -20,6 +20,8 @@ final class WideKernels implements Kernels {
 
     private static final VectorSpecies<Double> DOUBLES = DoubleVector.SPECIES_PREFERRED;
     private static final int N = DOUBLES.length();
+    /** Whether one instruction multiplies longs, as with AVX-512. Without it hashes are faster one by one. */
+    private static final boolean MULTIPLIES = N >= 8;
     /** As many float32 values, and their bytes. */
     private static final VectorShape HALF = VectorShape.forBitSize(DOUBLES.vectorBitSize() / 2);
 
@@ -40,9 +42,9 @@ final class WideKernels implements Kernels {
     private static final LongVector COUNTER =
             LongVector.zero(LONGS).addIndex(1).add(1).mul(GAMMA);
 
-    /** How far lane j's bit of a word is from the top. */
-    private static final LongVector TO_TOP =
-            LongVector.broadcast(LONGS, 63).sub(LongVector.zero(LONGS).addIndex(1));
+    /** How far each lane is from the last. */
+    private static final LongVector TO_LAST =
+            LongVector.broadcast(LONGS, N - 1).sub(LongVector.zero(LONGS).addIndex(1));
 
     private static final VectorSpecies<Double> FOUR = DoubleVector.SPECIES_256;
     private static final VectorSpecies<Long> FOUR_LONGS = LongVector.SPECIES_256;
@@ -51,6 +53,11 @@ final class WideKernels implements Kernels {
             .map(bits -> IntStream.range(0, Byte.SIZE)
                     .map(k -> (bits >>> k & 1) << 4 * k)
                     .sum())
+            .toArray();
+
+    /** Four factors for each four bits of zeros and four of signs: 1, −1, or −0, which changes no sum. */
+    private static final double[] FACTORS = IntStream.range(0, 4 * 256)
+            .mapToDouble(i -> (i / 64 >> i % 4 & 1) == 1 ? -0.0 : (i / 4 >> i % 4 & 1) == 1 ? -1 : 1)
             .toArray();
 
     private WideKernels() {}
@@ -114,43 +121,72 @@ final class WideKernels implements Kernels {
         return PLAIN.add(bytes, at + 4 * whole, count - whole, rate, v, to + whole);
     }
 
-    /** Which groups of N have something is listed first, because no processor guesses it. */
+    @Override
+    public void narrow(float[] start, double[] z, float[] into, int from, int to) {
+        int whole = to - (to - from) % N;
+        for (int j = from; j < whole; j += N) {
+            DoubleVector sum = DoubleVector.fromArray(DOUBLES, z, j)
+                    .add(FloatVector.fromArray(FLOATS, start, j).convertShape(VectorOperators.F2D, DOUBLES, 0));
+            ((FloatVector) sum.convertShape(VectorOperators.D2F, FLOATS, 0)).intoArray(into, j);
+        }
+        PLAIN.narrow(start, z, into, whole, to);
+    }
+
+    @Override
+    public long widen(float[] x, double[] into, int from, int to) {
+        int whole = to - (to - from) % N;
+        IntVector carry = IntVector.zero(INTS);
+        for (int j = from; j < whole; j += N) {
+            FloatVector value = FloatVector.fromArray(FLOATS, x, j);
+            carry = carry.or(value.reinterpretAsInts().and(Integer.MAX_VALUE).add(EXPONENT_UNIT));
+            ((DoubleVector) value.convertShape(VectorOperators.F2D, DOUBLES, 0)).intoArray(into, j);
+        }
+        return (carry.reduceLanes(VectorOperators.OR) >= 0 ? 0 : NOT_FINITE) | PLAIN.widen(x, into, whole, to);
+    }
+
+    @Override
+    public void drain(double[] part, int count, double inverse, double rate, double[] v, int to) {
+        int whole = count - count % N;
+        for (int j = 0; j < whole; j += N) {
+            DoubleVector step =
+                    DoubleVector.fromArray(DOUBLES, part, j).mul(inverse).mul(rate);
+            DoubleVector.fromArray(DOUBLES, v, to + j).add(step).intoArray(v, to + j);
+            DoubleVector.zero(DOUBLES).intoArray(part, j);
+        }
+        for (int j = whole; j < count; j++) {
+            v[to + j] += rate * (part[j] * inverse);
+            part[j] = 0;
+        }
+    }
+
+    /** Which of 64 entries reach the bound is found without a branch, because no processor guesses it. */
     @Override
     public int collect(
             double[] x, int offset, int from, int to, long bound, int[] position, long[] magnitude, int found) {
-        int whole = to - (to - from) % N;
         int count = found;
-        for (int start = from; start < whole && count >= 0; start += Long.SIZE * N) {
-            int end = Math.min(whole, start + Long.SIZE * N);
-            long groups = 0;
-            for (int j = start; j < end; j += N) {
-                LongVector magnitudes = DoubleVector.fromArray(DOUBLES, x, offset + j)
-                        .reinterpretAsLongs()
-                        .and(Long.MAX_VALUE);
-                groups = groups << 1
-                        | (magnitudes.compare(VectorOperators.GE, bound).anyTrue() ? 1 : 0);
-            }
-            groups = Long.reverse(groups << Long.SIZE - (end - start) / N);
-            for (; groups != 0 && count >= 0; groups &= groups - 1) {
-                int group = start + Long.numberOfTrailingZeros(groups) * N;
-                count = count + N <= position.length
-                        ? keep(x, offset, group, bound, position, magnitude, count)
-                        : PLAIN.collect(x, offset, group, group + N, bound, position, magnitude, count);
+        int start = from;
+        for (; start + Long.SIZE <= to && count + Long.SIZE <= position.length; start += Long.SIZE) {
+            for (long bits = reach(x, offset + start, bound); bits != 0; bits &= bits - 1) {
+                int j = start + Long.numberOfTrailingZeros(bits);
+                position[count] = j;
+                magnitude[count++] = Double.doubleToRawLongBits(x[offset + j]) & Long.MAX_VALUE;
             }
         }
-        return count < 0 ? count : PLAIN.collect(x, offset, whole, to, bound, position, magnitude, count);
+        return PLAIN.collect(x, offset, start, to, bound, position, magnitude, count);
     }
 
-    /** {@link #collect} for N entries, with room for all of them: nothing depends on a guess of which they are. */
-    private static int keep(double[] x, int offset, int from, long bound, int[] position, long[] magnitude, int found) {
-        int count = found;
-        for (int j = from; j < from + N; j++) {
-            long key = Double.doubleToRawLongBits(x[offset + j]) & Long.MAX_VALUE;
-            position[count] = j;
-            magnitude[count] = key;
-            count += (int) (bound - 1 - key >>> 63);
+    /** Bit j says whether the magnitude of {@code x[from + j]} reaches a bound. */
+    private static long reach(double[] x, int from, long bound) {
+        LongVector below = LongVector.broadcast(LONGS, bound - 1);
+        LongVector bits = LongVector.zero(LONGS);
+        for (int j = 0; j < Long.SIZE; j += N) {
+            LongVector magnitudes = DoubleVector.fromArray(DOUBLES, x, from + j)
+                    .reinterpretAsLongs()
+                    .and(Long.MAX_VALUE);
+            bits = bits.lanewise(VectorOperators.LSHR, N)
+                    .or(below.sub(magnitudes).and(Long.MIN_VALUE));
         }
-        return count;
+        return bits.lanewise(VectorOperators.LSHR, TO_LAST).reduceLanes(VectorOperators.OR);
     }
 
     /** A conversion to integers would be a call for every entry on JDK 17: adding 2^52 rounds, and leaves them in the last bits. */
@@ -192,6 +228,9 @@ final class WideKernels implements Kernels {
      */
     @Override
     public int[] reaching(double[] x, int offset, int from, int to, double factor, long key) {
+        if (!MULTIPLIES) {
+            return PLAIN.reaching(x, offset, from, to, factor, key);
+        }
         int whole = to - (to - from) % N;
         int[] group = new int[Formula.PART / N];
         int[] found = new int[Formula.PART];
@@ -229,6 +268,9 @@ final class WideKernels implements Kernels {
 
     @Override
     public long digest(double[] x, int start, int end) {
+        if (!MULTIPLIES) {
+            return PLAIN.digest(x, start, end);
+        }
         int whole = end - (end - start) % N;
         LongVector sum = LongVector.zero(LONGS);
         for (int from = start; from < whole; from += N) {
@@ -246,18 +288,23 @@ final class WideKernels implements Kernels {
 
     @Override
     public void addSigns(int[] below, int[] zero, int from, int count, long step, double[] v, int to) {
+        double size = Math.abs(Double.longBitsToDouble(step));
+        if (!Double.isFinite(size)) {
+            PLAIN.addSigns(below, zero, from, count, step, v, to);
+            return;
+        }
+        int flip = (int) (step >> 63);
         for (int w = 0; w < count; w++) {
-            LongVector signs = LongVector.broadcast(LONGS, below[from + w]);
-            LongVector others = LongVector.broadcast(LONGS, ~zero[from + w]);
-            for (int b = 0; b < Integer.SIZE; b += N) {
-                LongVector top = TO_TOP.sub(b);
-                LongVector sign = signs.lanewise(VectorOperators.LSHL, top).and(Long.MIN_VALUE);
-                LongVector there = others.lanewise(VectorOperators.LSHL, top).lanewise(VectorOperators.ASHR, 63);
-                DoubleVector steps =
-                        there.and(step).lanewise(VectorOperators.XOR, sign).reinterpretAsDoubles();
-                int at = to + w * Integer.SIZE + b;
-                DoubleVector.fromArray(DOUBLES, v, at).add(steps).intoArray(v, at);
-            }
+            addSigns(below[from + w] ^ flip, zero[from + w], size, v, to + w * Integer.SIZE);
+        }
+    }
+
+    private static void addSigns(int signs, int zeros, double size, double[] v, int to) {
+        for (int b = 0; b < Integer.SIZE; b += 4) {
+            DoubleVector.fromArray(FOUR, FACTORS, (zeros >>> b << 6 | (signs >>> b & 15) << 2) & 0x3FC)
+                    .mul(size)
+                    .add(DoubleVector.fromArray(FOUR, v, to + b))
+                    .intoArray(v, to + b);
         }
     }
 
@@ -266,11 +313,11 @@ final class WideKernels implements Kernels {
      * that takes fewer operations than to put each bit where it belongs.
      */
     @Override
-    public void signs(double[] x, int from, int count, int[] below, int[] zero, double[] sums) {
+    public void signs(double[] x, int from, int first, int count, int[] below, int[] zero, double[] sums) {
         DoubleVector sum = DoubleVector.fromArray(FOUR, sums, 0);
         long[] negative = new long[4];
         long[] none = new long[4];
-        for (int w = 0; w < count; w++) {
+        for (int w = first; w < first + count; w++) {
             LongVector signs = LongVector.zero(FOUR_LONGS);
             LongVector zeros = signs;
             for (int b = 0; b < Integer.SIZE; b += 4) {

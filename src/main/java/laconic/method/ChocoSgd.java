@@ -2,6 +2,7 @@ package laconic.method;
 
 import java.util.BitSet;
 import laconic.compress.Compressor;
+import laconic.math.Formula;
 import laconic.math.Vectors;
 import laconic.replica.Fold;
 import laconic.replica.Stream;
@@ -106,12 +107,14 @@ public record ChocoSgd(
                 }
                 double eta = optimiser.gamma().at(tick);
                 double[] shown = xHat.now();
-                for (int j = 0; j < x.length; j++) {
-                    x[j] = (x[j] - eta * step[j]) + mix[j];
-                    mix[j] = 0;
-                    step[j] = x[j] - shown[j];
-                }
-                xHat.write(tick, step);
+                Formula difference = (into, from, to) -> {
+                    for (int j = from; j < to; j++) {
+                        x[j] = (x[j] - eta * into[j]) + mix[j];
+                        mix[j] = 0;
+                        into[j] = x[j] - shown[j];
+                    }
+                };
+                xHat.write(tick, difference, step);
             }
 
             @Override

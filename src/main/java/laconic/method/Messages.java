@@ -64,7 +64,7 @@ public final class Messages {
                 .mapToObj(i -> ends.up(up, i).newest())
                 .toList();
         int n = responders.members().length;
-        return Pieces.shares(up.width()) && messages.stream().allMatch(Payload::hasParts)
+        return up.width() >= Pieces.LENGTH && messages.stream().allMatch(Payload::hasParts)
                 ? (v, rate) -> addParts(messages, weights, n, rate, v)
                 : (v, rate) -> addWhole(messages, weights, n, rate, v);
     }
@@ -84,11 +84,7 @@ public final class Messages {
                         message.drain(part, n, rate, v, from, to);
                     }
                 } else {
-                    Vectors.divide(part, n, 0, to - from);
-                    for (int j = 0; j < to - from; j++) {
-                        v[from + j] += rate * part[j];
-                    }
-                    Arrays.fill(part, 0);
+                    Vectors.drain(part, rate, n, v, from, to);
                 }
             }
         });

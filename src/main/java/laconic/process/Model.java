@@ -3,6 +3,7 @@ package laconic.process;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
+import laconic.math.Kernels;
 import laconic.math.Pieces;
 import laconic.objective.Layer;
 
@@ -44,11 +45,7 @@ public record Model(
 
     /** Writes x⁰ + z to {@code x}, as the process gets it. */
     float[] at(double[] z, float[] x) {
-        Pieces.each(x.length, (from, to) -> {
-            for (int j = from; j < to; j++) {
-                x[j] = (float) (start[j] + z[j]);
-            }
-        });
+        Pieces.each(x.length, (from, to) -> Kernels.of(x.length).narrow(start, z, x, from, to));
         return x;
     }
 

@@ -9,7 +9,8 @@ import laconic.coding.DecodeException;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 import laconic.compress.NonFiniteException;
-import laconic.math.Pieces;
+import laconic.math.Kernels;
+import laconic.math.Seen;
 import laconic.node.DeclinedException;
 import laconic.node.Gradients;
 import laconic.node.Looks;
@@ -27,9 +28,6 @@ public final class WorkerModel implements Gradients, Looks {
 
     /** What a loop answers that takes no further part. */
     private static final String LEFT = "left";
-
-    private static final int EXPONENT = 0x7f800000;
-    private static final int EXPONENT_UNIT = 0x00800000;
 
     private final ModelProcesses processes;
     private final Model model;
@@ -145,15 +143,9 @@ public final class WorkerModel implements Gradients, Looks {
     }
 
     private void take(Answer answer, double[] into) {
-        long infinite = Pieces.sum(into.length, (from, to) -> {
-            int carries = 0;
-            for (int j = from; j < to; j++) {
-                carries |= (Float.floatToRawIntBits(answer.gradient[j]) & EXPONENT) + EXPONENT_UNIT;
-                into[j] = answer.gradient[j];
-            }
-            return carries >>> 31;
-        });
-        if (infinite > 0) {
+        long seen = Kernels.over(
+                into.length, (kernels, from, count) -> kernels.widen(answer.gradient, into, from, from + count));
+        if (!new Seen(seen).finite()) {
             throw new NonFiniteException(
                     answer.question + " is not finite in " + notFinite(answer.gradient) + ": a smaller step may help");
         }

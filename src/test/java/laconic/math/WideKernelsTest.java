@@ -58,7 +58,7 @@ class WideKernelsTest {
         int compared = 0;
         for (int seed = 0; seed < 600; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
-            int count = random.nextInt(1, seed % 20 == 0 ? 3000 : 70);
+            int count = random.nextInt(1, seed % 20 == 0 ? 3000 : 140);
             int from = random.nextInt(5);
             int at = random.nextInt(9);
             boolean odd = seed % 3 == 0;
@@ -106,7 +106,7 @@ class WideKernelsTest {
                     .toArray();
             int[] below =
                     Arrays.stream(zero).map(bits -> bits | random.nextInt()).toArray();
-            long step = Double.doubleToRawLongBits(-0.3);
+            long step = Double.doubleToRawLongBits(seed % 5 == 0 ? ODD[seed % ODD.length] : random.nextDouble(-1, 1));
             double[] moved = x.clone();
             double[] movedToo = x.clone();
             Kernels.PLAIN.addSigns(below, zero, 0, count / 32, step, moved, from);
@@ -120,8 +120,8 @@ class WideKernelsTest {
             int[] noneToo = new int[count / 32];
             double[] sums = {1, 2, 3, 4};
             double[] sumsToo = sums.clone();
-            Kernels.PLAIN.signs(x, from, count / 32, negative, nought, sums);
-            Kernels.WIDE.signs(x, from, count / 32, negativeToo, noneToo, sumsToo);
+            Kernels.PLAIN.signs(x, from, 0, count / 32, negative, nought, sums);
+            Kernels.WIDE.signs(x, from, 0, count / 32, negativeToo, noneToo, sumsToo);
             if (!Arrays.equals(negative, negativeToo)
                     || !Arrays.equals(nought, noneToo)
                     || !Arrays.equals(sums, sumsToo)) {
@@ -147,9 +147,32 @@ class WideKernelsTest {
                     throw new AssertionError("entry " + j + " of " + count + ", due: " + due);
                 }
             }
+            convertAndDrain(x, y, from);
             compared++;
         }
         System.out.print("compared " + compared + "\n");
+    }
+
+    private static void convertAndDrain(double[] x, double[] y, int from) {
+        float[] start = new float[x.length];
+        float[] narrow = new float[x.length];
+        double[] wide = new double[x.length];
+        double[] part = x.clone();
+        double[] sum = y.clone();
+        Arrays.fill(start, 0.1f);
+        Kernels.WIDE.narrow(start, x, narrow, from, x.length);
+        boolean finite = new Seen(Kernels.WIDE.widen(narrow, wide, from, x.length)).finite();
+        Kernels.WIDE.drain(part, x.length - from, 0.25, -0.3, sum, from);
+        for (int j = from; j < x.length; j++) {
+            if (Double.compare(wide[j], (float) (0.1f + x[j])) != 0
+                    || Double.compare(sum[j], y[j] - 0.3 * (x[j - from] / 4)) != 0
+                    || part[j - from] != 0) {
+                throw new AssertionError("entry " + j + ": " + x[j]);
+            }
+        }
+        if (finite != Arrays.stream(wide).allMatch(Double::isFinite)) {
+            throw new AssertionError("finite: " + finite);
+        }
     }
 
     private static double[] vector(SplittableRandom random, int length, boolean odd) {
