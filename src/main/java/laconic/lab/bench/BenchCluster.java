@@ -1,6 +1,7 @@
 package laconic.lab.bench;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -8,7 +9,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import laconic.cluster.client.ClusterSubmission;
@@ -20,6 +23,7 @@ import laconic.node.Report;
 final class BenchCluster implements AutoCloseable {
 
     private static final int LEAVE_SECONDS = 20;
+    private static final String ENDED = "a member of the measured cluster has ended";
 
     private final List<Process> members = new ArrayList<>();
     private final Class<?> program;
@@ -51,10 +55,10 @@ final class BenchCluster implements AutoCloseable {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), program.getName()));
+        command.addAll(
+                List.of("-cp", System.getProperty("java.class.path"), BenchMember.class.getName(), program.getName()));
         command.addAll(List.of("node", "--config", config.toString()));
         members.add(new ProcessBuilder(command)
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start());
     }
@@ -66,6 +70,36 @@ final class BenchCluster implements AutoCloseable {
                 address, client, workers, trial.experiment().text(), false, notice -> {})) {
             run.follow(reports);
         }
+    }
+
+    /** Gives all members an order of {@link BenchMember}. */
+    void order(int order) {
+        try {
+            for (Process member : members) {
+                member.getOutputStream().write(order);
+                member.getOutputStream().flush();
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(new IOException(ENDED, e));
+        }
+    }
+
+    /** The nanoseconds of each stage between two marks, of all members together. */
+    Map<Stages.Stage, Double> stages() throws IOException {
+        order(BenchMember.TELL);
+        Map<Stages.Stage, Double> nanos = new EnumMap<>(Stages.Stage.class);
+        for (Process member : members) {
+            String[] words = member.inputReader()
+                    .lines()
+                    .filter(line -> line.startsWith(BenchMember.ANSWER))
+                    .findFirst()
+                    .orElseThrow(() -> new IOException(ENDED))
+                    .split(" ");
+            for (Stages.Stage stage : Stages.Stage.values()) {
+                nanos.merge(stage, Double.valueOf(words[1 + stage.ordinal()]), Double::sum);
+            }
+        }
+        return nanos;
     }
 
     /** Processor time of all members so far. */

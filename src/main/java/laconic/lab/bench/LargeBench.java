@@ -1,16 +1,11 @@
 package laconic.lab.bench;
 
-import com.sun.management.OperatingSystemMXBean;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import laconic.cluster.host.EmbeddedRun;
 import laconic.cluster.protocol.ClusterException;
@@ -69,53 +64,6 @@ public final class LargeBench {
             Case.server("double-squeeze", "up " + SIGN + ", down " + SIGN).named("double-squeeze, signs"),
             Case.ring("choco-sgd, signs", SIGN));
 
-    /** When rounds were seen to close, after those that warm up and the look in the middle. */
-    static final class Stopwatch implements Consumer<Report> {
-
-        private final long from;
-        private final Supplier<Duration> processor;
-        private long first = -1;
-        private long last;
-        private long began;
-        private long ended;
-        private Duration used = Duration.ZERO;
-
-        /** @param rounds of the run, the first half of which warms up */
-        Stopwatch(int rounds, Supplier<Duration> processor) {
-            from = rounds / 2;
-            this.processor = processor;
-        }
-
-        @Override
-        public void accept(Report report) {
-            long rounds = report instanceof Report.RoundClosed closed && closed.round() >= from
-                    ? closed.round() + 1
-                    : report instanceof Report.Evaluated evaluated
-                            ? evaluated.row().round()
-                            : -1;
-            if (rounds < from || rounds <= last) {
-                return;
-            }
-            last = rounds;
-            ended = System.nanoTime();
-            if (first < 0) {
-                first = rounds;
-                began = ended;
-                used = processor.get();
-            }
-        }
-
-        /** Milliseconds of a round. */
-        double wall() {
-            return (ended - began) / 1e6 / (last - first);
-        }
-
-        /** Milliseconds of processor time of a round; asked when the run has ended. */
-        double processor() {
-            return processor.get().minus(used).toNanos() / 1e6 / (last - first);
-        }
-    }
-
     private LargeBench() {}
 
     /**
@@ -148,9 +96,11 @@ public final class LargeBench {
                 for (Case each : CASES) {
                     embedded(each, d, copy, json, out);
                     int rounds = rounds(d);
-                    Stopwatch watch = new Stopwatch(rounds, cluster::processorTime);
+                    cluster.order(BenchMember.RECORD);
+                    Stopwatch watch =
+                            new Stopwatch(rounds, cluster::processorTime, () -> cluster.order(BenchMember.MARK));
                     cluster.run(trial(each, vectors(d), rounds), watch);
-                    print(each, "cluster", d, watch, Double.NaN, Map.of(), copy, json, out);
+                    print(each, "cluster", d, watch, Double.NaN, cluster.stages(), copy, json, out);
                 }
             }
         }
@@ -158,7 +108,7 @@ public final class LargeBench {
 
     /** Fewer where they are long. */
     static int rounds(int d) {
-        return Math.max(16, Math.min(400, 2_000_000_000 / d));
+        return Math.max(16, Math.min(3000, 400_000_000 / d));
     }
 
     /** A problem whose gradients cost one pass. */
@@ -168,6 +118,7 @@ public final class LargeBench {
 
     /** An experiment that looks at its model when it begins, in the middle and at its end. */
     static Trial trial(Case each, String problem, int rounds) {
+
         return Trial.of(Experiment.parse(
                 "seed = 1, workers = " + WORKERS + "\noptimum = none\nproblem { " + problem + " }\n" + each.settings(),
                 each.name(),
@@ -178,24 +129,23 @@ public final class LargeBench {
     private static void embedded(Case each, int d, double copy, boolean json, PrintStream out)
             throws InterruptedException, IOException {
         int rounds = rounds(d);
-        OperatingSystemMXBean system = (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
-        Stopwatch watch = new Stopwatch(rounds, () -> Duration.ofNanos(system.getProcessCpuTime()));
+        Stages stages = new Stages();
+        Stopwatch watch = new Stopwatch(rounds, Stages::processorTime, stages::mark);
         Trial trial = trial(each, vectors(d), rounds);
         double[] bytes = {0};
-        try (Stages stages = new Stages()) {
-            EmbeddedRun.run(trial.n(), trial, report -> {
-                watch.accept(report);
-                if (report instanceof Report.Finished) {
-                    System.gc();
-                    bytes[0] = Runtime.getRuntime().totalMemory()
-                            - Runtime.getRuntime().freeMemory();
-                }
-            });
-            print(each, "one-jvm", d, watch, bytes[0] / d, stages.shares(), copy, json, out);
-        }
+
+        EmbeddedRun.run(trial.n(), trial, report -> {
+            watch.accept(report);
+            if (report instanceof Report.Finished) {
+                System.gc();
+                bytes[0] = Runtime.getRuntime().totalMemory()
+                        - Runtime.getRuntime().freeMemory();
+            }
+        });
+        print(each, "one-jvm", d, watch, bytes[0] / d, stages.close(), copy, json, out);
     }
 
-    /** @param shares of the stages in the processor time; empty where they are not known */
+    /** @param shares the processor time of each stage, in any unit */
     private static void print(
             Case each,
             String host,
@@ -208,9 +158,11 @@ public final class LargeBench {
             PrintStream out) {
         double processor = watch.processor();
         double nanos = processor * 1e6 / d / each.nodes();
+        double all = shares.values().stream().reduce(0.0, Double::sum);
         String form = json ? "\"%s\":%.2f" : "%s %.1f";
         String stages = shares.entrySet().stream()
-                .map(stage -> String.format(Locale.ROOT, form, stage.getKey(), stage.getValue() * nanos))
+                .map(stage ->
+                        String.format(Locale.ROOT, form, stage.getKey(), all == 0 ? 0 : stage.getValue() / all * nanos))
                 .collect(Collectors.joining(json ? "," : ", "));
         String format = json
                 ? "{\"method\":\"%s\",\"host\":\"%s\",\"d\":%d,\"ms_per_round\":%.3f,\"processor_ms_per_round\":%.3f,"

@@ -6,7 +6,6 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import laconic.cluster.protocol.ClusterException;
@@ -61,7 +60,7 @@ public final class PeersBench {
         }
         if (!json) {
             out.printf(
-                    "%-12s %-16s %10s %12s %12s %8s %14s%n",
+                    "%-14s %-21s %10s %12s %12s %8s %14s%n",
                     "case", "method", "d", "ms a round", "gloo ms", "ratio", "all-reduce ms");
         }
         try (BenchCluster cluster = new BenchCluster(program, LargeBench.WORKERS)) {
@@ -72,7 +71,7 @@ public final class PeersBench {
                 Gloo gloo = gloo(script, each, warm.dimension());
                 for (LargeBench.Case method : LargeBench.CASES) {
                     Trial trial = LargeBench.trial(method, each.problem, each.rounds);
-                    LargeBench.Stopwatch watch = new LargeBench.Stopwatch(each.rounds, () -> Duration.ZERO);
+                    Stopwatch watch = new Stopwatch(each.rounds);
                     cluster.run(trial, watch);
                     out.println(line(json, each.name, method.name(), trial.dimension(), watch.wall(), gloo));
                     out.flush();
@@ -99,7 +98,7 @@ public final class PeersBench {
                         gloo.allReduce)
                 : String.format(
                         Locale.ROOT,
-                        "%-12s %-16s %10d %12.3f %12.3f %8.2f %14.3f",
+                        "%-14s %-21s %10d %12.3f %12.3f %8.2f %14.3f",
                         name,
                         method,
                         d,

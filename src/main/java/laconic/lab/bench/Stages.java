@@ -1,33 +1,52 @@
 package laconic.lab.bench;
 
+import com.sun.management.OperatingSystemMXBean;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordedEvent;
-import jdk.jfr.consumer.RecordedFrame;
 import jdk.jfr.consumer.RecordingFile;
 
-/** What this JVM's processor time goes to while a run lasts, by samples of the flight recorder. */
-final class Stages implements AutoCloseable {
+/**
+ * What this JVM's processor time goes to. The threads of connections count as a whole, because most of their time is the kernel's. The
+ * time of the other threads is divided by samples of the flight recorder.
+ */
+final class Stages {
 
-    /** A part of a round, by the innermost frame that belongs to one. */
+    /** A part of a round. A sample belongs to the first of these that has a frame of its stack. */
     enum Stage {
-        GRADIENT("laconic.objective.", "laconic.process.", "laconic.experiment.LocalData"),
+        GRADIENT("laconic.objective.", "laconic.process."),
+        COMPRESS(
+                "laconic.compress.NodeEncoder",
+                "laconic.compress.FewLevels",
+                "laconic.math.Selection",
+                "laconic.math.Quantisation",
+                "laconic.math.Formula",
+                "laconic.coding.Sink"),
+        SEND("laconic.cluster.host.Post.send"),
+        RECEIVE(
+                "laconic.cluster.host.Post.receive",
+                "laconic.compress.Payload.decode",
+                "laconic.coding.Source.lambda$look"),
         FOLD(
-                "laconic.compress.Payload.addTo",
-                "laconic.compress.Payload.move",
-                "laconic.compress.Payload.drain",
-                "laconic.replica.Replica"),
-        READ("laconic.compress.Payload.decode", "laconic.coding.Source"),
-        COMPRESS("laconic.compress.", "laconic.math.Selection", "laconic.math.Quantisation", "laconic.math.Formula"),
-        TRAVEL("laconic.frame.", "laconic.cluster.", "akka."),
-        METHOD("laconic.method.", "laconic.node.", "laconic.replica.");
+                "laconic.compress.",
+                "laconic.coding.",
+                "laconic.replica.Replica",
+                "laconic.method.Messages",
+                "laconic.math.Vectors.digest"),
+        METHOD("laconic.method.", "laconic.math.", "laconic.node."),
+        /** Akka, the compiler, the garbage collector and the recorder. */
+        JVM;
 
         private final List<String> frames;
 
@@ -35,15 +54,25 @@ final class Stages implements AutoCloseable {
             this.frames = List.of(frames);
         }
 
-        private static Stage of(RecordedFrame frame) {
-            String name = frame.getMethod().getType().getName() + "."
-                    + frame.getMethod().getName();
+        /** @param stack classes with their methods, in any order */
+        static Stage of(List<String> stack) {
             for (Stage stage : values()) {
-                if (stage.frames.stream().anyMatch(name::startsWith)) {
+                if (stack.stream().anyMatch(frame -> stage.frames.stream().anyMatch(frame::startsWith))) {
                     return stage;
                 }
             }
-            return null;
+            return JVM;
+        }
+
+        /** Null for a thread that does several things. */
+        private static Stage ofThread(String name) {
+            if (name.startsWith("bulk-from-")) {
+                return RECEIVE;
+            }
+            if (name.startsWith("bulk-to-") || name.startsWith("small-to-")) {
+                return SEND;
+            }
+            return name.contains("laconic.dispatchers.") || name.startsWith("ForkJoinPool") ? null : JVM;
         }
 
         @Override
@@ -53,39 +82,84 @@ final class Stages implements AutoCloseable {
     }
 
     private static final Duration PERIOD = Duration.ofMillis(10);
+    private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
     private final Recording recording = new Recording();
+    private final Map<Stage, Double> nanos = new EnumMap<>(Stage.class);
+    private Map<Thread, Long> before;
+    private Duration usedBefore;
+    private Instant began;
+    private Instant ended;
+    private double sampledNanos;
 
+    /** Starts the recorder, which takes a while. */
     Stages() {
         recording.enable("jdk.ExecutionSample").withPeriod(PERIOD);
         recording.start();
     }
 
-    /** The share of each stage so far; what belongs to none, such as the compiler's own threads, is left out. */
-    Map<Stage, Double> shares() throws IOException {
-        recording.stop();
-        Path file = Files.createTempFile("laconic-bench-", ".jfr");
-        try {
-            recording.dump(file);
-            Map<Stage, Double> counts = new EnumMap<>(Stage.class);
-            for (RecordedEvent event : RecordingFile.readAllEvents(file)) {
-                event.getStackTrace().getFrames().stream()
-                        .map(Stage::of)
-                        .filter(stage -> stage != null)
-                        .findFirst()
-                        .ifPresent(stage -> counts.merge(stage, 1.0, Double::sum));
+    /** Processor time of this JVM so far. */
+    static Duration processorTime() {
+        return Duration.ofNanos(
+                ((OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean()).getProcessCpuTime());
+    }
+
+    private static Map<Thread, Long> threadTimes() {
+        Map<Thread, Long> times = new HashMap<>();
+        Thread.getAllStackTraces()
+                .keySet()
+                .forEach(thread -> times.put(thread, THREADS.getThreadCpuTime(thread.getId())));
+        return times;
+    }
+
+    /** The first call begins the measurement, the second one ends it. */
+    void mark() {
+        if (began == null) {
+            began = Instant.now();
+            usedBefore = processorTime();
+            before = threadTimes();
+            return;
+        }
+        ended = Instant.now();
+        threadTimes().forEach((thread, time) -> {
+            double used = Math.max(0, time - before.getOrDefault(thread, 0L));
+            Stage stage = Stage.ofThread(thread.getName());
+            if (stage == null) {
+                sampledNanos += used;
+            } else if (stage != Stage.JVM) {
+                nanos.merge(stage, used, Double::sum);
             }
-            double all =
-                    counts.values().stream().mapToDouble(Double::doubleValue).sum();
-            counts.replaceAll((stage, count) -> count / all);
-            return counts;
+        });
+        double known = nanos.values().stream().reduce(sampledNanos, Double::sum);
+        nanos.put(Stage.JVM, Math.max(0, processorTime().minus(usedBefore).toNanos() - known));
+    }
+
+    /** Ends the recorder, and returns the nanoseconds of each stage between the marks; nothing if there were not two. */
+    Map<Stage, Double> close() throws IOException {
+        Path file = Files.createTempFile("laconic-bench-", ".jfr");
+        try (recording) {
+            recording.stop();
+            recording.dump(file);
+            List<RecordedEvent> samples = RecordingFile.readAllEvents(file).stream()
+                    .filter(this::counts)
+                    .toList();
+            for (RecordedEvent sample : samples) {
+                List<String> stack = sample.getStackTrace().getFrames().stream()
+                        .map(frame -> frame.getMethod().getType().getName() + "."
+                                + frame.getMethod().getName())
+                        .toList();
+                nanos.merge(Stage.of(stack), sampledNanos / samples.size(), Double::sum);
+            }
+            return nanos;
         } finally {
             Files.delete(file);
         }
     }
 
-    @Override
-    public void close() {
-        recording.close();
+    private boolean counts(RecordedEvent sample) {
+        return ended != null
+                && sample.getStartTime().isAfter(began)
+                && sample.getStartTime().isBefore(ended)
+                && Stage.ofThread(sample.getThread("sampledThread").getJavaName()) == null;
     }
 }

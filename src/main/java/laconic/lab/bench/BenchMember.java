@@ -1,0 +1,54 @@
+package laconic.lab.bench;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.io.UncheckedIOException;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** A member of a {@link BenchCluster}. It measures its {@link Stages} as its standard input says, and ends when that does. */
+public final class BenchMember {
+
+    static final int RECORD = 'r';
+    static final int MARK = 'm';
+    /** Is answered by a line: {@link #ANSWER}, and the nanoseconds of all stages in their order. */
+    static final int TELL = 't';
+
+    static final String ANSWER = "stages ";
+
+    private BenchMember() {}
+
+    /** @param words the program's class, and its arguments */
+    public static void main(String[] words) throws ReflectiveOperationException {
+        PrintStream out = System.out;
+        System.setOut(System.err);
+        Thread listener = new Thread(() -> listen(out), "bench");
+        listener.setDaemon(true);
+        listener.start();
+        Class.forName(words[0]).getMethod("main", String[].class).invoke(null, (Object)
+                Arrays.copyOfRange(words, 1, words.length));
+    }
+
+    private static void listen(PrintStream out) {
+        try {
+            Stages stages = null;
+            for (int order = System.in.read(); order >= 0; order = System.in.read()) {
+                if (order == RECORD) {
+                    stages = new Stages();
+                } else if (order == MARK) {
+                    stages.mark();
+                } else {
+                    Map<Stages.Stage, Double> nanos = stages.close();
+                    out.println(Arrays.stream(Stages.Stage.values())
+                            .map(stage -> nanos.getOrDefault(stage, 0.0).toString())
+                            .collect(Collectors.joining(" ", ANSWER, "")));
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } finally {
+            System.exit(0);
+        }
+    }
+}

@@ -1,0 +1,37 @@
+package laconic.lab.bench;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import laconic.node.Report;
+import org.junit.jupiter.api.Test;
+
+class StagesTest {
+
+    /** Adding signs and reading them are both done by the compressor's classes. */
+    @Test
+    void sampleBelongsToWhatItIsDoneFor() {
+        assertThat(Stages.Stage.of(List.of("laconic.compress.Signs.addTo", "laconic.replica.Replica.fold")))
+                .isEqualTo(Stages.Stage.FOLD);
+        assertThat(Stages.Stage.of(List.of(
+                        "laconic.compress.SignCode.signs",
+                        "laconic.compress.Payload.decode",
+                        "laconic.replica.Replica.accept")))
+                .isEqualTo(Stages.Stage.RECEIVE);
+        assertThat(Stages.Stage.of(List.of("laconic.compress.SignCode.write", "laconic.compress.NodeEncoder.encode")))
+                .isEqualTo(Stages.Stage.COMPRESS);
+    }
+
+    @Test
+    void neitherWarmingUpNorWhatFollowsTheRunIsTimed() {
+        long[] millis = {0};
+        Stopwatch watch = new Stopwatch(100, () -> Duration.ofMillis(millis[0]), () -> {});
+        for (int round = 0; round < 100; round++) {
+            millis[0] += round < 50 ? 70 : 3;
+            watch.accept(new Report.RoundClosed(round, 1, new int[] {0}, 0, 0, 0));
+        }
+        millis[0] += 5000;
+        assertThat(watch.processor()).isEqualTo(3);
+    }
+}
