@@ -13,14 +13,13 @@ import subprocess
 import tempfile
 import time
 
-from members import LACONIC, Member, laconic, rows
+from members import LACONIC, Member, gloo_environment, inside, laconic, limit, rows
 
 HERE = pathlib.Path(__file__).resolve().parent
 PYTHON = os.environ.get("LACONIC_PYTHON", "python3")
 SERVER = "10.99.0.10:2900"
 HOSTS = range(3)  # the server, and the workers
 WARM = 3000  # rounds: a JVM goes on compiling for a minute
-BURST = {"100mbit": "15kb", "1gbit": "128kb", "2gbit": "512kb", "5gbit": "2mb", "10gbit": "4mb"}  # a millisecond's bytes or more
 TOP = "{ type = top-k, ratio = 0.01 }"
 QSGD = "{ type = qsgd, levels = 64, unbiased = false, blocks = layers }"
 METHODS = {
@@ -54,22 +53,10 @@ dist.destroy_process_group()
 """
 
 
-def inside(host):
-    return ["ip", "netns", "exec", f"laconic-{host}"]
-
-
-def limit(rate):
-    for host in HOSTS:
-        for namespace, device in ((f"laconic-{host}", "eth0"), ("laconic-switch", f"port-{host}")):
-            subprocess.run(["tc", "-n", namespace, "qdisc", "replace", "dev", device, "root", "tbf", "rate", rate,
-                            "burst", BURST.get(rate, "1mb"), "latency", "50ms"], check=True)
-
-
 def gloo(hidden, rounds):
     trainers = [subprocess.Popen(
         [*inside(host), PYTHON, "-c", GLOO, str(hidden), str(rounds)], stdout=subprocess.PIPE, text=True,
-        env=dict(os.environ, RANK=str(host - 1), WORLD_SIZE="2", MASTER_ADDR="10.99.0.11", MASTER_PORT="2950",
-                 GLOO_SOCKET_IFNAME="eth0")) for host in HOSTS[1:]]
+        env=gloo_environment(host - 1, 2)) for host in HOSTS[1:]]
     said = [trainer.communicate()[0] for trainer in trainers]
     if any(trainer.returncode for trainer in trainers):
         raise SystemExit(f"{PYTHON} could not train by gloo; LACONIC_PYTHON names a Python with PyTorch")

@@ -10,6 +10,7 @@ import time
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 LACONIC = str(ROOT / "laconic")
+NETWORK = str(ROOT / "cluster-config" / "lab" / "network.sh")
 
 
 class Member:
@@ -50,6 +51,23 @@ class Member:
             return None
         self.lives[-1].update(ended=time.time())
         return self.process.returncode
+
+
+def inside(host: int) -> list[str]:
+    """The words before a command that is to run on a host of network.sh."""
+    return ["ip", "netns", "exec", f"laconic-{host}"]
+
+
+def limit(rate: str, queue: str = "50ms") -> None:
+    """Limits all links of network.sh."""
+    subprocess.run([NETWORK, "limit", rate, queue], check=True)
+
+
+def gloo_environment(rank: int, ranks: int) -> dict[str, str]:
+    """For a process of PyTorch on host rank + 1, as torchrun would set it."""
+    return dict(
+        os.environ, RANK=str(rank), WORLD_SIZE=str(ranks), MASTER_ADDR="10.99.0.11", MASTER_PORT="2950",
+        GLOO_SOCKET_IFNAME="eth0", OMP_WAIT_POLICY="passive", TORCH_CPP_LOG_LEVEL="ERROR")
 
 
 def laconic(options, *words):

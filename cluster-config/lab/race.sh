@@ -8,6 +8,7 @@
 #   --kill  instead of the race: all processes of one host are killed in the middle
 #
 # LACONIC_PYTHON is a Python with PyTorch. RATES="20mbit 100mbit 1gbit 10gbit" and ONLY="ddp local" choose a part of the race.
+# SEED=7 is for trying settings; the race has seed 1.
 set -euo pipefail
 
 here=$(cd -- "$(dirname -- "$0")" && pwd)
@@ -20,25 +21,8 @@ fi
 data=$(cd -- "$1" && pwd)
 out=${2:-$(mktemp -d)}
 
-limit() { # rate: of both ends of every host's link
-    local burst # bytes that may go at once: a millisecond's, and no less than a queue of packets needs
-    case $1 in
-    10gbit) burst=4mb ;;
-    1gbit) burst=128kb ;;
-    *) burst=15kb ;;
-    esac
-    for host in 1 2 3 4; do
-        tc -n "laconic-$host" qdisc replace dev eth0 root tbf rate "$1" burst "$burst" latency 50ms
-        tc -n laconic-switch qdisc replace dev "port-$host" root tbf rate "$1" burst "$burst" latency 50ms
-    done
-}
-
 "$here/network.sh" up 4
 trap '"$here/network.sh" down' EXIT
-rates=${RATES:-20mbit 100mbit 1gbit 10gbit}
-for rate in $([[ -z ${kill[*]} ]] && echo "$rates" || echo "${rates%% *}"); do
-    limit "$rate"
-    # shellcheck disable=SC2086
-    "${LACONIC_PYTHON:-python3}" "$here/race/race.py" "$data" "$out" "$rate" ${kill[@]+"${kill[@]}"} ${ONLY:+--only $ONLY}
-done
-"${LACONIC_PYTHON:-python3}" "$here/race/results.py" "$out"
+# shellcheck disable=SC2086
+"${LACONIC_PYTHON:-python3}" "$here/race/race.py" "$data" "$out" ${RATES:-20mbit 100mbit 1gbit 10gbit} ${kill[@]+"${kill[@]}"} ${ONLY:+--only $ONLY}
+[[ -n ${kill[*]} ]] || "${LACONIC_PYTHON:-python3}" "$here/race/results.py" "$out"

@@ -1,11 +1,18 @@
 """What both sides of the race train: the network and the data of PyTorch's quickstart tutorial, Fashion-MNIST."""
 
 import gzip
+import pathlib
+import sys
+import time
 
 import numpy as np
 import torch
+from settings import BATCH, HOSTS, Setting
 from torch import nn
 from torch.utils.data import Dataset
+
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[3] / "src/main/python"))
+from laconic.rows import Rows
 
 
 class Images(Dataset):
@@ -39,7 +46,40 @@ def optimiser(model, rate, momentum):
 def network():
     """669 706 parameters, the same start everywhere."""
     torch.set_num_threads(1)
+    torch.set_flush_denormal(True)  # The momentum of units that are off decays to numbers that would double the time of a step.
     torch.manual_seed(1)
     return nn.Sequential(
         nn.Flatten(), nn.Linear(28 * 28, 512), nn.ReLU(), nn.Linear(512, 512), nn.ReLU(), nn.Linear(512, 10)
     )
+
+
+def reading(step: int) -> tuple[int, float, int]:
+    """The steps so far, the clock that all hosts share, and the bytes that this host has sent."""
+    return step, time.monotonic(), int(pathlib.Path("/sys/class/net/eth0/statistics/tx_bytes").read_text())
+
+
+@torch.no_grad()
+def accuracy(net: nn.Module, test: Images) -> float:
+    images, classes = test[:]
+    return (net(images).argmax(1) == classes).double().mean().item()
+
+
+class Trainer:
+    """A host in plain PyTorch. It takes the batches that Laconic's worker takes, so neither side has better luck with them."""
+
+    def __init__(self, train: Images, setting: Setting, seed: int, host: int) -> None:
+        self.net = network()
+        self.x = nn.utils.parameters_to_vector(self.net.parameters()).detach()
+        nn.utils.vector_to_parameters(self.x, self.net.parameters())  # They are views of x now.
+        self._optimizer = optimiser(self.net, setting.rate, setting.momentum)
+        self._schedule = torch.optim.lr_scheduler.CosineAnnealingLR(self._optimizer, setting.steps)
+        rows = Rows(len(train), BATCH, HOSTS, "shuffled", seed, train.classes.numpy)
+        self._batches = (train[rows.batch(host, step)] for step in range(setting.steps))
+
+    def steps(self, count: int) -> None:
+        for _ in range(count):
+            images, classes = next(self._batches)
+            self._optimizer.zero_grad()
+            nn.functional.cross_entropy(self.net(images), classes).backward()
+            self._optimizer.step()
+            self._schedule.step()

@@ -5,13 +5,16 @@ import math
 import pathlib
 import sys
 
+from settings import AIM
+
 RATES = {"20mbit": "20 Mbit/s", "100mbit": "100 Mbit/s", "1gbit": "1 Gbit/s", "10gbit": "10 Gbit/s"}
 RUNS = {
-    "ddp": ("DistributedDataParallel", "#000000"),
+    "ddp": ("DDP", "#000000"),
     "fp16": ("its fp16 hook", "#999999"),
     "power-sgd": ("its PowerSGD hook", "#cc79a7"),
     "local-sgd": ("local SGD in PyTorch", "#d55e00"),
-    "local": ("Laconic, local steps", "#0072b2"),
+    "local-fp16": ("the same in float16", "#e69f00"),
+    "local": ("Laconic", "#0072b2"),
 }
 STEP, SECONDS, MEGABYTES, ACCURACY = range(4)
 WIDE, HIGH, LEFT, TOP = 350, 200, 45, 30
@@ -24,11 +27,10 @@ def reached(looks, accuracy):
 
 
 def table(runs):
-    """An object for each run: when, and with what, it had the accuracy that DDP has at its end, where DDP came to its end."""
-    aim = max(run["ddp"]["looks"][-1] for run in runs.values() if "ddp" in run)[ACCURACY]
+    """An object for each run: when, and with what, it had the race's accuracy."""
     lines = []
     for rate, of_rate in runs.items():
-        there = {name: reached(run["looks"], aim) for name, run in of_rate.items()}
+        there = {name: reached(run["looks"], AIM) for name, run in of_rate.items()}
         rivals = [look[SECONDS] for name, look in there.items() if look and name != "local"]
         for name, run in of_rate.items():
             steps, seconds, _, accuracy = run["looks"][-1]
@@ -36,6 +38,7 @@ def table(runs):
             lines.append({
                 "link": RATES[rate], "run": RUNS[name][0], "rounds": steps, "seconds": seconds, "accuracy": accuracy,
                 "ms_per_round": round(1000 * seconds / steps, 1),
+                "estimated": run.get("estimated", False), "seconds_of_each_run": run.get("seconds"),
                 "seconds_to_ddp": look and look[SECONDS], "megabytes_to_ddp": look and look[MEGABYTES],
                 "times_sooner": look and rivals and name == "local" and round(min(rivals) / look[SECONDS], 2) or None})
     return lines
@@ -49,8 +52,8 @@ def text(lines):
            f" {'times as soon as PyTorch’s best':>32}")
     for line in lines:
         yield (f"{line['link']:11} {line['run']:31} {line['rounds']:6} {line['ms_per_round']:8.1f} {line['accuracy']:9.2%}"
-               f" {cell(line['seconds_to_ddp'], '.1f'):>11} {cell(line['megabytes_to_ddp'], '.0f'):>12}"
-               f" {cell(line['times_sooner'], '.1f'):>32}")
+               f" {'≈' * line['estimated'] + cell(line['seconds_to_ddp'], '.1f'):>11} {cell(line['megabytes_to_ddp'], '.0f'):>12}"
+               f" {cell(line['times_sooner'], '.2f'):>32}")
 
 
 def panel(column, row, title, runs, aim):
@@ -80,12 +83,11 @@ def panel(column, row, title, runs, aim):
 
 
 def figure(runs):
-    aim = max(run["ddp"]["looks"][-1] for run in runs.values() if "ddp" in run)[ACCURACY]
     width, height = 2 * (WIDE + LEFT) + 15, 2 * (HIGH + 2 * TOP) + 20
     yield (f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {width} {height}" font-family="sans-serif" font-size="11">'
            f'<rect width="{width}" height="{height}" fill="#fff"/>')
     for place, (rate, of_rate) in enumerate(runs.items()):
-        yield from panel(place % 2, place // 2, f"test accuracy on links of {RATES[rate]}", of_rate, aim)
+        yield from panel(place % 2, place // 2, f"test accuracy on links of {RATES[rate]}", of_rate, AIM)
     x = LEFT
     for run, (name, colour) in RUNS.items():
         if any(run in of_rate for of_rate in runs.values()):
@@ -100,16 +102,12 @@ def main():
     runs = {
         rate: {name: json.loads(file.read_text()) for name, file in files.items() if file.exists()}
         for rate, files in found.items() if any(file.exists() for file in files.values())}
-    if any("ddp" in run for run in runs.values()):
+    if runs:
         lines = table(runs)
         (out / "race.json").write_text(json.dumps(lines, indent=1) + "\n")
         (out / "race.txt").write_text("\n".join(text(lines)) + "\n")
         (out / "race.svg").write_text("\n".join(figure(runs)) + "\n")
         print((out / "race.txt").read_text(), end="")
-    for file in sorted((out / "kill").glob("*.json")):
-        run = json.loads(file.read_text())
-        last = run.pop("looks")[-1]
-        print(f"kill, {run.pop('name')}: {last[STEP]} rounds, {last[SECONDS]:.1f} s, {last[ACCURACY]:.2%}", run or "")
     print(f"in {out}")
 
 

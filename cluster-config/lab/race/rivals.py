@@ -1,101 +1,83 @@
 """PyTorch's side: its answers to slow links, one process a host; the environment says which, as torchrun does.
 
-Prints a line of JSON for each look at the model: its steps, the seconds that they took, and the accuracy on all test images.
-The clock stands still while the first host looks.
+Arguments: the folder of the data, and the seed. Each line of the input is JSON with the arguments of a run; a line of JSON answers it.
 """
 
-import argparse
+from __future__ import annotations
+
 import json
-import time
+import sys
+from collections.abc import Iterator
 
 import torch
 import torch.distributed as dist
-from model import Images, network, optimiser, together
+from model import Images, Trainer, accuracy, reading
+from settings import AIM, HOSTS, Setting
 from torch import nn
 from torch.distributed.algorithms.ddp_comm_hooks import default_hooks, powerSGD_hook
-from torch.utils.data import DataLoader, DistributedSampler
 
-parser = argparse.ArgumentParser(description=__doc__)
-parser.add_argument("folder")
-parser.add_argument("--exchange", choices=["gradients", "fp16", "power-sgd", "models"], default="gradients")
-parser.add_argument("--rank", type=int, default=4, help="of power-sgd")
-parser.add_argument("--local", type=int, default=1, help="steps between two exchanges of models")
-parser.add_argument("--batch", type=int, required=True, help="images of a host and step")
-parser.add_argument("--steps", type=int, required=True)
-parser.add_argument("--every", type=int, required=True, help="steps between looks")
-parser.add_argument("--rate", type=float, required=True, help="which falls to 0 as a cosine")
-parser.add_argument("--momentum", type=float, default=0)
-parser.add_argument("--seed", type=int, default=1, help="of the order of the images")
-parser.add_argument("--seconds", type=float, default=60, help="after which it ends at the next look")
-options = parser.parse_args()
+RANK = 4  # of PowerSGD
+EVERY = 5  # steps of DistributedDataParallel between two readings
+
+
+def gradients(name: str, host: Trainer, setting: Setting) -> Iterator[int]:
+    """DistributedDataParallel and its hooks. Yields the steps so far."""
+    dist._DEFAULT_FIRST_BUCKET_BYTES = 100 << 20  # One bucket: over gloo the hooks of several race with each other.
+    host.net = nn.parallel.DistributedDataParallel(host.net, bucket_cap_mb=100)
+    if name == "fp16":
+        host.net.register_comm_hook(None, default_hooks.fp16_compress_hook)
+    if name == "power-sgd":
+        state = powerSGD_hook.PowerSGDState(None, matrix_approximation_rank=RANK, start_powerSGD_iter=2)
+        host.net.register_comm_hook(state, powerSGD_hook.powerSGD_hook)
+    dist.barrier()
+    yield 0
+    for step in range(EVERY, setting.steps + 1, EVERY):
+        host.steps(EVERY)
+        yield step
+
+
+def models(name: str, host: Trainer, setting: Setting) -> Iterator[int]:
+    """Local SGD with an outer step and Nesterov momentum, as DiLoCo. Yields the steps so far."""
+    x, momentum = host.x.clone(), torch.zeros_like(host.x)
+    dist.barrier()
+    yield 0
+    for step in range(setting.local, setting.steps + 1, setting.local):
+        host.steps(setting.local)
+        change = (x - host.x).to(torch.float16 if name == "local-fp16" else torch.float32)
+        dist.all_reduce(change)
+        change = change.float()
+        torch.add(change, momentum, alpha=setting.outer_momentum, out=momentum)
+        x.sub_(change.add_(momentum, alpha=setting.outer_momentum), alpha=setting.outer_step / HOSTS)
+        host.x.copy_(x)
+        yield step
+
+
+def agreed(over: bool) -> bool:
+    """What the first host says."""
+    said = torch.tensor([float(over)])
+    dist.broadcast(said, 0)
+    return bool(said)
+
+
+def run(name: str, setting: Setting, until: int | None) -> list[tuple[float, ...]]:
+    """The clock's readings until a step. Without one: the steps and accuracy of each evaluation, until the aim."""
+    host = Trainer(train, setting, int(sys.argv[2]), dist.get_rank())
+    plain, answer = host.net, []
+    for step in (models if setting.local > 1 else gradients)(name, host, setting):
+        if until is not None:
+            answer.append(reading(step))
+            if step >= until:
+                break
+        elif setting.local > 1 or step % (4 * EVERY) == 0:
+            answer.append((step, accuracy(plain, test) if dist.get_rank() == 0 else 0))
+            if agreed(answer[-1][1] >= AIM):
+                break
+    return answer
+
 
 dist.init_process_group("gloo")
-net = network()
-if options.exchange == "models":
-    model = net
-else:
-    # One bucket: over gloo the hooks of several race with each other.
-    dist._DEFAULT_FIRST_BUCKET_BYTES = 100 << 20
-    model = nn.parallel.DistributedDataParallel(net, bucket_cap_mb=100)
-if options.exchange == "fp16":
-    model.register_comm_hook(None, default_hooks.fp16_compress_hook)
-if options.exchange == "power-sgd":
-    state = powerSGD_hook.PowerSGDState(None, matrix_approximation_rank=options.rank, start_powerSGD_iter=2)
-    model.register_comm_hook(state, powerSGD_hook.powerSGD_hook)
-optimizer = optimiser(model, options.rate, options.momentum)
-schedule = torch.optim.lr_scheduler.CosineAnnealingLR(optimizer, options.steps)
-train, test = Images(options.folder, "train"), Images(options.folder, "t10k")
-sampler = DistributedSampler(train, seed=options.seed)
-loader = DataLoader(train, options.batch, sampler=sampler, collate_fn=together, drop_last=True)
-
-
-def batches():
-    epoch = 0
-    while True:
-        sampler.set_epoch(epoch)
-        yield from loader
-        epoch += 1
-
-
-@torch.no_grad()
-def average():
-    mean = nn.utils.parameters_to_vector(net.parameters())
-    dist.all_reduce(mean)
-    nn.utils.vector_to_parameters(mean / dist.get_world_size(), net.parameters())
-
-
-@torch.no_grad()
-def look(step, seconds):
-    images, classes = test[:]
-    right = (net(images).argmax(1) == classes).double().mean()
-    print(json.dumps({"step": step, "seconds": seconds, "accuracy": right.item()}), flush=True)
-
-
-def late(seconds):
-    """Whether the first host's time is over, as all hear."""
-    over = torch.tensor([float(seconds > options.seconds)])
-    dist.broadcast(over, 0)
-    return bool(over)
-
-
-dist.barrier()
-if dist.get_rank() == 0:
-    look(0, 0)
-dist.barrier()
-seconds, began = 0.0, time.perf_counter()
-for step, (images, classes) in zip(range(1, options.steps + 1), batches()):
-    optimizer.zero_grad()
-    nn.functional.cross_entropy(model(images), classes).backward()
-    optimizer.step()
-    schedule.step()
-    if options.exchange == "models" and step % options.local == 0:
-        average()
-    if step % options.every == 0:
-        seconds += time.perf_counter() - began
-        if dist.get_rank() == 0:
-            look(step, seconds)
-        if late(seconds):
-            break
-        began = time.perf_counter()
-dist.barrier()
+train, test = Images(sys.argv[1], "train"), Images(sys.argv[1], "t10k")
+for line in sys.stdin:
+    asked, numbers, last = json.loads(line)
+    print(json.dumps(run(asked, Setting(*numbers), last)), flush=True)
 dist.destroy_process_group()
