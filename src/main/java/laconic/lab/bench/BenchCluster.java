@@ -89,17 +89,25 @@ final class BenchCluster implements AutoCloseable {
         order(BenchMember.TELL);
         Map<Stages.Stage, Double> nanos = new EnumMap<>(Stages.Stage.class);
         for (Process member : members) {
-            String[] words = member.inputReader()
-                    .lines()
-                    .filter(line -> line.startsWith(BenchMember.ANSWER))
-                    .findFirst()
-                    .orElseThrow(() -> new IOException(ENDED))
-                    .split(" ");
+            String[] words = answer(member).split(" ");
             for (Stages.Stage stage : Stages.Stage.values()) {
                 nanos.merge(stage, Double.valueOf(words[1 + stage.ordinal()]), Double::sum);
             }
         }
         return nanos;
+    }
+
+    private static String answer(Process member) throws IOException {
+        String last = "it has said nothing";
+        for (String line = member.inputReader().readLine();
+                line != null;
+                line = member.inputReader().readLine()) {
+            if (line.startsWith(BenchMember.ANSWER)) {
+                return line;
+            }
+            last = line;
+        }
+        throw new IOException(ENDED + ": " + last);
     }
 
     /** Processor time of all members so far. */

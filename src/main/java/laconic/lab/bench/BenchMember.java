@@ -2,7 +2,6 @@ package laconic.lab.bench;
 
 import java.io.IOException;
 import java.io.PrintStream;
-import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -45,8 +44,8 @@ public final class BenchMember {
                             .collect(Collectors.joining(" ", ANSWER, "")));
                 }
             }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        } catch (IOException | RuntimeException e) {
+            out.println(e);
         } finally {
             System.exit(0);
         }

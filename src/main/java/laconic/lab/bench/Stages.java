@@ -15,6 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordedEvent;
+import jdk.jfr.consumer.RecordedThread;
 import jdk.jfr.consumer.RecordingFile;
 
 /**
@@ -81,6 +82,7 @@ final class Stages {
         }
     }
 
+    private static final String SAMPLE = "jdk.ExecutionSample";
     private static final Duration PERIOD = Duration.ofMillis(10);
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
@@ -94,7 +96,7 @@ final class Stages {
 
     /** Starts the recorder, which takes a while. */
     Stages() {
-        recording.enable("jdk.ExecutionSample").withPeriod(PERIOD);
+        recording.enable(SAMPLE).withPeriod(PERIOD);
         recording.start();
     }
 
@@ -157,9 +159,14 @@ final class Stages {
     }
 
     private boolean counts(RecordedEvent sample) {
-        return ended != null
+        if (ended == null || !sample.getEventType().getName().equals(SAMPLE)) {
+            return false; // Akka records events, too.
+        }
+        RecordedThread thread = sample.getThread("sampledThread");
+        return thread != null
+                && sample.getStackTrace() != null
                 && sample.getStartTime().isAfter(began)
                 && sample.getStartTime().isBefore(ended)
-                && Stage.ofThread(sample.getThread("sampledThread").getJavaName()) == null;
+                && Stage.ofThread(String.valueOf(thread.getJavaName())) == null;
     }
 }

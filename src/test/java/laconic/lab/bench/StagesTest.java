@@ -2,8 +2,10 @@ package laconic.lab.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import jdk.jfr.Event;
 import laconic.node.Report;
 import org.junit.jupiter.api.Test;
 
@@ -21,6 +23,17 @@ class StagesTest {
                 .isEqualTo(Stages.Stage.RECEIVE);
         assertThat(Stages.Stage.of(List.of("laconic.compress.SignCode.write", "laconic.compress.NodeEncoder.encode")))
                 .isEqualTo(Stages.Stage.COMPRESS);
+    }
+
+    private static final class Other extends Event {}
+
+    @Test
+    void eventsOfOtherLibrariesAreNoSamples() throws IOException {
+        Stages stages = new Stages();
+        stages.mark();
+        new Other().commit();
+        stages.mark();
+        assertThat(stages.close()).containsKey(Stages.Stage.JVM);
     }
 
     @Test
