@@ -4,7 +4,7 @@
 /^pip install /d                      # .ci/newcomer runs it.
 /\bmvn |target\/\S+\.jar/d            # "mvn verify" tests the program, and builds the projects of docs/examples.
 /^curl -O https:/,$d                  # It takes 170 MB from the Internet, and most of a day.
-/\/race\.sh /d                        # It takes ten minutes.
+/\/race\.sh /d                        # It takes 25 minutes.
 / # zsh$/d                            # It is for another shell.
 /loop\/train\.conf/d                  # LoopExamplesTest trains it.
 

@@ -109,7 +109,7 @@ public record MemberConfig(
     private static final Key<Long> BULK_PORT = Key.optional(
             "bulk-port",
             PORTS,
-            "for messages above 128 KiB; any by default. If it is closed, they go through `port`, and take longer");
+            "for the messages of runs; any by default. If it is closed, they go through `port`, and take longer");
     private static final Key<List<String>> SEEDS = Key.of(
             "seeds",
             Kind.listOf(Kind.text("host:port", "[^:/@\\s]+:[0-9]{1,5}")),
