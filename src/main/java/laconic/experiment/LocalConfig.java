@@ -51,7 +51,7 @@ final class LocalConfig {
             return null;
         }
         double step = how.get(MethodKeys.STEP).size();
-        double way = step / (1 - (how.has(MethodKeys.MOMENTUM) ? how.get(MethodKeys.MOMENTUM) : 0));
+        double way = step / (1 - MethodKeys.momentum(how));
         return way < FOLLOWS
                 ? String.format(
                         Locale.ROOT,

@@ -154,6 +154,11 @@ public final class MethodKeys {
                 .toList();
     }
 
+    /** The momentum of a method's section; 0 where it has none. */
+    static double momentum(Settings method) {
+        return method.has(MOMENTUM) && method.get(MOMENTUM) != null ? method.get(MOMENTUM) : 0;
+    }
+
     private static Key<OptionalDouble> rate(String name, String meaning) {
         return Key.of(name, Kind.orTheory(Kind.share()), OptionalDouble.empty(), meaning);
     }

@@ -4,7 +4,6 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.OptionalDouble;
 import java.util.function.DoubleSupplier;
 import java.util.function.Function;
@@ -354,7 +353,7 @@ public final class Recipe {
 
     /** The key {@link MethodKeys#MOMENTUM}; 0 where it is absent. */
     double momentum() {
-        return Objects.requireNonNullElse(settings.get(MethodKeys.MOMENTUM), 0.0);
+        return MethodKeys.momentum(settings);
     }
 
     /** The key {@link MethodKeys#NESTEROV}; refuses true if there is no momentum. */

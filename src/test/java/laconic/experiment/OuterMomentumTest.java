@@ -52,6 +52,14 @@ class OuterMomentumTest {
     }
 
     @Test
+    void cautionAboutASmallStepCountsMomentumOnlyIfThereIsSome() {
+        String local = "local={ steps = 4, step = 0.01 }";
+        assertThat(LocalConfig.caution(experiment(local).settings())).contains("applies only 5 %");
+        assertThat(LocalConfig.caution(experiment(local, "method.momentum=0.95").settings()))
+                .isNull();
+    }
+
+    @Test
     void nesterovNeedsMomentum() {
         assertThatThrownBy(() -> model("method.nesterov=true")).hasMessageContaining("contradicts momentum = 0");
     }
