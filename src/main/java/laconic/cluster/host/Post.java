@@ -69,7 +69,6 @@ public final class Post {
         ActorRef<Commands.Node>[] none = new ActorRef[hub + 1];
         nodes = none;
         lanes = new Lane[hub + 1];
-
         assemblies = new Assembly[hub + 1];
         phases = codec == null ? null : new FramePhases(hub + 1);
     }

@@ -118,7 +118,6 @@ public final class LargeBench {
 
     /** An experiment that looks at its model when it begins, in the middle and at its end. */
     static Trial trial(Case each, String problem, int rounds) {
-
         return Trial.of(Experiment.parse(
                 "seed = 1, workers = " + WORKERS + "\noptimum = none\nproblem { " + problem + " }\n" + each.settings(),
                 each.name(),
@@ -133,7 +132,6 @@ public final class LargeBench {
         Stopwatch watch = new Stopwatch(rounds, Stages::processorTime, stages::mark);
         Trial trial = trial(each, vectors(d), rounds);
         double[] bytes = {0};
-
         EmbeddedRun.run(trial.n(), trial, report -> {
             watch.accept(report);
             if (report instanceof Report.Finished) {
