@@ -10,6 +10,8 @@ from torch import nn
 
 from laconic import tensorfile
 
+FLOAT8 = getattr(torch, "float8_e4m3fn", None)  # PyTorch 2.0 has none
+
 
 def exported(model: nn.Module, tmp_path) -> str:
     asked = Asked(lambda: module(model), tmp_path)
@@ -19,8 +21,6 @@ def exported(model: nn.Module, tmp_path) -> str:
 
 
 def compiled(model: nn.Module) -> nn.Module:
-    if not hasattr(torch, "compile"):
-        pytest.skip("this torch does not compile")
     return torch.compile(model, backend="eager")
 
 
@@ -39,7 +39,8 @@ class Odd(nn.Module):
     def __init__(self) -> None:
         super().__init__()
         self.weight = nn.Parameter(torch.ones(6, dtype=torch.cfloat))
-        self.register_buffer("scale", torch.tensor([0.5, -1.5]).to(torch.float8_e4m3fn))
+        if FLOAT8:
+            self.register_buffer("scale", torch.tensor([0.5, -1.5]).to(FLOAT8))
         self.register_buffer("narrow", torch.tensor([0.5, -1.5]).bfloat16())
         self.register_buffer("sparse", torch.eye(2).to_sparse())
 
@@ -53,14 +54,14 @@ class Odd(nn.Module):
         return x * self.weight.abs()
 
 
-@pytest.mark.skipif(not hasattr(torch, "float8_e4m3fn"), reason="this torch has no float8")
 def test_what_the_format_has_not_is_left_out_and_said(tmp_path):
     with pytest.warns(UserWarning, match="has no 0.sparse, 0._extra_state, which are no plain arrays"):
         file = exported(nn.Sequential(Odd(), net()), tmp_path)
     arrays = tensorfile.read(file)
     assert arrays["0.weight"].tolist() == [2 + 1j] * 6
-    assert arrays["0.narrow"].tolist() == [0.5, -1.5] and arrays["0.scale"].dtype == np.uint8
+    assert arrays["0.narrow"].tolist() == [0.5, -1.5]
     safetensors = pytest.importorskip("safetensors.torch", reason="there is no safetensors here")
     state = safetensors.load_file(file)
-    assert state["0.scale"].float().tolist() == [0.5, -1.5]
     nn.Sequential(Odd(), net()).load_state_dict(state, strict=False)
+    if FLOAT8:
+        assert arrays["0.scale"].dtype == np.uint8 and state["0.scale"].float().tolist() == [0.5, -1.5]
