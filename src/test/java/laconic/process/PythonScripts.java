@@ -1,6 +1,7 @@
 package laconic.process;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assertions.fail;
+import static org.junit.jupiter.api.Assumptions.abort;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -8,6 +9,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import laconic.Child;
 
 /** Users' scripts for the tests, which need a python3 with NumPy. */
 public final class PythonScripts {
@@ -56,6 +60,9 @@ public final class PythonScripts {
             laconic.serve(gradient=gradient, start=np.arange(4) / 8, train=(np.arange(1000),), batch_size=3)
             """;
 
+    /** The imports that have succeeded. That of PyTorch takes seconds. */
+    private static final Set<String> IMPORTED = ConcurrentHashMap.newKeySet();
+
     private PythonScripts() {}
 
     static Script write(Path directory, String script) throws IOException {
@@ -70,19 +77,32 @@ public final class PythonScripts {
                 .toList();
     }
 
-    /** Skips a test where Python lacks one of these modules. */
+    /** Skips a test where Python lacks one of these modules. With REQUIRE_PYTHON=1, as in continuous integration, the test fails. */
     public static void assumePython(String... modules) throws InterruptedException {
+        assumePython(PYTHON, "1".equals(System.getenv("REQUIRE_PYTHON")), modules);
+    }
+
+    static void assumePython(List<String> python, boolean required, String... modules) throws InterruptedException {
         String imports = "import " + String.join(", ", modules);
-        List<String> command = new ArrayList<>(PYTHON);
+        List<String> command = new ArrayList<>(python);
         command.addAll(List.of("-c", imports));
-        try {
-            Process python = new ProcessBuilder(command)
-                    .redirectErrorStream(true)
-                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                    .start();
-            assumeTrue(python.waitFor() == 0, PYTHON + " cannot " + imports);
-        } catch (IOException e) {
-            assumeTrue(false, "there is no Python: " + e.getMessage());
+        if (IMPORTED.contains(command.toString())) {
+            return;
         }
+        String reason;
+        try {
+            Child child = Child.run(new ProcessBuilder(command).redirectErrorStream(true));
+            if (child.code() == 0) {
+                IMPORTED.add(command.toString());
+                return;
+            }
+            reason = python + " cannot " + imports + ": " + child.said().lines().reduce("", (line, next) -> next);
+        } catch (IOException e) {
+            reason = "there is no Python: " + e.getMessage();
+        }
+        if (required) {
+            fail(reason + "; REQUIRE_PYTHON=1 allows no skipped test");
+        }
+        abort(reason);
     }
 }

@@ -6,9 +6,15 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The tests of the other end. Those of torch modules are skipped there where it has no torch. */
+/**
+ * The tests of the Python package. Those that need PyTorch are skipped without it, and take minutes with it. {@code .ci/run} calls pytest
+ * itself, for two Pythons, and leaves out the tag {@code pytest}.
+ */
+@Tag("long")
+@Tag("pytest")
 class PythonTest {
 
     @Test

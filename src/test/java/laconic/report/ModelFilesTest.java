@@ -3,7 +3,6 @@ package laconic.report;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
@@ -11,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.DoubleStream;
 import java.util.zip.CRC32;
@@ -19,6 +19,7 @@ import java.util.zip.ZipFile;
 import laconic.Child;
 import laconic.objective.Layer;
 import laconic.objective.NetworkShape;
+import laconic.process.PythonScripts;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -141,14 +142,12 @@ class ModelFilesTest {
     /** NumPy's own words on both files: every array's shape, type, sum, and the bits of its last entry. */
     @Test
     void numpyOpensBoth() throws IOException, InterruptedException {
+        PythonScripts.assumePython("numpy");
         double[] x = vector(14);
         ModelFiles.write(directory, x, LAYERS);
         String program = """
-                import json, struct, sys
-                try:
-                    import numpy
-                except ImportError:
-                    sys.exit(77)
+                import json, struct
+                import numpy
                 raw = open('model.safetensors', 'rb').read()
                 size, = struct.unpack('<Q', raw[:8])
                 tensors = json.loads(raw[8:8 + size])
@@ -160,16 +159,10 @@ class ModelFilesTest {
                     assert arrays[name].dtype == numpy.float64 and numpy.array_equal(arrays[name], same), name
                     print(name, arrays[name].shape, float(arrays[name].flat[-1]).hex())
                 """;
-        Child python;
-        try {
-            python = Child.run(new ProcessBuilder("python3", "-c", program)
-                    .directory(directory.toFile())
-                    .redirectErrorStream(true));
-        } catch (IOException e) {
-            assumeTrue(false, "there is no python3: " + e.getMessage());
-            return;
-        }
-        assumeTrue(python.code() != 77, "python3 has no NumPy");
+        List<String> command = new ArrayList<>(PythonScripts.PYTHON);
+        command.addAll(List.of("-c", program));
+        Child python = Child.run(
+                new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true));
         assertThat(python.code()).as(python.said()).isZero();
         List<String> lines = python.said().lines().toList();
         assertThat(lines).hasSize(4);
