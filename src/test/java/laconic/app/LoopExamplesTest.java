@@ -38,12 +38,30 @@ class LoopExamplesTest {
                 .contains(each.lines().toList()));
     }
 
+    /** Half of the workers and 192 of the 320 iterations: a processor without bfloat16 needs 0.4 s for each. */
     @Tag("long")
     @Test
-    @Timeout(value = 30, unit = TimeUnit.MINUTES) // four processes train: a slow machine took more than ten
+    @Timeout(value = 30, unit = TimeUnit.MINUTES) // a busy machine took six
     void trainsTheGpt() throws Exception {
         PythonScripts.assumePython("torch");
-        check("train.conf", 0.7);
+        Files.delete(directory);
+        Path text = Path.of("LICENSE").toAbsolutePath();
+
+        Cli ran = Cli.run(
+                "run",
+                SCRIPTS.resolve("train.conf"),
+                "--set",
+                "workers=2",
+                "--set",
+                "problem.arguments=[\"" + text + "\", \"192\"]",
+                "--set",
+                "stop.rounds=12",
+                "--out",
+                directory);
+
+        assertThat(ran.code()).as(ran.out() + ran.err()).isZero();
+        List<Double> losses = losses(directory);
+        assertThat(losses.get(losses.size() - 1)).isLessThan(0.7 * losses.get(0));
         assertThat(Files.readString(directory.resolve("rounds.csv"))).contains("perplexity", "lr", "letters_per_s");
     }
 
@@ -78,15 +96,6 @@ class LoopExamplesTest {
                 .inheritIO()
                 .start();
         assertThat(python.waitFor()).isZero();
-    }
-
-    private void check(String experiment, double factor) throws IOException {
-        Files.delete(directory);
-        Cli ran = Cli.run("run", SCRIPTS.resolve(experiment), "--out", directory);
-
-        assertThat(ran.code()).as(ran.out() + ran.err()).isZero();
-        List<Double> losses = losses(directory);
-        assertThat(losses.get(losses.size() - 1)).isLessThan(factor * losses.get(0));
     }
 
     private static List<Double> losses(Path run) throws IOException {
