@@ -6,7 +6,6 @@
 /^curl -O https:/,$d                  # It takes 170 MB from the Internet, and most of a day.
 /\/race\.sh /d                        # It takes 25 minutes.
 / # zsh$/d                            # It is for another shell.
-/loop\/train\.conf/d                  # LoopExamplesTest trains it.
 
 # Shorter, because they take a minute or more.
 s/\b1\.\.100\b/1..3/

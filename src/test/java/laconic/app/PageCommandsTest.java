@@ -42,13 +42,14 @@ class PageCommandsTest {
         }
     }
 
-    /** A page does not repeat the long lines of earlier pages. */
+    /** A page does not repeat the long lines of earlier pages, nor the example that {@link LoopExamplesTest} trains. */
     static List<Block> blocks() throws IOException {
         List<Block> blocks = new ArrayList<>();
         Set<String> known = new HashSet<>();
         for (Page page : Page.all()) {
             for (String commands : page.commands()) {
                 String left = commands.lines()
+                        .filter(line -> !line.contains("loop/train.conf"))
                         .filter(line -> !LONG.matcher(line).find() || known.add(line.replaceFirst(" +#.*", "")))
                         .collect(Collectors.joining("\n"));
                 if (!left.isBlank()) {
@@ -59,13 +60,16 @@ class PageCommandsTest {
         return blocks;
     }
 
+    /** The blocks that use PyTorch need it, too. */
     @BeforeAll
     static void assumeNetwork(@TempDir Path directory) throws InterruptedException {
         try {
             Child tools = inNewNetwork(directory, "bash", "-c", "ip address && type curl javac openssl");
-            assumeTrue(tools.code() == 0, "a new network, or a program for it, is missing: " + tools.said());
+            if (tools.code() != 0) {
+                PythonScripts.skip("a new network, or a program for it, is missing: " + tools.said());
+            }
         } catch (IOException e) {
-            assumeTrue(false, "there are no new networks here: " + e.getMessage());
+            PythonScripts.skip("there are no new networks here: " + e.getMessage());
         }
     }
 

@@ -60,6 +60,9 @@ public final class PythonScripts {
             laconic.serve(gradient=gradient, start=np.arange(4) / 8, train=(np.arange(1000),), batch_size=3)
             """;
 
+    /** REQUIRE_PYTHON=1, as in continuous integration: no test that needs Python may be skipped. */
+    private static final boolean REQUIRED = "1".equals(System.getenv("REQUIRE_PYTHON"));
+
     /** The imports that have succeeded. That of PyTorch takes seconds. */
     private static final Set<String> IMPORTED = ConcurrentHashMap.newKeySet();
 
@@ -77,9 +80,9 @@ public final class PythonScripts {
                 .toList();
     }
 
-    /** Skips a test where Python lacks one of these modules. With REQUIRE_PYTHON=1, as in continuous integration, the test fails. */
+    /** Skips a test where Python lacks one of these modules. Where Python is required, the test fails. */
     public static void assumePython(String... modules) throws InterruptedException {
-        assumePython(PYTHON, "1".equals(System.getenv("REQUIRE_PYTHON")), modules);
+        assumePython(PYTHON, REQUIRED, modules);
     }
 
     static void assumePython(List<String> python, boolean required, String... modules) throws InterruptedException {
@@ -100,6 +103,15 @@ public final class PythonScripts {
         } catch (IOException e) {
             reason = "there is no Python: " + e.getMessage();
         }
+        skip(reason, required);
+    }
+
+    /** Skips a test of Python code for another reason than a missing module. Where Python is required, the test fails. */
+    public static void skip(String reason) {
+        skip(reason, REQUIRED);
+    }
+
+    private static void skip(String reason, boolean required) {
         if (required) {
             fail(reason + "; REQUIRE_PYTHON=1 allows no skipped test");
         }
