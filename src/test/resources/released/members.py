@@ -44,10 +44,18 @@ def members(module, exported):
 
 
 package = pathlib.Path(sys.argv[1])
-trees = [ast.parse(file.read_text(encoding="utf-8")) for file in sorted(package.glob("*.py"))]
+trees = {file.stem: ast.parse(file.read_text(encoding="utf-8")) for file in sorted(package.glob("*.py"))}
 exported = next(
     ast.literal_eval(each.value)
-    for each in ast.parse((package / "__init__.py").read_text(encoding="utf-8")).body
+    for each in trees["__init__"].body
     if isinstance(each, ast.Assign) and ast.unparse(each.targets[0]) == "__all__"
 )
-print("\n".join(line for tree in trees for line in members(tree, exported)))
+# The module that defines each name. Other modules may have internal functions of the same name.
+homes = {
+    alias.name: each.module.rpartition(".")[2]
+    for each in ast.walk(trees["__init__"])
+    if isinstance(each, ast.ImportFrom) and each.module
+    for alias in each.names
+}
+homes.update({each.name: "__init__" for each in trees["__init__"].body if hasattr(each, "name")})
+print("\n".join(line for name in exported if name in homes for line in members(trees[homes[name]], [name])))

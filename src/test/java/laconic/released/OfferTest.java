@@ -21,12 +21,15 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The program still has all that a release offered: every line of offer.txt. {@code -Dlaconic.released=add} adds what there is beyond
- * that, as is done for a release. Lines that are there stay: who wrote a program, a script or a file against them goes on.
+ * that, as is done for a release. New Java names it only lists in {@link #CANDIDATES}: most public classes are helpers, so those for users
+ * are added by hand. Lines that are there stay: who wrote a program, a script or a file against them goes on.
  */
 class OfferTest {
 
     private static final Path FILE = Path.of("src", "test", "resources", "released", "offer.txt");
     private static final Path MEMBERS = FILE.resolveSibling("members.py");
+    private static final Path CANDIDATES = Path.of("target", "offer-candidates.txt");
+    private static final boolean ADDS = "add".equals(System.getProperty("laconic.released"));
     private static final Pattern VARIABLE = Pattern.compile("LACONIC_[A-Z_]+[A-Z]");
 
     /** What users must give or implement: one thing more would break what they have. */
@@ -37,7 +40,17 @@ class OfferTest {
 
     @Test
     void javaMembers() throws Exception {
-        check("java", JavaMembers.lines());
+        Set<String> lines = JavaMembers.lines();
+        if (ADDS) {
+            Set<String> released = released("java");
+            Files.write(
+                    CANDIDATES,
+                    lines.stream()
+                            .filter(line -> !released.contains(line))
+                            .map(line -> "java " + line)
+                            .toList());
+        }
+        assertNothingIsGone("java", lines);
     }
 
     @Test
@@ -107,12 +120,15 @@ class OfferTest {
     }
 
     private static synchronized void check(String kind, Set<String> offered) throws IOException {
-        if ("add".equals(System.getProperty("laconic.released"))) {
+        if (ADDS) {
             Set<String> all = new TreeSet<>(Files.readAllLines(FILE));
             offered.forEach(line -> all.add(kind + " " + line));
             Files.write(FILE, all);
-            return;
         }
+        assertNothingIsGone(kind, offered);
+    }
+
+    private static void assertNothingIsGone(String kind, Set<String> offered) throws IOException {
         Set<String> gone = released(kind);
         gone.removeAll(offered);
         gone.removeIf(line -> offered.stream().anyMatch(each -> needsNoMore(each, line)));
