@@ -7,7 +7,7 @@
 # PORT (2841) is the server's. It needs Maven, and a clone with its history.
 set -euo pipefail
 
-last=4b8f47a # the commit of the last release
+last=467f363 # the commit of the last release
 here=$(cd -P -- "$(dirname -- "$0")" && pwd)
 root=$(cd -- "$here/../.." && pwd)
 old=$root/target/releases/$last

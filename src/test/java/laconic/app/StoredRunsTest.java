@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import laconic.Ports;
 import laconic.cluster.member.ClusterMember;
 import laconic.cluster.member.MemberConfig;
+import laconic.process.PythonScripts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,7 +33,7 @@ class StoredRunsTest {
 
     static Stream<Path> interrupted() throws IOException {
         List<Path> runs = new ArrayList<>();
-        for (String release : List.of("be0df7d", "4b8f47a")) {
+        for (String release : List.of("be0df7d", "4b8f47a", "467f363")) {
             try (Stream<Path> all = Files.list(RELEASED.resolve(release).resolve("interrupted"))) {
                 all.sorted().forEach(runs::add);
             }
@@ -64,10 +65,28 @@ class StoredRunsTest {
                         .orElse(summary(run).get("digest").asText()));
     }
 
+    /** A script's bits depend on the processor, so the rounds count: it makes the rest of its 120 epochs, with its saved optimizer. */
+    @Tag("long")
+    @Test
+    void resumesATrainingLoop() throws IOException, InterruptedException {
+        PythonScripts.assumePython("torch");
+        Path run = directory.resolve("run");
+        copy(RELEASED.resolve("467f363/loop"), run);
+
+        Cli resumed = Cli.run("resume", run);
+
+        assertThat(resumed.code()).as(resumed.err()).isZero();
+        assertThat(resumed.out()).contains("continuing after round 100");
+        assertThat(resumed.out() + resumed.err() + Files.readString(run.resolve("log.txt")))
+                .doesNotContain("knows no earlier step");
+        assertThat(summary(run).get("round").asLong()).isEqualTo(600);
+        assertThat(summary(run).get("accuracy").asDouble()).isGreaterThan(0.98);
+    }
+
     /** The members that hosted its workers are gone, so that others take their places. */
     @Tag("long")
     @ParameterizedTest
-    @ValueSource(strings = {"be0df7d", "4b8f47a"})
+    @ValueSource(strings = {"be0df7d", "4b8f47a", "467f363"})
     void aServerTakesUpItsRun(String release) throws Exception {
         Path state = directory.resolve("state");
         copy(RELEASED.resolve(release).resolve("state"), state);

@@ -2,6 +2,8 @@ package laconic.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.File;
 import java.io.IOException;
 import java.net.URL;
@@ -19,14 +21,19 @@ import laconic.experiment.Key;
 import laconic.experiment.Trial;
 import laconic.node.Column;
 import laconic.node.Row;
+import laconic.process.PythonScripts;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Programs and files that were written for be0df7d compile, and say what they said there: the texts beside them. */
+/** Programs and files that were written for a release compile, and give what they gave there: for be0df7d, the texts beside them. */
 class ProgramsTest {
 
     private static final Path PROGRAMS = Path.of("src", "test", "resources", "released", "programs");
+    private static final Path OF_467F363 = PROGRAMS.resolveSibling("467f363").resolve("programs");
+
+    private static final String MAIN = "laconic.app.Main";
 
     @TempDir
     private static Path classes;
@@ -96,11 +103,45 @@ class ProgramsTest {
                 .isEqualTo(Laconic.simulate(free).digest());
     }
 
+    @Test
+    void aMethodInAnExtensionGivesItsDigest(@TempDir Path directory) throws IOException, InterruptedException {
+        Path extension = directory.resolve("extension");
+        Path services = Files.createDirectories(extension.resolve("META-INF/services"));
+        Files.writeString(services.resolve("laconic.experiment.Extension"), "mine.Clag\n");
+        Sources.compile(OF_467F363, extension);
+        Path run = directory.resolve("run");
+
+        said(extension, MAIN, "simulate", OF_467F363.resolve("clag.conf").toString(), "--out", run.toString());
+
+        assertThat(summary(run).get("digest").asText()).isEqualTo("02f10ebe8f41c710");
+    }
+
+    @Tag("long")
+    @Test
+    void aLoopWithoutEpochsRepeatsUntilStop(@TempDir Path directory) throws IOException, InterruptedException {
+        PythonScripts.assumePython("torch");
+        Path script = Files.copy(OF_467F363.resolve("repeats.py"), directory.resolve("repeats.py"));
+        Path run = directory.resolve("run");
+
+        said(MAIN, "run", "--set", "workers=2", "--set", "stop.rounds=30", "--out", run.toString(), script.toString());
+
+        assertThat(summary(run).get("round").asLong()).isEqualTo(30);
+    }
+
+    private static JsonNode summary(Path run) throws IOException {
+        return new ObjectMapper().readTree(run.resolve("summary.json").toFile());
+    }
+
     private static String expected(String program) throws IOException {
         return Files.readString(PROGRAMS.resolve(program + ".txt"));
     }
 
     private static String said(String program, String... arguments) throws IOException, InterruptedException {
+        return said(classes, program, arguments);
+    }
+
+    private static String said(Path classes, String program, String... arguments)
+            throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(
                 Child.java(),
                 "-XX:TieredStopAtLevel=1",
