@@ -1,7 +1,7 @@
 """Trains a PyTorch model across many machines, and compresses what they send to each other.
 
-`laconic.steps` goes around what a training loop iterates over. `laconic.serve` lends a model, and Laconic takes the steps.
-Both are called in a script that Laconic starts. At the desk, `laconic.run` runs an experiment, and `laconic.read` reads
+`laconic.sync` goes around a training loop, and `laconic.steps` is its one-line form. `laconic.serve` lends a model, and
+Laconic takes the steps. These are called in a script that Laconic starts. At the desk, `laconic.run` runs an experiment, and `laconic.read` reads
 what runs have left.
 """
 
@@ -13,7 +13,9 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Callable, TypeVar, overload
 
 from laconic import channel
+from laconic.block import Block
 from laconic.runs import Run, Runs, read, run
+from laconic.unfit import Unfit
 
 if TYPE_CHECKING:
     import numpy as np
@@ -23,42 +25,76 @@ if TYPE_CHECKING:
     from laconic.answers import Model
     from laconic.function import Arrays
 
-__all__ = ["Run", "Runs", "log", "read", "run", "serve", "steps"]
+__all__ = ["Run", "Runs", "log", "read", "run", "serve", "steps", "sync"]
 
 T = TypeVar("T")
 
 
+def sync(
+    model: torch.nn.Module | Sequence[torch.nn.Module] | Mapping[str, torch.nn.Module],
+    optimizer: torch.optim.Optimizer | Sequence[torch.optim.Optimizer],
+    *,
+    state: Mapping[str, Any] | None = None,
+    evaluate: Callable[[], Mapping[str, Any]] | None = None,
+) -> Block:
+    """The block in which a training loop takes part in a run::
+
+        with laconic.sync(model, optimizer) as run:
+            for epoch in run.epochs(10):            # was: in range(10)
+                for x, y in run.shard(loader):      # was: in loader
+                    ...
+                run.average()                       # optional: the common model, for validation
+
+    The workers exchange after every `local.steps` steps of the optimizer. Behind the block every worker has the run's model,
+    also after `break`, and after `stop` has left the block early. If the run is interrupted or fails, nothing behind the block
+    runs. Where Laconic has not started the script, it trains alone.
+
+    model: a module, or a list or dict of modules.
+    optimizer: whose steps count. Of a list the last one counts.
+    state: what else a restarted script needs, such as {"ema": ema, "scaler": scaler}: dicts, and objects with a state_dict.
+        Optimizers, and schedulers of torch.optim.lr_scheduler, are saved without being named.
+    evaluate: returns numbers for the model as it is at that moment, such as {"loss": …, "accuracy": …}; it is called without
+        gradients and in eval mode.
+    """
+    if _is_worker():
+        from laconic import loop
+        from laconic.worker_block import WorkerBlock
+
+        if loop.current and loop.current.channel.called:  # A notebook may attach to one run after the other.
+            raise Unfit("a script has one block of laconic.sync, and no laconic.steps: put all of its training into that block")
+        connected = loop.connected(model, state, evaluate, "laconic.sync")
+        if connected:
+            return WorkerBlock(connected, optimizer)
+    return Block(optimizer)
+
+
 def steps(
-    model: torch.nn.Module,
+    model: torch.nn.Module | Sequence[torch.nn.Module],
     loader: Iterable[T],
     *,
     evaluate: Callable[[], Mapping[str, Any]] | None = None,
     state: Mapping[str, Any] | None = None,
 ) -> Iterable[T]:
-    """What a training loop iterates over, so that the loop takes part in a run::
+    """The one-line form of `sync`: what a training loop iterates over::
 
         for inputs, targets in laconic.steps(model, train_loader):     # was: in train_loader
 
-    Everything in the loop stays as it is. After every `local.steps` iterations Laconic hears how far they have moved the
-    model, and the loop goes on from what all workers have found. Where Laconic has not started the script this is the
-    loader itself, and the script trains alone.
+    The workers exchange after every `local.steps` iterations, and after every pass. Inside another loop, such as one over
+    epochs, this is one pass over the worker's share. Else the batches repeat until `stop` ends the run. Where Laconic has not
+    started the script this is the loader itself.
 
-    Each worker gets its part of the data. Where the script repeats the loop, such as for some epochs, every pass goes once
-    through that part, and the run is over when the scripts are. Else the loop goes on until the run is over (`stop`).
-    After the loop the model is the run's.
-
-    model: what requires a gradient is trained. Seed torch before making it, so that every process makes the same.
     loader: a DataLoader, a sequence such as `range(0, length, 35)`, or any other iterable.
-    evaluate: returns numbers for the model as it is at that moment, such as {"loss": …, "accuracy": …}; it is called without
-        gradients and in eval mode.
-    state: what is needed to go on after a crash, such as {"optimizer": optimizer, "schedule": schedule}: dicts, and what has a
-        state_dict. It is saved now and then.
+    model, evaluate, state: as for `sync`.
     """
-    if not ("LACONIC_SOCKET" in os.environ or "LACONIC_ATTACH" in os.environ or "laconic.loop" in sys.modules):
+    if not _is_worker():
         return loader
-    from laconic import loop
+    from laconic import worker_steps
 
-    return loop.steps(model, loader, evaluate, state, sys._getframe(1))
+    return worker_steps.steps(model, loader, evaluate, state, sys._getframe(1))
+
+
+def _is_worker() -> bool:
+    return "LACONIC_SOCKET" in os.environ or "LACONIC_ATTACH" in os.environ or "laconic.loop" in sys.modules
 
 
 def log(**numbers: Any) -> None:
@@ -71,7 +107,8 @@ def log(**numbers: Any) -> None:
     if "laconic.loop" in sys.modules:
         from laconic import loop
 
-        loop.log(numbers)
+        if loop.current and not loop.current.over:
+            loop.current.logged.add(numbers)
 
 
 @overload

@@ -13,7 +13,7 @@ from typing import Any, Callable, Protocol, TypeVar
 
 import numpy as np
 
-from laconic.chance import draw_anew
+from laconic.generators import seed_all
 from laconic.protocol import check, mapped, memory, share
 from laconic.rows import Rows
 from laconic.unfit import Unfit
@@ -96,7 +96,7 @@ class Answers:
         """
         check(protocol)
         if split == "own":
-            raise Unfit("split = own is for scripts with a loop of their own, which laconic.steps goes through")
+            raise Unfit("split = own is for scripts with a loop of their own, with laconic.sync or laconic.steps")
         self._seed = seed
         self._model = model = self._make()
         count, batch_size = model.size("train")
@@ -106,7 +106,7 @@ class Answers:
             "train": Rows(count, batch_size, workers, split, seed, model.labels, alpha),
             "test": Rows(*model.size("test"), workers, "contiguous", seed, model.labels),
         }
-        self._draw_anew(0, 0, 0)
+        self._seed_all(0, 0, 0)
         loss, state = model.try_out(self._rows["train"].batch(0, 0), steps)
         if loss is not None and not np.isfinite(loss):
             raise Unfit(f"the loss is {loss} before any training: look at the model's start and at the data")
@@ -126,19 +126,19 @@ class Answers:
 
     def gradient(self, worker: int, round: int) -> dict[str, Any]:
         """The gradient of the mean loss over the worker's batch of this round."""
-        self._draw_anew(worker, round, 1)
+        self._seed_all(worker, round, 1)
         rows = self._rows["train"].batch(worker, round)
         return _trained(self._model.gradient(rows), len(rows))
 
     def steps(self, worker: int, round: int, count: int) -> dict[str, Any]:
         """How far so many steps of the model's own optimiser lead."""
-        self._draw_anew(worker, round, count)
+        self._seed_all(worker, round, count)
         batches = [self._rows["train"].batch(worker, round * count + step) for step in range(count)]
         return _trained(self._model.steps(round * count, self._coming_on(batches)), sum(map(len, batches)))
 
     def look(self, part: str, rows: int, worker: int | None = None) -> dict[str, Any]:
         """Means over at most so many rows of a part: of a worker's share or, without a worker, of all."""
-        self._draw_anew(0, 0, 0)
+        self._seed_all(0, 0, 0)
         of = self._rows[part]
         batches = of.batches(of.sample(worker, rows))
         sums: dict[str, float] = {}
@@ -153,12 +153,12 @@ class Answers:
 
     def export(self, path: str) -> dict[str, Any]:
         """Writes the model to a file for its users."""
-        self._draw_anew(0, 0, 0)
+        self._seed_all(0, 0, 0)
         self._model.export(path)
         return {}
 
-    def _draw_anew(self, *address: int) -> None:
-        draw_anew(self._seed, *address)
+    def _seed_all(self, *address: int) -> None:
+        seed_all(self._seed, *address)
 
     def _coming_on(self, items: Iterable[T]) -> Iterator[T]:
         for item in items:
@@ -171,7 +171,7 @@ class Answers:
         digest = hashlib.blake2b(repr(shapes).encode(), digest_size=8)
         for rows in self._rows["train"].shares:
             digest.update(rows.astype("<i8").tobytes())
-        self._draw_anew(0, 0, 0)
+        self._seed_all(0, 0, 0)
         for content in self._model.contents(self._rows["train"].sample(None, ROWS_COMPARED)):
             digest.update(content)
         return digest.hexdigest()

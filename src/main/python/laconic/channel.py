@@ -1,4 +1,7 @@
-"""This process's end of the channel to Laconic: a line of JSON for each question and answer, on a Unix socket."""
+"""This process's end of the channel to Laconic: a line of JSON for each question and answer, on a Unix socket.
+
+A line with the field `bytes` is followed by that many bytes.
+"""
 
 from __future__ import annotations
 
@@ -75,24 +78,43 @@ def opened(attach: str | None = None) -> Channel | None:
 class Channel:
     def __init__(self, connection: socket.socket, called: bool) -> None:
         """called: whether Laconic has started this process."""
-        self._connection, self._called = connection, called
+        self._connection, self.called = connection, called
         self._said = time.monotonic()
         self._answering = False
         self._free = False
+        self._input = connection.makefile("rb")
+        self.has_loop = False
+        """A training loop ends by an exception when Laconic hangs up, so it gets time even in the midst of an answer."""
+        self.hung_up = False
 
     def close(self) -> None:
+        self._input.close()
         self._connection.close()
 
     def questions(self) -> Iterator[dict[str, Any]]:
-        with suppress(ConnectionError), self._connection.makefile(encoding="utf-8") as lines:
-            for line in lines:
-                self._answering = True
-                yield json.loads(line)
+        return iter(self.receive, None)
 
-    def say(self, reply: dict[str, Any]) -> None:
+    def receive(self) -> dict[str, Any] | None:
+        """The next line, with its bytes in place of their number; None when Laconic has hung up."""
+        with suppress(ConnectionError):
+            line = self._input.readline()
+            if line.endswith(b"\n"):
+                self._answering = True
+                said: dict[str, Any] = json.loads(line)
+                if "bytes" not in said:
+                    return said
+                data = self._input.read(said["bytes"])
+                if len(data) == said["bytes"]:
+                    return {**said, "bytes": data}
+        self.hung_up = True
+        return None
+
+    def say(self, reply: dict[str, Any], data: bytes = b"") -> None:
         self._answering = "progress" in reply
         with suppress(ConnectionError):  # then there are no more questions either
-            self._connection.sendall(json.dumps(reply).encode() + b"\n")
+            self._connection.sendall(json.dumps({**reply, "bytes": len(data)} if data else reply).encode() + b"\n")
+            if data:
+                self._connection.sendall(data)
         self._said = time.monotonic()
 
     def progress(self) -> None:
@@ -100,14 +122,10 @@ class Channel:
         if time.monotonic() - self._said > 1:
             self.say({"progress": True})
 
-    def note(self, sentence: str) -> None:
-        """Says in the midst of an answer what Laconic should log."""
-        self.say({"progress": True, "note": sentence})
-
     def refuse(self, error: Exception) -> None:
         """Says what is wrong. Where that was given wrongly the sentence says it all, and the script ends here."""
         self.say({"error": sentence(error)})
-        if self._called and isinstance(error, Unfit):
+        if self.called and isinstance(error, Unfit):
             raise SystemExit(1) from None
 
     def leave(self) -> None:
@@ -118,12 +136,6 @@ class Channel:
         """The run is over. From now on this process is the script's own, however long that takes."""
         self._free = True
 
-    def lost(self) -> None:
-        """Laconic has hung up in the midst of a run: it was killed, or another process takes this one's place."""
-        if self._called:
-            os._exit(1)
-        print("laconic: the run has gone, and the loop ends", file=sys.stderr)
-
     def end_with_it(self) -> None:
         """Ends this process when Laconic has hung up or was killed: at once in the midst of an answer, else soon."""
         hangs_up = select.poll()
@@ -131,7 +143,8 @@ class Channel:
         hangs_up.poll()
         if self._free:
             return
-        if not self._answering:
+        self.hung_up = True
+        if self.has_loop or not self._answering:
             time.sleep(FAREWELL_SECONDS)
         os._exit(1)
 
@@ -165,7 +178,7 @@ def _bind(door: socket.socket, path: str) -> None:
         door.bind(os.path.join(link, os.path.basename(path)))
 
 
-def sentence(error: Exception) -> str:
+def sentence(error: BaseException) -> str:
     """What went wrong, and at which line of the user's; the traceback is in this process's output."""
     if isinstance(error, Unfit):
         return str(error)

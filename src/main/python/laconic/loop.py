@@ -1,293 +1,313 @@
-"""A training loop of the script's own, which takes part in a run.
+"""A training loop's rounds: the core of `laconic.sync` and `laconic.steps`.
 
-After so many iterations (`local.steps`) Laconic hears how far they have moved the model, and the loop goes on from what
-all workers have found. Laconic asks; the questions are those of `laconic.answers`, and this process answers them between
-two iterations.
+Laconic asks for the steps of a round, and the script's own code takes them. The answer is how far they moved the model.
+Between two rounds this process answers Laconic's other questions. `laconic.process` in the Java sources lists them all.
 """
 
 from __future__ import annotations
 
 import atexit
-import dis
+import hashlib
 import os
 import sys
-import warnings
-from collections.abc import Iterable, Iterator, Mapping
-from itertools import islice
+import traceback
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import contextmanager, suppress
 from types import FrameType
-from typing import Any, Callable
+from typing import Any, Callable, NoReturn
 
 import torch
 
 from laconic import state, tensorfile
+from laconic.buffers import Buffers
 from laconic.carried import as_real
-from laconic.chance import draw_anew, undisturbed
 from laconic.channel import Channel, opened, sentence
+from laconic.generators import undisturbed
 from laconic.logged import Logged
-from laconic.part import Sharing, part
-from laconic.protocol import check, mapped, memory, share
-from laconic.saved import Saved
+from laconic.peers import Peers
+from laconic.protocol import check, mapped, memory
+from laconic.recovery import Recovery
+from laconic.shard import Sharing
 from laconic.trained import Trained
 from laconic.unfit import Unfit
 
 Evaluate = Callable[[], Mapping[str, Any]]
 
-JUMPS = {*dis.hasjrel, *dis.hasjabs} - {dis.opmap.get("JUMP_BACKWARD_NO_INTERRUPT")}
-"""All but those with which a coroutine waits."""
-
 LEFT = {"left": 1}
 """The answer of a worker that takes no further part."""
 
-_loop: Loop | None = None
+SCRIPT_ERROR, BAD_INPUT = 1, 2
+"""The exit codes of the command."""
+
+current: Loop | None = None
+
+
+def connected(model: Any, objects: Mapping[str, Any] | None, evaluate: Evaluate | None, interface: str) -> Loop | None:
+    """A new loop, which is this process's; None where there is no run."""
+    global current
+    channel = opened()
+    if channel is None:
+        return None
+    current = Loop(channel, model, objects, evaluate, interface)
+    if "laconic.launch" not in sys.modules:  # as in a notebook
+        atexit.register(lambda: finish(getattr(sys, "last_value", None)))
+    return current
+
+
+def finish(error: BaseException | None) -> None:
+    """The script has run its last line, or has raised an error."""
+    if current and not current.over and not current.channel.hung_up:
+        with suppress(SystemExit):
+            if error:
+                current.fail(error)
+            if current.left_by:
+                current.warn(f"{current.left_by} has left the block of laconic.sync, so the script went on with its own model.")
+            current.leave()
 
 
 class Loop:
-    """This process's part in a run, from the first call of `laconic.steps` on."""
+    """This process's part in a run."""
 
-    def __init__(self, channel: Channel, model: torch.nn.Module, evaluate: Evaluate | None, saved: Saved) -> None:
+    def __init__(
+        self, channel: Channel, model: Any, objects: Mapping[str, Any] | None, evaluate: Evaluate | None, interface: str
+    ) -> None:
+        """interface: `laconic.sync` or `laconic.steps`, for messages."""
+        self.channel, self.interface = channel, interface
         self.logged = Logged()
-        self._channel, self._questions = channel, channel.questions()
-        self._model, self._evaluate, self._saved = model, evaluate, saved
-        self._trained = Trained(model)
-        self._left = self._count = 0  # iterations of the stretch that is open: those to come, and all
-        self._open = self._over = False
-        self._part: tuple[Any, Iterable[Any]] | None = None
-        self._worker = -1
-        self._repeated = False
-        atexit.register(self._end)
-
-    def batches(self, loader: Iterable[Any], repeated: bool) -> Iterator[Any]:
-        """This worker's part of what the loader has: once where the script repeats the loop, else until the run is over."""
-        if self._over:
-            return
-        self._repeated = repeated
-        if not self._open and not self._goes_on():
-            return
-        if repeated and self._saved.skips_pass():
-            return
-        while True:
-            done = self._saved.begins_pass()
-            came = False
-            for batch in islice(self._own(loader), done, None):
-                came = True
-                if not self._left and not self._goes_on():
-                    return
-                self._saved.draws_on()
-                self._left -= 1
-                try:
-                    yield batch
-                except GeneratorExit:  # The script has left this pass.
-                    self._saved.ends_pass()
-                    raise
-                self._saved.batches += 1
-                self._channel.progress()
-            self._saved.draws_on()
-            if not came and not done:
-                error = Unfit(
-                    f"there is no batch for worker {self._worker}: look at what the loop gets, and at the batch size where"
-                    " drop_last is set"
+        self.round = 0  # the open one; between rounds the next one
+        self.steps = self.taken = 0  # of the open round: how many Laconic asks for, and how many the script has taken
+        self.started = self.over = self.left = self.failed = self.evaluating = False
+        self.left_by: str | None = None  # the exception that has left the block of laconic.sync
+        self.peers = Peers(self)
+        self._evaluate = evaluate
+        self._update: str | None = None  # the hash of the first one
+        self._final_buffers = b""
+        channel.has_loop = True
+        self._begin = begin = self.receive()
+        worker = int(os.environ.get("LACONIC_RANK", "-1"))  # A process that Laconic has not started hears it in its first round.
+        self.sharing = Sharing(worker, begin["workers"], begin["split"], begin.get("alpha"), begin["seed"])
+        with self.refusing():
+            check(begin["protocol"])
+            if not begin["steps"]:
+                raise Unfit(
+                    f"{interface} needs local.steps in the experiment, such as local.steps = 16: after so many steps the"
+                    " workers' models meet"
                 )
-                self._channel.refuse(error)
-                raise error
-            if repeated and came:
-                self._goes_on()  # what the script does after a pass, such as validation, concerns the model of all
-            self._saved.ends_pass()
-            if repeated:
-                return
+            self.model = _one_module(model)
+            self.recovery = Recovery(self, objects)
 
-    def _own(self, loader: Iterable[Any]) -> Iterable[Any]:
-        if self._part is None or self._part[0] is not loader:
-            try:
-                self._part = loader, part(loader, self._worker, self._sharing)
-            except Unfit as error:
-                self._channel.refuse(error)
-                raise
-        return self._part[1]
+    def start(self, ends: bool, caller: FrameType | None) -> None:
+        """Says what the model is, and opens the first round.
 
-    def _goes_on(self) -> bool:
-        """Tells how far the last stretch led, and begins the next one. False when the run is over."""
-        if self._open:
-            self._open = False
-            self._channel.say(self._moved())
-            self._saved.now_and_then()
-        for question in self._questions:
-            if question["do"] == "steps":
-                self._begin_stretch(question["worker"], question["round"], question["count"])
-                return True
-            self._answer(question)
-            if self._over:
-                return False
-        self._over = True
-        self._channel.lost()
-        return False
+        ends: whether the script ends the run. caller: where the script's variables are.
+        """
+        with self.refusing():
+            self.trained = trained = Trained(self.model)
+            self.recovery.find_objects(caller)
+            self.buffers: Buffers = self.recovery.buffers
+            x, self._displacement, _ = mapped(self._begin["vectors"], [trained.size, trained.size, 0])
+            self._x, self._g = trained.parts(x), trained.parts(self._displacement)
+            with torch.no_grad():
+                for here, p in zip(self._x, trained.parameters):
+                    here.copy_(as_real(p))
+            self.peers.introduce()
+        self.started = True
+        self.channel.say(
+            {
+                "dimension": trained.size,
+                "layers": [{"name": name, "shape": list(shape)} for name, shape in trained.layers.items()],
+                "rows": [],
+                "test": 0,
+                "state": 0,
+                "digest": "0" * 16,
+                "software": f"torch {torch.__version__}",
+                "memory": memory(),
+                "loop": True,
+                "ends": ends,
+            }
+        )
+        question = self._open_round()
+        if question:
+            with self.refusing():
+                self.recovery.join(question.get("returning", False))
 
-    def _answer(self, question: dict[str, Any]) -> None:
-        answers: dict[str, Callable[..., dict[str, Any]]] = {
-            "begin": self._begin,
-            "share": share,
-            "look": self._look,
-            "export": self._export,
-            "keep": self._keep,
-            "end": self._run_over,
-        }
-        do = question.pop("do")
-        try:
-            if do not in answers:
-                raise Unfit("laconic.steps needs local.steps in the experiment: after how many iterations models meet")
-            reply = answers[do](**question)
-        except Exception as error:
-            self._channel.refuse(error)
-            raise
-        self._channel.say(reply)
+    @property
+    def due(self) -> bool:
+        """Whether the open round has its steps."""
+        return self.taken >= self.steps
 
-    def _begin(
-        self,
-        protocol: int,
-        seed: int,
-        workers: int,
-        split: str,
-        steps: bool,
-        vectors: str,
-        alpha: float | None = None,
-    ) -> dict[str, Any]:
-        check(protocol)
-        if not steps:
-            raise Unfit(
-                "laconic.steps needs local.steps in the experiment, such as local.steps = 16: after so many iterations the"
-                " workers' models meet"
-            )
-        self._sharing = Sharing(workers, split, alpha, seed)
-        x, g, _ = mapped(vectors, [self._trained.size, self._trained.size, 0])
-        self._x, self._g = self._trained.parts(x), self._trained.parts(g)
+    def count_step(self) -> None:
+        if self.channel.hung_up:
+            self._interrupted()
+        self.taken += 1
+        self.recovery.position.step += 1
+        self.recovery.position.unfinished = None
+        self.channel.progress()
+
+    def exchange(self) -> None:
+        """Ends the open round, and opens the next one with the common model, unless the run is over."""
+        self._close_round()
+        self.recovery.save_periodically()
+        if self._open_round():
+            if self._update:
+                update, self._update = self._update, None
+                self.peers.compare_update(update)
+            if self.buffers.trained:
+                self.buffers.load_mean(self.peers.mean(), only_trained=True)
+
+    def average(self) -> None:
+        """Gives the script the common model now, buffers included."""
+        self.recovery.averaging = True
+        if self.taken:
+            self.exchange()
+        if self.buffers.changed and not self.over:
+            self.buffers.load_mean(self.peers.mean())
+        self.recovery.averaging = False
+
+    def leave(self) -> None:
+        """The script has no more steps. Returns when the run is over, with the run's model."""
+        if not self.started:
+            self.fail(Unfit(f"the script ended before it began to train with {self.interface}"))
+        if self.over:
+            return
+        self.recovery.check_schedules()
+        self.left = True
+        if self.taken:
+            self._close_round()
+        else:
+            self.channel.say(LEFT)
+        self._open_round()
+
+    def _close_round(self) -> None:
         with torch.no_grad():
-            for here, p in zip(self._x, self._trained.parameters):
-                here.copy_(as_real(p))
-        return {
-            "dimension": self._trained.size,
-            "layers": [{"name": name, "shape": list(shape)} for name, shape in self._trained.layers.items()],
-            "rows": [],
-            "test": 0,
-            "state": 0,
-            "digest": "0" * 16,
-            "software": f"torch {torch.__version__}",
-            "memory": memory(),
-            "loop": True,
-            "ends": self._repeated,
-        }
+            for there, start, p in zip(self._g, self._start, self.trained.parameters):
+                torch.sub(start, as_real(p.detach()).to(start), out=there)
+        if self.round == 0 and self.sharing.workers > 1 and self._displacement.any():
+            self._update = hashlib.sha1(self._displacement.data, usedforsecurity=False).hexdigest()
+            self.peers.publish("update", self._update)
+        self.round += 1
+        self.taken = 0
+        self.recovery.find_changes()
+        self.peers.publish_buffers()
+        self.channel.say(self.logged.take())
 
-    def _begin_stretch(self, worker: int, round: int, count: int) -> None:
-        if self._worker < 0:
-            self._worker = worker
-            draw_anew(self._sharing.seed, worker, round)  # or all workers would draw the same
-            lost = self._saved.find(round)
-            if lost:
-                self._channel.note(f"worker {worker} {lost}")
-                warnings.warn(f"worker {worker} {lost}", stacklevel=2)  # for the script's output, which is kept with the run
-        self._load()
-        self._start = [
-            here if p.dtype == here.dtype else as_real(p.detach()).to(here, copy=True)
-            for here, p in zip(self._x, self._trained.parameters)
-        ]
-        self._left = self._count = count
-        self._open = True
-        self._saved.round = round + 1
+    def _open_round(self) -> dict[str, Any] | None:
+        """Answers questions until Laconic asks for steps. Returns that question; None when the run is over."""
+        while not self.over:
+            question = self.receive()
+            if question["do"] != "steps":
+                self.answer(question)
+            elif self.left or self.failed:
+                self.channel.say(LEFT)
+            else:
+                self.recovery.opens(question["round"], question.get("sampled", False))
+                self.sharing = self.sharing._replace(worker=question["worker"])
+                self.round, self.steps = question["round"], question["count"]
+                self._load()
+                self._start = [
+                    here if p.dtype == here.dtype else as_real(p.detach()).to(here, copy=True)
+                    for here, p in zip(self._x, self.trained.parameters)
+                ]
+                return question
+        return None
+
+    def receive(self) -> dict[str, Any]:
+        """Laconic's next line."""
+        return self.channel.receive() or self._interrupted()
+
+    def _interrupted(self) -> NoReturn:
+        raise SystemExit(1 if self.failed else "laconic: the run was interrupted or has failed, so this script ends here")
+
+    def answer(self, question: dict[str, Any]) -> None:
+        """Answers any question but that for steps."""
+        do, data = question["do"], question.get("bytes", b"")
+        reply, attached = {}, b""
+        with self.refusing():
+            if do == "look":
+                reply = self._evaluation(data)
+            elif do == "export":
+                self._export(question["path"], data)
+            elif do == "keep":
+                self.recovery.save_beside_checkpoint()
+            elif do == "state":
+                attached = self.recovery.for_peer(data)
+            elif do == "end":
+                self._final_buffers = data
+                self.load_final_model()
+                self.over = True
+                self.channel.release()
+            self.channel.say(reply, attached)
 
     @torch.no_grad()
     def _load(self) -> None:
         """Puts the model of the question into the script's."""
-        for here, p in zip(self._x, self._trained.parameters):
+        for here, p in zip(self._x, self.trained.parameters):
             as_real(p).copy_(here)
 
-    @torch.no_grad()
-    def _moved(self) -> dict[str, Any]:
-        """How far the iterations led, and what the script has logged in them."""
-        for there, start, p in zip(self._g, self._start, self._trained.parameters):
-            torch.sub(start, as_real(p.detach()).to(start), out=there)
-        return self.logged.take()
+    def load_final_model(self) -> None:
+        if not self.failed:
+            self._load()
+            self.buffers.load_mean(self._final_buffers)
 
-    def _look(self, **_: Any) -> dict[str, Any]:
-        """What the script measures; which rows it takes for that is its own matter."""
-        self._load()
+    def _evaluation(self, buffers: bytes) -> dict[str, Any]:
         if self._evaluate is None:
             return {}
-        modes = [(module, module.training) for module in self._model.modules()]
-        self._model.eval()
-        with torch.no_grad(), undisturbed():
+        self._load()
+        modes = [(module, module.training) for module in self.model.modules()]
+        self.model.eval()
+        self.evaluating = True
+        with torch.no_grad(), undisturbed(), self.buffers.using(buffers):
             numbers = self._evaluate()
+        self.evaluating = False
         for module, training in modes:
             module.training = training
         if not isinstance(numbers, Mapping):
             raise Unfit(f"evaluate must return a dict of numbers, it returned a {type(numbers).__name__}")
         return {name: float(value) for name, value in numbers.items()}
 
-    def _export(self, path: str) -> dict[str, Any]:
+    def _export(self, path: str, buffers: bytes) -> None:
         self._load()
-        tensorfile.write(path, *state.arrays(self._model, frozen=False))
-        return {}
+        with self.buffers.using(buffers) as changed:
+            trained = [*self.trained.parameters, *changed]
+            tensorfile.write(path, *state.arrays(self.model, set(map(id, trained))))
 
-    def _keep(self) -> dict[str, Any]:
-        """The run has a checkpoint, to which what the loop needs from its past belongs."""
-        self._saved.keep()
-        return {}
+    def tell(self, kind: str, text: str) -> None:
+        """Says a `warning`, or what was `understood`, for the terminal and the summary."""
+        if not self.over:
+            self.channel.say({"progress": True, kind: text})
 
-    def _run_over(self) -> dict[str, Any]:
-        """From here on the script has the run's model."""
-        self._load()
-        self._over = True
-        self._channel.release()
-        return {}
+    def warn(self, text: str) -> None:
+        self.tell("warning", text)
 
-    def _end(self) -> None:
-        """The script has come to its end. This worker leaves the run, but can still be asked about the model."""
-        error = getattr(sys, "last_value", None)
-        if self._over:
-            return
-        if error:
-            self._channel.say({"error": sentence(error)})
-            return
-        if self._open:
-            self._open = False
-            self._channel.say(self._moved() if self._left < self._count else LEFT)
-        for question in self._questions:
-            if question["do"] == "steps":
-                self._channel.say(LEFT)
-            else:
-                self._answer(question)
-            if self._over:
-                return
+    @contextmanager
+    def refusing(self) -> Iterator[None]:
+        """An error in the block is this worker's answer, even if the script would catch it."""
+        try:
+            yield
+        except Exception as error:  # noqa: BLE001 (the script's evaluate may raise any)
+            if not isinstance(error, Unfit):
+                traceback.print_exc()
+            self.fail(error)
 
-
-def steps(
-    model: torch.nn.Module,
-    loader: Iterable[Any],
-    evaluate: Evaluate | None,
-    objects: Mapping[str, Any] | None,
-    caller: FrameType | None,
-) -> Iterable[Any]:
-    """As `laconic.steps`."""
-    global _loop
-    if _loop is None:
-        saved = Saved(objects, os.environ.get("LACONIC_LOOP_STATE"))
-        channel = opened()
-        if channel is None:
-            return loader
-        _loop = Loop(channel, model, evaluate, saved)
-    return _loop.batches(loader, _is_repeated(caller))
+    def fail(self, error: BaseException) -> NoReturn:
+        """Says what went wrong. The process stays until Laconic hangs up, so that it can still write the newest model."""
+        self.failed = True
+        if not self.started or not self.channel.called:
+            self.channel.say({"error": sentence(error)})
+            self.over = True
+            raise SystemExit(1 if self.channel.called else f"laconic: {sentence(error)}")
+        self.channel.say({"error": sentence(error), "code": BAD_INPUT if isinstance(error, Unfit) else SCRIPT_ERROR})
+        self._open_round()
+        raise SystemExit(1)
 
 
-def log(numbers: dict[str, Any]) -> None:
-    """As `laconic.log`."""
-    if _loop:
-        _loop.logged.add(numbers)
-
-
-def _is_repeated(frame: FrameType | None) -> bool:
-    """Whether a call is in a loop, such as one over epochs: in this frame, or where the script came from to it."""
-    while frame:
-        code, at = frame.f_code, frame.f_lasti
-        if "site-packages" not in code.co_filename and any(
-            each.opcode in JUMPS and each.argval <= at <= each.offset for each in dis.get_instructions(code)
-        ):
-            return True
-        frame = frame.f_back if code.co_name != "<module>" else None
-    return False
+def _one_module(model: Any) -> torch.nn.Module:
+    """Several modules become one, whose names begin with their numbers or keys."""
+    if isinstance(model, torch.nn.Module):
+        return model
+    modules = list(model.values() if isinstance(model, Mapping) else model if isinstance(model, Sequence) else [model])
+    for each in modules:
+        if not isinstance(each, torch.nn.Module):
+            raise Unfit(f"the model is a {type(each).__name__}: it must be a torch.nn.Module, or a list of modules")
+    plain = [state.unwrapped(each) for each in modules]
+    return torch.nn.ModuleDict(dict(zip(model, plain))) if isinstance(model, Mapping) else torch.nn.ModuleList(plain)

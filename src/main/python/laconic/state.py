@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import warnings
+from collections.abc import Set
 
 import numpy as np
 import torch
@@ -24,14 +25,15 @@ def unwrapped(model: torch.nn.Module) -> torch.nn.Module:
             return model
 
 
-def arrays(model: torch.nn.Module, frozen: bool = True) -> tuple[dict[str, np.ndarray], dict[str, str]]:
+def arrays(model: torch.nn.Module, trained: Set[int] | None = None) -> tuple[dict[str, np.ndarray], dict[str, str]]:
     """The state's arrays, and the types of those whose numbers NumPy does not know. What is no array is said.
 
-    frozen: whether parameters that are not trained are among them.
+    trained: the ids of the parameters that are among them; None for all.
     """
     found, types, others = {}, {}, []
     module = unwrapped(model)
-    still = {name for name, p in module.named_parameters(remove_duplicate=False) if not (frozen or p.requires_grad)}
+    named = module.named_parameters(remove_duplicate=False)
+    still = {name for name, p in named if trained is not None and id(p) not in trained}
     for name, value in module.state_dict().items():
         if name in still:
             continue

@@ -2,7 +2,7 @@
 
 
 class Unfit(ValueError):
-    """Something that was given to `laconic.serve` does not do; the message is one sentence that says what does."""
+    """Something that was given to this package does not do; the message is one sentence that says what does."""
 
 
 class UnfitRow(Exception):

@@ -3,8 +3,12 @@ package laconic.app;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import laconic.cluster.host.Mishaps;
 import laconic.cluster.host.Program;
 import laconic.experiment.BadInputException;
@@ -19,12 +23,8 @@ import laconic.report.Recorder;
 /**
  * What a cluster member makes of experiments that are submitted. Data files are sought where the text says, then by their name in
  * the member's working directory; their digest must be the text's.
- *
- * @param hosts whether it hosts workers or peers
- * @param keeps whether its hubs keep their state as the experiment's durability says
- * @param scripts that it is willing to run; null for none
  */
-record ClusterProgram(boolean hosts, boolean keeps, Scripts scripts) implements Program.Assembler {
+final class ClusterProgram implements Program.Assembler {
 
     /**
      * The release that began to compute as this one does: members that say the same here may share a run, and take up each other's.
@@ -34,11 +34,35 @@ record ClusterProgram(boolean hosts, boolean keeps, Scripts scripts) implements 
 
     private static final String SUBMITTED = "the submitted experiment";
 
+    /** For the other members, as long as a run waits for them. */
+    private static final long WAITING_MINUTES = 10;
+
+    /** A training loop that was started to complete an experiment. It stays, and becomes worker 0 of the run. */
+    private record Waiting(String asked, Trial trial) {}
+
+    private final boolean hosts;
+    private final boolean keeps;
+    private final Scripts scripts;
+    private final AtomicReference<Waiting> waiting = new AtomicReference<>();
+    private volatile Trial hosted;
+    private Optional<Report.ModelFile> interrupted;
+
+    /**
+     * @param hosts whether it hosts workers or peers
+     * @param keeps whether its hubs keep their state as the experiment's durability says
+     * @param scripts that it is willing to run; null for none
+     */
+    ClusterProgram(boolean hosts, boolean keeps, Scripts scripts) {
+        this.hosts = hosts;
+        this.keeps = keeps;
+        this.scripts = scripts;
+    }
+
     /** What is wrong is told without a line: that would be one of the completed text, which its author does not know. */
-    private Trial trial(String text) {
+    private Trial trial(String text, List<Integer> nodes) {
         Path here = Path.of("").toAbsolutePath();
         try {
-            return trial(Experiment.parse(text, SUBMITTED, here, List.of()));
+            return trial(Experiment.parse(text, SUBMITTED, here, List.of()), nodes);
         } catch (BadInputException e) {
             String reason = e.getMessage().replaceFirst("^" + SUBMITTED + "(, line \\d+)?: ", "");
             throw new BadInputException(
@@ -49,25 +73,62 @@ record ClusterProgram(boolean hosts, boolean keeps, Scripts scripts) implements 
         }
     }
 
-    private Trial trial(Experiment experiment) {
+    private Trial trial(Experiment experiment, List<Integer> nodes) {
         if (hosts && scripts == null && experiment.hasScript()) {
             throw new BadInputException(
                     "it runs no scripts; process { scripts = DIR } in its file, or LACONIC_SCRIPTS, names those that it"
                             + " may");
         }
-        return Trial.of(experiment, null, hosts ? scripts : null);
+        return Trial.of(experiment, null, hosts && scripts != null ? scripts.forWorkers(nodes) : null);
     }
 
     @Override
     public String resolve(String text) {
-        try (Trial trial = trial(text)) {
-            return trial.experiment().text();
+        Waiting earlier = waiting.get();
+        if (earlier != null && earlier.asked.equals(text)) { // The client has not heard the answer.
+            return earlier.trial.experiment().text();
         }
+        Trial trial = trial(text, List.of());
+        if (trial.experiment().hasLoop() && trial.runsScripts()) {
+            Waiting now = new Waiting(text, trial);
+            close(waiting.getAndSet(now));
+            CompletableFuture.delayedExecutor(WAITING_MINUTES, TimeUnit.MINUTES)
+                    .execute(() -> close(waiting.compareAndSet(now, null) ? now : null));
+        } else {
+            trial.close();
+        }
+        return trial.experiment().text();
+    }
+
+    private static void close(Waiting unused) {
+        if (unused != null) {
+            unused.trial.close();
+        }
+    }
+
+    /** The waiting trial if it is of this run's worker 0; else a new one. */
+    private Trial trialFor(String text, List<Integer> nodes) {
+        Waiting taken = nodes.isEmpty() ? null : waiting.getAndSet(null);
+        if (taken != null
+                && nodes.contains(0)
+                && Prolongation.hash(taken.trial.experiment().text()).equals(Prolongation.hash(text))) {
+            return taken.trial;
+        }
+        close(taken);
+        return trial(text, nodes);
+    }
+
+    /** For an interruption: the newest model of the training loop here, which is asked for once; null for none. */
+    synchronized Report.ModelFile newestModel() {
+        if (interrupted == null) {
+            interrupted = Optional.ofNullable(hosted).map(Training::newestModel);
+        }
+        return interrupted.orElse(null);
     }
 
     @Override
     public void write(String text, List<Report> reports, Path directory) throws IOException {
-        try (Trial trial = trial(text)) {
+        try (Trial trial = trial(text, List.of())) {
             Recorder recorder = new Recorder(directory, trial);
             reports.forEach(recorder);
             recorder.close("nothing was left to happen");
@@ -76,7 +137,13 @@ record ClusterProgram(boolean hosts, boolean keeps, Scripts scripts) implements 
 
     @Override
     public Program assemble(String text) {
-        Trial stateless = trial(text);
+        return assemble(text, List.of());
+    }
+
+    @Override
+    public Program assemble(String text, List<Integer> nodes) {
+        Trial stateless = trialFor(text, nodes);
+        hosted = stateless.experiment().hasLoop() ? stateless : null;
         Trial trial = keeps ? stateless.keepingLog() : stateless;
         SortedMap<String, String> contract = new TreeMap<>();
         contract.put("version", COMPUTES_AS);

@@ -1,9 +1,11 @@
 package laconic.app;
 
+import com.typesafe.config.ConfigUtil;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Catalogue;
 import laconic.experiment.Experiment;
@@ -23,7 +25,7 @@ final class ExperimentOptions {
             arity = "0..1",
             paramLabel = "FILE.conf",
             description =
-                    "An experiment file, the name of a built-in experiment, or a Python script with laconic.steps; "
+                    "An experiment file, the name of a built-in experiment, or a Python script with laconic.sync; "
                             + "by default the built-in quickstart.")
     private String file;
 
@@ -79,6 +81,13 @@ final class ExperimentOptions {
         return isScript(name) && Files.exists(path) ? ofScript(path.toAbsolutePath(), all) : Experiment.read(path, all);
     }
 
+    /** The override that gives a script these arguments. */
+    static String scriptArguments(List<String> arguments) {
+        return arguments.stream()
+                .map(ConfigUtil::quoteString)
+                .collect(Collectors.joining(",", "problem.arguments=[", "]"));
+    }
+
     static boolean isScript(String file) {
         return file.endsWith(".py");
     }
@@ -96,8 +105,8 @@ final class ExperimentOptions {
      *
      * @throws BadInputException also if only the simulator can do what it asks for
      */
-    Experiment readForActors() {
-        Experiment experiment = read();
+    Experiment readForActors(String... more) {
+        Experiment experiment = read(more);
         experiment.checkActors();
         return experiment;
     }

@@ -1,8 +1,6 @@
 package laconic.app;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.ConfigFactory;
-import java.io.IOException;
 import java.net.BindException;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
@@ -21,6 +19,7 @@ import laconic.experiment.BadInputException;
 import laconic.metrics.NodeMetrics;
 import laconic.process.Scripts;
 import laconic.report.Version;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -80,12 +79,23 @@ final class JoinCommand extends Subcommand {
     @Option(names = "--strict", description = ShowOptions.STRICT)
     private boolean strict;
 
+    /** Of this process's workers. */
+    private ClusterProgram workers;
+
+    private volatile boolean isServer;
+
     @Override
     public Integer call() throws Exception {
         if (members < 1) {
             throw new BadInputException("--members " + members + " is not allowed; it must be at least 1");
         }
         experiment.readForCluster(); // Each machine finds its own mistakes.
+        Scripts scripts = !isFile()
+                ? null
+                : Scripts.only(
+                        String.join(" ", Scripts.beside(Path.of("")).python()),
+                        Path.of(experiment.file()).getParent());
+        workers = new ClusterProgram(true, false, scripts);
         InetSocketAddress door = door();
         String address = door.getAddress().getHostAddress();
         String seed = address + ":" + door.getPort();
@@ -100,13 +110,20 @@ final class JoinCommand extends Subcommand {
             try {
                 elected.bind(door);
             } catch (BindException e) {
-                return stay(member(MemberConfig.Role.WORKER, ClientSystem.localHost(door), 0, seed));
+                return stay(member(MemberConfig.Role.WORKER, ClientSystem.localHost(door), 0, seed, scripts));
             }
-            ClusterMember hub = member(MemberConfig.Role.SERVER, address, door.getPort(), seed);
+            ClusterMember hub = member(MemberConfig.Role.SERVER, address, door.getPort(), seed, null);
             try {
-                member(MemberConfig.Role.WORKER, address, 0, seed);
-                return Main.execute(out(), err(), submission(seed));
+                ClusterMember own = member(MemberConfig.Role.WORKER, address, 0, seed, scripts);
+                CommandLine line = Main.commandLine();
+                line.getSubcommands()
+                        .get("submit")
+                        .<SubmitCommand>getCommand()
+                        .beside(address + ":" + own.port(), workers::newestModel);
+                isServer = true;
+                return Main.execute(line, out(), err(), submission(seed));
             } finally {
+                isServer = false;
                 hub.dismissAll();
                 hub.await();
             }
@@ -127,13 +144,8 @@ final class JoinCommand extends Subcommand {
         return door;
     }
 
-    private ClusterMember member(MemberConfig.Role role, String host, int port, String seed)
+    private ClusterMember member(MemberConfig.Role role, String host, int port, String seed, Scripts scripts)
             throws ClusterException, InterruptedException {
-        Scripts scripts = role == MemberConfig.Role.SERVER || !isFile()
-                ? null
-                : Scripts.only(
-                        String.join(" ", Scripts.beside(Path.of("")).python()),
-                        Path.of(experiment.file()).getParent());
         MemberConfig config = new MemberConfig(
                 role,
                 host,
@@ -146,9 +158,19 @@ final class JoinCommand extends Subcommand {
                 scripts,
                 tls != null ? AkkaSettings.tls(tls) : plaintext ? AkkaSettings.plaintext() : ConfigFactory.empty());
         ClusterMember member = ClusterMember.start(
-                config, Version.text(), new ClusterProgram(role != MemberConfig.Role.SERVER, false, scripts));
-        Runtime.getRuntime().addShutdownHook(new Thread(member::leave, "laconic-leave"));
+                config,
+                Version.text(),
+                role == MemberConfig.Role.SERVER ? new ClusterProgram(false, false, null) : workers);
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> leave(member), "laconic-leave"));
         return member;
+    }
+
+    /** After a signal. The run directory gets the newest model, so the script must write that before it is ended. */
+    private void leave(ClusterMember member) {
+        if (isServer) {
+            workers.newestModel();
+        }
+        member.leave();
     }
 
     /** Hosts workers until the server has this member leave, or is gone for too long. */
@@ -176,7 +198,7 @@ final class JoinCommand extends Subcommand {
     }
 
     /** The command line that brings the run to this cluster. */
-    private String[] submission(String cluster) throws IOException {
+    private String[] submission(String cluster) {
         List<String> words = new ArrayList<>(List.of("submit", "--cluster", cluster, "--tied"));
         words.addAll(List.of("--members", Integer.toString(members)));
         if (experiment.named()) {
@@ -186,7 +208,7 @@ final class JoinCommand extends Subcommand {
             words.addAll(List.of("--set", "workers=" + members));
         }
         if (!arguments.isEmpty()) {
-            words.addAll(List.of("--set", "problem.arguments=" + new ObjectMapper().writeValueAsString(arguments)));
+            words.addAll(List.of("--set", ExperimentOptions.scriptArguments(arguments)));
         }
         experiment.overrides().forEach(each -> words.addAll(List.of("--set", each)));
         if (tls != null) {

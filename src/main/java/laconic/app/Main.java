@@ -43,7 +43,7 @@ import picocli.CommandLine.IVersionProvider;
             "",
             "Exit codes: 0 a stop criterion was met; 1 the run diverged, or a claim, invariant",
             "or target failed, with --strict also missing nodes or a loss that rose;",
-            "2 bad input; 3 the run could not finish."
+            "2 bad input; 3 the run could not finish. A training script that fails gives its own."
         })
 public final class Main {
 
@@ -75,7 +75,12 @@ public final class Main {
 
     /** Runs one command; its exit code. */
     static int execute(PrintWriter out, PrintWriter err, String... arguments) {
-        CommandLine line = commandLine();
+        return execute(commandLine(), out, err, arguments);
+    }
+
+    /** The same with commands that the caller has prepared. */
+    static int execute(CommandLine line, PrintWriter out, PrintWriter err, String... arguments) {
+        RunCommand.findScriptArguments(line, arguments);
         line.setOut(out);
         line.setErr(err);
         line.setParameterExceptionHandler((e, given) -> {

@@ -85,7 +85,7 @@ final class Progress implements Consumer<Report> {
 
     @Override
     public synchronized void accept(Report report) {
-        if (over) {
+        if (over || report instanceof Report.Script) {
             return;
         }
         long now = System.nanoTime();
@@ -155,6 +155,9 @@ final class Progress implements Consumer<Report> {
             if (!Double.isNaN(row.gap())) {
                 text.append(String.format(Locale.ROOT, "  gap %.2e", row.gap()));
             }
+            if (round > row.round() + 1) {
+                text.append(" (round ").append(row.round()).append(')');
+            }
         }
         text.append("  ").append(Amounts.bits(approach.bits()));
         Mark here = mark(seconds);
@@ -186,9 +189,19 @@ final class Progress implements Consumer<Report> {
         return started == 0 ? 0 : seconds(System.nanoTime());
     }
 
+    /** Prints something else in place of the changing line, which then begins anew. */
+    synchronized void interrupt(Runnable print) {
+        clear();
+        print.run();
+    }
+
     /** Takes the changing line away, for good. */
     synchronized void close() {
         over = true;
+        clear();
+    }
+
+    private void clear() {
         if (line) {
             line = false;
             out.print(CLEAR);

@@ -74,7 +74,8 @@ final class Prolongation {
     }
 
     /** Of what a text says, comments apart. */
-    private static String hash(String text) {
+    /** Of an experiment's text without its comments. */
+    static String hash(String text) {
         return Experiment.hash(text.replaceAll("(?m)^\\s*#.*\\R", ""));
     }
 

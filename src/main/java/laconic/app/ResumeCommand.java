@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "resume",
         description = "Continues an interrupted run from its last saved state. The result is the same as without the "
-                + "interruption; for a training loop, if laconic.steps has its state.",
+                + "interruption; for a training loop, if state= names all that it changes.",
         mixinStandardHelpOptions = true)
 final class ResumeCommand extends Subcommand {
 

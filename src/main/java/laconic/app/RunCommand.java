@@ -1,8 +1,14 @@
 package laconic.app;
 
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
 
 /** {@code laconic run}: trains in one JVM. */
 @Command(name = "run", description = "Trains on this machine, in one process.", mixinStandardHelpOptions = true)
@@ -14,9 +20,40 @@ final class RunCommand extends Subcommand {
     @Mixin
     private OutputOptions output;
 
+    @Parameters(
+            index = "1..*",
+            paramLabel = "ARGUMENT",
+            description =
+                    "Arguments of the script: all words after it, unless all of them are options of this command. "
+                            + "After an experiment file they follow --.")
+    private List<String> arguments = new ArrayList<>();
+
+    /** Has all words after a script be the script's, as for {@code join}. Only this command's options may stand there, too. */
+    static void findScriptArguments(CommandLine line, String... words) {
+        if (words.length > 0 && words[0].equals("run") && Arrays.stream(words).anyMatch(ExperimentOptions::isScript)) {
+            RunCommand probe = new RunCommand();
+            boolean theirs;
+            try {
+                new CommandLine(probe).parseArgs(Arrays.copyOfRange(words, 1, words.length));
+                theirs = !probe.arguments.isEmpty();
+            } catch (CommandLine.ParameterException e) {
+                theirs = true;
+            }
+            line.getSubcommands().get("run").setStopAtPositional(theirs);
+        }
+    }
+
     @Override
     public Integer call() throws Exception {
         Experiment checked = experiment.readForActors();
+        if (!arguments.isEmpty()) {
+            if (!checked.hasScript()) {
+                throw new BadInputException("'" + arguments.get(0)
+                        + "' is one argument too many: this experiment has no script to take it");
+            }
+            List<String> given = arguments.subList(arguments.get(0).equals("--") ? 1 : 0, arguments.size());
+            checked = experiment.readForActors(ExperimentOptions.scriptArguments(given));
+        }
         return new Training(checked, output.folder(checked.name()), output, this).run();
     }
 }

@@ -3,8 +3,10 @@ package laconic.app;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
+import java.util.HashSet;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import laconic.experiment.Decimal;
 import laconic.experiment.Experiment;
 import laconic.experiment.Trial;
@@ -23,6 +25,8 @@ final class RunText {
     private final ShowOptions options;
     private final PrintWriter out;
     private final PrintWriter err;
+    private final Set<String> shown = new HashSet<>();
+    private boolean understood;
 
     /** @param experiment as it was asked for */
     RunText(Experiment experiment, RunFolder folder, ShowOptions options, PrintWriter out, PrintWriter err) {
@@ -49,6 +53,21 @@ final class RunText {
             out.println("  the experiment injects faults");
         }
         out.flush();
+    }
+
+    /** What a script has said during the run. With {@code --json} standard output is not for it. */
+    void show(Report.Script script) {
+        PrintWriter lines = options.json() ? err : out;
+        if (script.kind() == Report.Script.Kind.OUTPUT && script.worker() == 0) {
+            lines.print(script.text());
+        } else if (script.kind() == Report.Script.Kind.UNDERSTOOD && !understood) {
+            understood = true;
+            lines.println("  " + script.text());
+        } else if (script.kind() == Report.Script.Kind.WARNING && shown.add(script.text())) {
+            err.println("warning: " + script.text());
+        }
+        out.flush();
+        err.flush();
     }
 
     /**
@@ -90,14 +109,14 @@ final class RunText {
             boolean diverged = finished != null && finished.outcome() == Report.Outcome.DIVERGED;
             String computed = Amounts.seconds(seconds);
             out.println(end
-                    + (diverged ? " in " : " after " + row.round() + " rounds in ")
+                    + (diverged ? " in " : " after " + Math.max(row.round(), recorder.modelRound()) + " rounds in ")
                     + (virtual ? Amounts.seconds(row.get(Column.TIME_S)) + " of virtual time, computed in " : "")
                     + computed
                     + (diverged ? stepHint(row) : missed(finished, row)));
             out.println((Double.isNaN(row.loss()) && !diverged
                             ? "  loss unknown"
                             : String.format(Locale.ROOT, "  loss %.10g", row.loss()))
-                    + (diverged ? " at the last evaluation" : "")
+                    + (diverged || row.round() < recorder.modelRound() ? " at the last evaluation" : "")
                     + (Double.isNaN(row.gap()) ? "" : String.format(Locale.ROOT, ", gap %.3g", row.gap()))
                     + (Double.isNaN(row.get(Column.ACCURACY))
                             ? ""
@@ -133,7 +152,13 @@ final class RunText {
     }
 
     private void warn(Recorder recorder) {
-        recorder.unsaid().forEach(each -> err.println("warning: " + each.text()));
+        recorder.unsaid().stream()
+                .filter(each -> !shown.contains(each.text()))
+                .forEach(each -> err.println("warning: " + each.text()));
+        if (!shown.isEmpty()) {
+            err.println(shown.size() + (shown.size() == 1 ? " warning" : " warnings")
+                    + " during the run: see above, or " + folder.file("summary.json"));
+        }
         err.flush();
     }
 }

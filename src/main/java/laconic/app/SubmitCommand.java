@@ -5,10 +5,12 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import laconic.cluster.client.ClusterSubmission;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import laconic.experiment.Trial;
+import laconic.node.Report;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -49,6 +51,21 @@ final class SubmitCommand extends Subcommand {
     @Mixin
     private ClientOptions client;
 
+    /** The member that is to host worker 0, as host:port; empty for any. */
+    private String first = "";
+
+    private Supplier<Report.ModelFile> newestModel = () -> null;
+
+    /**
+     * For a command that is also a member: rank 0 runs on this machine.
+     *
+     * @param newest gives the newest model here after an interruption; null for none
+     */
+    void beside(String member, Supplier<Report.ModelFile> newest) {
+        first = member;
+        newestModel = newest;
+    }
+
     @Override
     public Integer call() throws Exception {
         if (members != null && members < 1) {
@@ -66,14 +83,16 @@ final class SubmitCommand extends Subcommand {
         Consumer<String> notices = Progress.notices(output.quiet(), err());
         if (checked.needsScript()) {
             notices.accept("asking a member for the script's model; one must join within a minute");
-            String resolved = ClusterSubmission.resolve(cluster, client.client(), checked.textForScript(), notices);
-            checked = Experiment.parse(resolved, "the member's answer", Path.of(""), List.of());
+            ClusterSubmission.Resolved resolved =
+                    ClusterSubmission.resolve(cluster, client.client(), checked.textForScript(), first, notices);
+            checked = Experiment.parse(resolved.text(), "the member's answer", Path.of(""), List.of());
+            first = resolved.member();
         }
         if (detach) {
             return detached(checked, notices);
         }
         return new Training(checked, output.folder(checked.name()), output, this)
-                .onCluster(cluster, trial -> submit(trial, notices));
+                .onCluster(cluster, trial -> submit(trial, notices), newestModel);
     }
 
     private ClusterSubmission submit(Trial trial, Consumer<String> notices) throws Exception {
@@ -86,6 +105,7 @@ final class SubmitCommand extends Subcommand {
                 members == null ? 0 : members,
                 trial.experiment().text(),
                 tied,
+                trial.experiment().hasLoop() ? first : "",
                 notices);
     }
 

@@ -6,8 +6,10 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import laconic.cluster.client.ClusterSubmission;
 import laconic.cluster.host.EmbeddedRun;
 import laconic.cluster.host.Mishaps;
@@ -31,6 +33,9 @@ final class Training {
     /** For the round that is under way when the run is interrupted. */
     private static final int PATIENCE_SECONDS = 5;
 
+    /** For a training loop to end its round and write the model. */
+    private static final int MODEL_SECONDS = 10;
+
     private final Experiment experiment;
     private final RunFolder folder;
     private final ShowOptions options;
@@ -41,6 +46,7 @@ final class Training {
     private volatile Progress progress;
     private volatile Checkpoint kept;
     private volatile boolean interrupted;
+    private volatile Supplier<Report.ModelFile> newestModel = () -> null;
 
     Training(Experiment experiment, RunFolder folder, ShowOptions options, Subcommand command) {
         this.experiment = experiment;
@@ -90,8 +96,10 @@ final class Training {
      * Follows a run on a cluster to the end; what {@link #resumeOnCluster} needs stays until then.
      *
      * @param cluster a member, as host:port
+     * @param newest gives the newest model after an interruption; null for none
      */
-    int onCluster(String cluster, Reaching how) throws Exception {
+    int onCluster(String cluster, Reaching how, Supplier<Report.ModelFile> newest) throws Exception {
+        newestModel = newest;
         return interruptible(() -> {
             Trial trial = trial(null);
             ClusterSubmission run;
@@ -135,7 +143,11 @@ final class Training {
             int code = run(trial, begun, (assembled, reports) -> run.follow(reports), false);
             Report.Finished end = recorder.finished();
             // A run that has come to its end has a model; a server that cannot go on with one has none to show.
-            if (end != null && end.outcome() == Report.Outcome.FAILED && end.model().length == 0 && !end.cancelled()) {
+            if (end != null
+                    && end.outcome() == Report.Outcome.FAILED
+                    && end.model().length == 0
+                    && !end.cancelled()
+                    && recorder.scriptExitCode() == 0) {
                 sayHowToGoOn("the server keeps the run's state; once the cause is fixed, laconic resume "
                         + folder.path() + " continues the run");
             } else if (end != null) {
@@ -260,6 +272,9 @@ final class Training {
     /** @param virtual whether the host's clock is no real one */
     private int run(Trial trial, Recorder begun, Host host, boolean virtual) throws Exception {
         recorder = begun;
+        if (trial.runsScripts()) {
+            newestModel = () -> newestModel(trial);
+        }
         if (options.tensorBoard()) {
             recorder.recordEvents();
         }
@@ -268,7 +283,8 @@ final class Training {
         if (!options.quiet()) {
             text.introduce(trial);
         }
-        Consumer<Report> shown = options.hidesProgress() ? recorder : recorder.andThen(progress);
+        Consumer<Report> shown =
+                options.hidesProgress() ? recorder : recorder.andThen(progress).andThen(this::show);
         String why = "nothing was left to happen";
         try {
             try {
@@ -278,6 +294,9 @@ final class Training {
                 throw e;
             } finally {
                 progress.close();
+                if (interrupted) {
+                    recorder.interrupt(newestModel);
+                }
                 recorder.close(why);
             }
         } catch (IOException | UncheckedIOException e) {
@@ -290,8 +309,23 @@ final class Training {
                     e);
         }
         text.conclude(recorder, progress.seconds(), virtual);
-        int code = Exit.of(recorder.finished());
+        int code = recorder.scriptExitCode() == 0 ? Exit.of(recorder.finished()) : recorder.scriptExitCode();
         return code == Exit.DONE && options.strict() && recorder.suffered() ? Exit.FAILED : code;
+    }
+
+    /** Prints what rank 0 prints, and what Laconic has to say of the scripts. */
+    private void show(Report report) {
+        if (report instanceof Report.Script script) {
+            progress.interrupt(() -> text.show(script));
+        }
+    }
+
+    /** The newest model of a training loop on this machine; null if there is none in time. */
+    static Report.ModelFile newestModel(Trial trial) {
+        return trial.newestModel(0)
+                .completeOnTimeout(null, MODEL_SECONDS, TimeUnit.SECONDS)
+                .exceptionally(e -> null)
+                .join();
     }
 
     /** What has a round wait for answers, as a sentence goes on. */
@@ -318,7 +352,7 @@ final class Training {
             kept.awaitNext(PATIENCE_SECONDS);
         }
         try {
-            recorder.close("interrupted");
+            recorder.interrupt(newestModel);
         } catch (IOException e) {
             System.err.println("laconic: what was recorded could not be completed: " + e);
         }

@@ -275,6 +275,11 @@ public final class Experiment {
         return problem().name().equals(ProcessProblem.NAME);
     }
 
+    /** Whether its script has a training loop, which is known once the script has been started. */
+    public boolean hasLoop() {
+        return hasScript() && Boolean.TRUE.equals(problem().settings().get(ProcessProblem.LOOP));
+    }
+
     /** Scripts that its user may run on this machine: those beside the file. */
     public Scripts scripts() {
         return Scripts.beside(directory);

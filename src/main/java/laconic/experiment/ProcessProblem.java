@@ -6,14 +6,19 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import laconic.compress.Compressor;
 import laconic.math.SeededRandomness;
 import laconic.math.Vectors;
+import laconic.node.Node;
+import laconic.node.Plan;
+import laconic.node.Report;
 import laconic.objective.Layer;
 import laconic.objective.Problem;
 import laconic.objective.RemoteObjective;
+import laconic.process.LoopNode;
 import laconic.process.Model;
 import laconic.process.ModelLooks;
 import laconic.process.ModelProcess;
@@ -31,7 +36,7 @@ final class ProcessProblem implements AutoCloseable {
     private static final Key<String> SCRIPT = Key.required(
             "script",
             Kind.text("the name of a script, such as train.py", "\\S(.*\\S)?"),
-            "script with a loop over laconic.steps(…), or with laconic.serve(…) at its end; or the socket of "
+            "script with laconic.sync, laconic.steps or laconic.serve; or the socket of "
                     + "a running one. On a cluster: in the members' process.scripts");
     private static final Key<List<String>> ARGUMENTS = Key.of(
             "arguments",
@@ -60,6 +65,11 @@ final class ProcessProblem implements AutoCloseable {
             Kind.listOf(Kind.text("a name and a size, such as \"fc.weight 10x64\"", "\\S+ [0-9]+x[0-9]+")),
             "the model's layers; the script defines them, run directories contain them");
 
+    static final Key<Boolean> LOOP = Key.optional(
+            "loop",
+            Kind.flag(),
+            "whether the script has a training loop; the script defines it, run directories contain it");
+
     static final Entry<Problems.Builder> ENTRY = new Entry<>(
             NAME,
             "a model of one's own",
@@ -75,6 +85,7 @@ final class ProcessProblem implements AutoCloseable {
                     WEIGHT_DECAY,
                     LOOK_ROWS,
                     LAYERS,
+                    LOOP,
                     SampleKeys.DATA_DIGEST),
             "script = train.py",
             ProcessProblem::make);
@@ -116,12 +127,22 @@ final class ProcessProblem implements AutoCloseable {
             Model model = processes.begun().join();
             String name =
                     given.scripts().closed() ? s.get(SCRIPT) : script.file().toString();
+            // A cluster's run that a release without this key has begun has a hub that cannot talk to loops.
+            boolean earlier = given.scripts().closed() && s.get(LAYERS) != null && s.get(LOOP) == null;
+            boolean loop = model.loop() && !earlier;
+            String digest = digest(model, model.start());
+            String said = s.get(SampleKeys.DATA_DIGEST);
+            if (loop && !given.scripts().workers().isEmpty() && said != null && !said.equals(digest)) {
+                processes.lacksStart(start -> digest(model, start).equals(said));
+                digest = said;
+            }
             Settings found = s.with(SCRIPT, name, null)
+                    .with(LOOP, loop ? true : null, null)
                     .with(
                             LAYERS,
                             model.layers().stream().map(ProcessProblem::text).toList(),
                             null)
-                    .with(SampleKeys.DATA_DIGEST, digest(model), about(model));
+                    .with(SampleKeys.DATA_DIGEST, digest, about(model));
             check(SampleKeys.DATA_DIGEST, s, found);
             check(LAYERS, s, found);
             if (model.loop() && s.given(SampleKeys.WEIGHTS)) {
@@ -146,7 +167,12 @@ final class ProcessProblem implements AutoCloseable {
                 given.seed(), given.workers(), s.get(SPLIT), s.get(SampleKeys.DIRICHLET_ALPHA), given.localSteps() > 0);
         Long most = s.get(PROCESSES);
         try {
-            return new ModelProcesses(script, setup, most == null ? 0 : most.intValue(), ModelProcess.PATIENCE);
+            return new ModelProcesses(
+                    script,
+                    setup,
+                    most == null ? 0 : most.intValue(),
+                    ModelProcess.PATIENCE,
+                    given.scripts().workers());
         } catch (IOException e) {
             throw s.place(SCRIPT).refuse("= " + s.get(SCRIPT) + " cannot be run: " + e);
         }
@@ -179,8 +205,8 @@ final class ProcessProblem implements AutoCloseable {
     }
 
     /** Equal where members have the same model with the same start, and the same data. */
-    private static String digest(Model model) {
-        long start = Vectors.digest(doubles(model.start()));
+    private static String digest(Model model, float[] x) {
+        long start = Vectors.digest(doubles(x));
         return HexFormat.of().toHexDigits(SeededRandomness.mix(start) + HexFormat.fromHexDigitsToLong(model.digest()));
     }
 
@@ -253,6 +279,16 @@ final class ProcessProblem implements AutoCloseable {
 
     WorkerModel worker(int number) {
         return new WorkerModel(processes, looks, number, localSteps, weightDecay);
+    }
+
+    /** A worker's node with what its training loop needs besides the rounds. */
+    Node loop(Node node, int number, Plan plan, LoopNode.Terms terms) {
+        return new LoopNode(node, processes, number, plan, terms);
+    }
+
+    /** As {@link ModelProcesses#newestModel}. */
+    CompletableFuture<Report.ModelFile> newestModel(long after) {
+        return processes.newestModel(after);
     }
 
     /** Whether the script's training loop is over by itself, as after some epochs. */

@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.OptionalDouble;
 import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -22,6 +23,7 @@ import laconic.node.Looks;
 import laconic.node.Node;
 import laconic.node.Plan;
 import laconic.node.Processes;
+import laconic.node.Report;
 import laconic.node.Retry;
 import laconic.node.Schedule;
 import laconic.node.SeenNode;
@@ -40,6 +42,8 @@ import laconic.node.server.Slices;
 import laconic.node.server.WorkerNode;
 import laconic.objective.Layer;
 import laconic.objective.Problem;
+import laconic.process.LoopHub;
+import laconic.process.LoopNode;
 import laconic.process.Scripts;
 import laconic.topology.Mixing;
 import laconic.topology.MixingMatrix;
@@ -320,6 +324,21 @@ public final class Trial implements Processes {
 
     @Override
     public Node start(int number, long process, boolean returning, UnaryOperator<Gradients> watch) {
+        Node node = node(number, process, returning, watch);
+        if (!experiment.hasLoop()) {
+            return node;
+        }
+        boolean sampled = experiment.participation().fraction() < 1;
+        return number == n()
+                ? new LoopHub(node, plan(), process)
+                : elsewhere.loop(
+                        node,
+                        number,
+                        plan(),
+                        new LoopNode.Terms(process, returning, sampled, durability.keeps() && keepsEnd()));
+    }
+
+    private Node node(int number, long process, boolean returning, UnaryOperator<Gradients> watch) {
         if (number < n()) {
             Gradients own = own(number);
             Gradients data = watch.apply(weighed(number, own));
@@ -391,6 +410,16 @@ public final class Trial implements Processes {
                     own.accuracy().map(test -> test.further(x)).orElse(Collections.emptySortedMap());
             return new Evaluator.Evaluation(loss, Vectors.squaredNorm(gradient), accuracy, further);
         };
+    }
+
+    /** Whether the scripts run on this machine. */
+    public boolean runsScripts() {
+        return elsewhere != null;
+    }
+
+    /** A file of the newest model that a training loop on this machine has; null where none is of a round after this one. */
+    public CompletableFuture<Report.ModelFile> newestModel(long after) {
+        return elsewhere == null ? CompletableFuture.completedFuture(null) : elsewhere.newestModel(after);
     }
 
     @Override

@@ -46,7 +46,10 @@ public final class FrameCodec {
         UNSEEN,
         MODEL_FILE,
         WORKING,
-        PART
+        PART,
+        CALL,
+        REPLY,
+        SCRIPT
     }
 
     /** A decoded frame: a message or a report, the other is null. */
@@ -132,6 +135,14 @@ public final class FrameCodec {
             ReportFrames.row(part.counts(), out);
         } else if (message instanceof Message.Unseen unseen) {
             start(out, Kind.UNSEEN, from).varint(unseen.round()).text(unseen.why());
+        } else if (message instanceof Message.Call call) {
+            start(out, Kind.CALL, from).fixed64(call.id()).varint(call.peer());
+            out.text(call.topic()).blob(call.argument()).varint(call.offset());
+        } else if (message instanceof Message.Reply reply) {
+            start(out, Kind.REPLY, from).fixed64(reply.id()).varint(reply.peer());
+            out.varint((long) reply.length() - Message.Reply.PENDING)
+                    .varint(reply.offset())
+                    .blob(reply.piece());
         } else {
             throw new IllegalArgumentException("no frame for " + message);
         }
@@ -151,6 +162,9 @@ public final class FrameCodec {
             start(out, Kind.MODEL_FILE, from).varint(model.round()).blob(model.file());
         } else if (report instanceof Report.Finished finished) {
             ReportFrames.finished(finished, start(out, Kind.FINISHED, from));
+        } else if (report instanceof Report.Script script) {
+            start(out, Kind.SCRIPT, from).varint(script.kind().ordinal()).varint(script.worker());
+            out.varint(script.round()).varint(script.code()).text(script.text());
         } else {
             throw new IllegalArgumentException("no frame for " + report);
         }
@@ -219,6 +233,25 @@ public final class FrameCodec {
             case SIGHT -> message(from, ReportFrames.sight(in));
             case UNSEEN -> message(from, new Message.Unseen(in.varint(), in.text()));
             case PART -> message(from, new Message.Part(in.varint(), in.vector(), ReportFrames.row(in)));
+            case CALL -> message(from, new Message.Call(in.fixed64(), in.number(), in.text(), in.blob(), in.number()));
+            case REPLY ->
+                message(
+                        from,
+                        new Message.Reply(
+                                in.fixed64(),
+                                in.number(),
+                                in.number() + Message.Reply.PENDING,
+                                in.number(),
+                                in.blob()));
+            case SCRIPT ->
+                report(
+                        from,
+                        new Report.Script(
+                                in.choice(Report.Script.Kind.values()),
+                                in.number(),
+                                in.varint(),
+                                in.number(),
+                                in.text()));
             case MODEL_FILE -> report(from, new Report.ModelFile(in.varint(), in.blob()));
             case ROUND_CLOSED -> report(from, ReportFrames.closed(in));
             case EVALUATED -> report(from, new Report.Evaluated(ReportFrames.row(in)));

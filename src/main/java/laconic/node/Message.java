@@ -336,4 +336,59 @@ public sealed interface Message {
 
     /** Node to hub: I cannot measure anything there. */
     record Unseen(long round, String why) implements Message {}
+
+    /**
+     * Between the nodes of a run with training loops: a remote call. The hub passes one between two workers on.
+     *
+     * @param id chosen by the caller; a retry has the same
+     * @param peer on the way to the hub the callee, on the way from it the caller
+     * @param offset from which the result is wanted
+     */
+    record Call(long id, int peer, String topic, byte[] argument, int offset) implements Message {
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Call that
+                    && id == that.id
+                    && peer == that.peer
+                    && topic.equals(that.topic)
+                    && Arrays.equals(argument, that.argument)
+                    && offset == that.offset;
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * Long.hashCode(id) + offset;
+        }
+    }
+
+    /**
+     * A piece of the result of a {@link Call}.
+     *
+     * @param peer on the way to the hub the caller, on the way from it the callee
+     * @param length of the whole result, {@link #NONE} or {@link #PENDING}
+     */
+    record Reply(long id, int peer, int length, int offset, byte[] piece) implements Message {
+
+        /** There is no result. */
+        public static final int NONE = -1;
+
+        /** The callee is still computing it. */
+        public static final int PENDING = -2;
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Reply that
+                    && id == that.id
+                    && peer == that.peer
+                    && length == that.length
+                    && offset == that.offset
+                    && Arrays.equals(piece, that.piece);
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * Long.hashCode(id) + offset;
+        }
+    }
 }

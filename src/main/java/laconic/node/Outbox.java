@@ -24,6 +24,11 @@ public interface Outbox {
      */
     void wakeOnNews(News of, Timer timer);
 
+    /** Returns what any thread may run to ask for {@link Node#onTimer}. In virtual time that has no effect. */
+    default Runnable alarm(Timer timer) {
+        return () -> {};
+    }
+
     /** Tells the host what happened. */
     void report(Report report);
 

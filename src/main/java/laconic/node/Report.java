@@ -128,6 +128,26 @@ public sealed interface Report {
     }
 
     /**
+     * Something that a worker's script has said or done.
+     *
+     * @param round how many rounds were done
+     * @param code the exit code of {@link Kind#EXIT}; else 0
+     */
+    record Script(Kind kind, int worker, long round, int code, String text) implements Report {
+
+        public enum Kind {
+            /** Lines that it has printed. */
+            OUTPUT,
+            /** What Laconic has understood of its training loop. */
+            UNDERSTOOD,
+            /** What the reader of the result must know. */
+            WARNING,
+            /** It has failed, once or for good. */
+            EXIT
+        }
+    }
+
+    /**
      * The run ended.
      *
      * @param model the method's final model, shape (d)

@@ -22,6 +22,8 @@ public record Timer(Cause cause, long number) {
         /** What the model looks like may be known, or nobody has said it for long. */
         LOOK,
         /** To see what the model looks like takes long: the hub is to hear so. */
-        LOOKING
+        LOOKING,
+        /** A training loop has something to send, or a call of its is to be repeated. */
+        CALL
     }
 }

@@ -8,25 +8,28 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 
 /**
  * Starts the processes of one script, each in its place.
  *
+ * @param workers of this machine; empty for all, or where that is not known yet
  * @param states where loops save what they need from their past
  */
-record Crew(Script script, Setup setup, Duration patience, Path states) {
+record Crew(Script script, Setup setup, Duration patience, List<Integer> workers, Path states) {
 
     /** Of this machine, or of the container. What is free at the moment would make runs differ. */
     static final long MEMORY =
             ((OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean()).getTotalMemorySize();
 
-    Crew(Script script, Setup setup, Duration patience) {
+    Crew(Script script, Setup setup, Duration patience, List<Integer> workers) {
         this(
                 script,
                 setup,
                 patience,
+                workers,
                 script.output() == null
                         ? Path.of(System.getProperty("java.io.tmpdir"), "laconic-" + UUID.randomUUID())
                         : script.output().getParent());
@@ -37,12 +40,18 @@ record Crew(Script script, Setup setup, Duration patience, Path states) {
         return Files.isRegularFile(script.file());
     }
 
-    /** The one that says what the model is. A loop may be that of worker 0. */
+    /** The one that says what the model is. A training loop is that of this machine's first worker. */
     ModelProcess first() throws IOException {
         if (!starts()) {
             return ModelProcess.attach(script.file(), setup, patience);
         }
-        return script.seemsToLoop() ? loop(0, new Place(0, setup.workers())) : serving(new Place(0, 1));
+        Place place = new Place(0, workers.isEmpty() ? setup.workers() : workers.size());
+        return firstLoop() < 0 ? serving(new Place(0, 1)) : loop(firstLoop(), place, null);
+    }
+
+    /** The worker whose training loop the {@link #first} process is; -1 if it is started to serve. */
+    int firstLoop() {
+        return !setup.steps() || script.seemsToServe() ? -1 : workers.isEmpty() ? 0 : workers.get(0);
     }
 
     /** One more that serves the model. */
@@ -54,14 +63,13 @@ record Crew(Script script, Setup setup, Duration patience, Path states) {
      * The one that has a worker's loop. What it prints has a file of its own, and so has what it saves.
      *
      * @param place among the workers of this machine
+     * @param model that it must have; null for the first process
      */
-    ModelProcess loop(int worker, Place place) throws IOException {
-        Map<String, String> variables = new HashMap<>(place.environment());
-        variables.put("RANK", Integer.toString(worker));
-        variables.put("WORLD_SIZE", Integer.toString(setup.workers()));
-        // A process that sees one accelerator finds it as number 0.
-        boolean sees = variables.containsKey(Place.VISIBLE);
-        variables.put("LOCAL_RANK", Integer.toString(sees ? 0 : place.number()));
+    ModelProcess loop(int worker, Place place, Model model) throws IOException {
+        Map<String, String> variables = new HashMap<>(place.loopEnvironment());
+        variables.put(Script.RANK, Integer.toString(worker));
+        variables.put("LACONIC_WORKERS", Integer.toString(setup.workers()));
+        variables.put("LACONIC_SEED", Long.toString(setup.seed()));
         variables.put(
                 "LACONIC_LOOP_STATE",
                 states.resolve("worker-" + worker + ".state").toString());
@@ -70,7 +78,7 @@ record Crew(Script script, Setup setup, Duration patience, Path states) {
             String name = output.getFileName().toString();
             output = output.resolveSibling(name.replaceFirst("(\\.[^.]*)?$", "-" + worker + "$1"));
         }
-        return ModelProcess.start(script.with(variables).printingTo(output), setup, patience);
+        return ModelProcess.startLoop(script.with(variables).printingTo(output), setup, patience, model);
     }
 
     /**

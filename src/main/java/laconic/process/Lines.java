@@ -11,55 +11,69 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** The channel to one process: a line of JSON for each question and for each answer. */
+/** The channel to one process: a line of JSON for each question and for each answer. A line's field {@code bytes} announces bytes after it. */
 final class Lines implements Closeable {
 
+    /** A line, and the bytes after it. */
+    record Line(JsonNode fields, byte[] bytes) {}
+
+    /** Takes the lines that come before an answer. */
+    @FunctionalInterface
+    interface Listener {
+
+        /** Returns the reply where the process waits for one, else null. */
+        byte[] hears(Line line, Lines lines) throws IOException, GoneException;
+    }
+
+    static final byte[] NO_BYTES = {};
+
+    private static final int WRITE_BYTES = 1 << 18;
     private static final ObjectMapper JSON = JsonMapper.builder()
             .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS) // a loss may be NaN
             .build();
 
-    private static final Logger LOG = LoggerFactory.getLogger("laconic.process");
-
     private final SocketChannel channel;
     private final Origin origin;
     private final Patience patience;
-    private final ByteBuffer arrived = ByteBuffer.allocate(1 << 13).limit(0);
+    private final Listener listener;
+    private final ByteBuffer arrived = ByteBuffer.allocate(1 << 16).limit(0);
 
-    Lines(SocketChannel channel, Origin origin, Patience patience) throws IOException {
+    Lines(SocketChannel channel, Origin origin, Patience patience, Listener listener) throws IOException {
         this.channel = channel;
         this.origin = origin;
         this.patience = patience;
+        this.listener = listener;
         channel.configureBlocking(false);
     }
 
     /**
      * The answer to a question.
      *
-     * @throws ProcessException if it is a sentence; the process ends then
+     * @throws ProcessException if it is an error. The process ends then, unless the error has an exit code
      */
-    JsonNode ask(Map<String, Object> question) throws GoneException {
+    Line ask(Map<String, Object> question, byte[] bytes) throws GoneException {
         try {
-            ByteBuffer line =
-                    ByteBuffer.wrap((JSON.writeValueAsString(question) + "\n").getBytes(StandardCharsets.UTF_8));
-            while (line.hasRemaining()) {
-                channel.write(line);
-            }
-            JsonNode answer = next();
-            while (answer.has("progress")) {
-                if (answer.has("note")) {
-                    LOG.warn("{}: {}", origin, answer.get("note").textValue());
+            write(question, bytes);
+            Line answer = next();
+            while (answer.fields.has("progress")) {
+                byte[] reply = listener.hears(answer, this);
+                if (reply != null) {
+                    write(Map.of(), reply);
                 }
                 answer = next();
             }
-            if (answer.has("error")) {
-                channel.close();
-                origin.end(false);
-                throw new ProcessException(origin + ": " + answer.get("error").textValue(), origin.output());
+            if (answer.fields.has("error")) {
+                int code = answer.fields.path("code").asInt();
+                if (code == 0) {
+                    channel.close();
+                    origin.end(false);
+                }
+                throw new ProcessException(
+                        origin + ": " + answer.fields.get("error").textValue(), origin.output(), code);
             }
             return answer;
         } catch (IOException e) { // as when it was killed between two questions
@@ -67,18 +81,49 @@ final class Lines implements Closeable {
         }
     }
 
-    private JsonNode next() throws IOException, GoneException {
+    private void write(Map<String, Object> fields, byte[] bytes) throws IOException, GoneException {
+        Map<String, Object> all = new LinkedHashMap<>(fields);
+        if (bytes.length > 0) {
+            all.put("bytes", bytes.length);
+        }
+        write((JSON.writeValueAsString(all) + "\n").getBytes(StandardCharsets.UTF_8));
+        write(bytes);
+        patience.watch(channel, SelectionKey.OP_READ);
+    }
+
+    /** In pieces: the JDK copies all that it is given before each attempt. */
+    private void write(byte[] bytes) throws IOException, GoneException {
+        for (int at = 0; at < bytes.length; ) {
+            int count = channel.write(ByteBuffer.wrap(bytes, at, Math.min(WRITE_BYTES, bytes.length - at)));
+            if (count == 0) {
+                patience.await(channel, SelectionKey.OP_WRITE, origin);
+            }
+            at += count;
+        }
+    }
+
+    private Line next() throws IOException, GoneException {
         long asked = System.nanoTime();
         ByteArrayOutputStream line = new ByteArrayOutputStream();
-        while (true) {
-            while (arrived.hasRemaining()) {
-                byte next = arrived.get();
-                if (next == '\n') {
-                    patience.answered(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - asked));
-                    return JSON.readTree(line.toByteArray());
-                }
-                line.write(next);
-            }
+        for (byte next = filled().get(); next != '\n'; next = filled().get()) {
+            line.write(next);
+        }
+        patience.answered(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - asked));
+        JsonNode fields = JSON.readTree(line.toByteArray());
+        // An answer may have a measurement of this name, which is no whole number.
+        byte[] bytes =
+                new byte[fields.path("bytes").isInt() ? fields.get("bytes").intValue() : 0];
+        for (int at = 0; at < bytes.length; ) {
+            int count = Math.min(filled().remaining(), bytes.length - at);
+            arrived.get(bytes, at, count);
+            at += count;
+        }
+        return new Line(fields, bytes);
+    }
+
+    /** The buffer, with at least one byte. */
+    private ByteBuffer filled() throws IOException, GoneException {
+        while (!arrived.hasRemaining()) {
             int count = channel.read(arrived.clear());
             arrived.flip();
             if (count < 0) {
@@ -88,6 +133,7 @@ final class Lines implements Closeable {
                 patience.await(channel, SelectionKey.OP_READ, origin);
             }
         }
+        return arrived;
     }
 
     boolean isOpen() {

@@ -1,58 +1,83 @@
 package laconic.process;
 
 import java.io.IOException;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 
-/** One process for each worker, because a training loop has a past: its optimiser's moments, its place in the data. */
+/** One process for each worker, because a training loop has a past: its optimizer's moments, its place in the data. */
 final class LoopProcesses implements ModelProcesses.Kind {
 
+    /** For waiting until a process has exited. */
+    static final Executor THREADS = task -> daemon(task).start();
+
+    private static final long FORWARD_MILLIS = 200;
+
     private final Crew crew;
-    private final SortedSet<Integer> workers;
-    private final Map<Integer, ModelProcess> loops = new HashMap<>();
+    private final Map<Integer, Loop> loops = new ConcurrentSkipListMap<>();
+    private final ScheduledExecutorService forwarder =
+            Executors.newSingleThreadScheduledExecutor(LoopProcesses::daemon);
 
     /**
+     * Starts the processes of all workers at once.
+     *
      * @param first which stays if it is that of one of these workers
      * @param workers of this JVM
      */
     LoopProcesses(Crew crew, ModelProcess first, SortedSet<Integer> workers) throws IOException {
         this.crew = crew;
-        this.workers = workers;
-        if (!crew.starts()) {
-            if (workers.size() > 1) {
-                throw new IOException("the process at " + crew.script().file()
-                        + " has a loop of its own, which is one worker's, and this machine has " + workers.size()
-                        + " workers: name the script in its place");
-            }
-            loops.put(workers.first(), first);
-        } else if (crew.script().seemsToLoop() && workers.contains(0)) {
-            first.share(place(0).threads());
-            loops.put(0, first);
-        } else {
-            CompletableFuture.runAsync(first::close);
+        if (!crew.starts() && workers.size() > 1) {
+            throw new IOException("the process at " + crew.script().file()
+                    + " has a loop of its own, which is one worker's, and this machine has " + workers.size()
+                    + " workers: name the script in its place");
         }
+        Model model = first.begun().join();
+        int firstWorker = !crew.starts() ? workers.first() : crew.firstLoop();
+        if (!workers.contains(firstWorker)) {
+            first.close();
+        }
+        for (int worker : workers) {
+            Place place = new Place(workers.headSet(worker).size(), workers.size());
+            ModelProcess process = worker == firstWorker ? first : crew.loop(worker, place, model);
+            loops.put(worker, new Loop(worker, crew.setup().workers(), process, model, loops::get));
+        }
+        forwarder.scheduleWithFixedDelay(
+                () -> loops.values().forEach(Loop::forward), FORWARD_MILLIS, FORWARD_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    private Place place(int worker) {
-        return new Place(workers.headSet(worker).size(), workers.size());
+    private static Thread daemon(Runnable task) {
+        Thread thread = new Thread(task, "laconic-loops");
+        thread.setDaemon(true);
+        return thread;
+    }
+
+    Loop loop(int worker) {
+        return loops.get(worker);
+    }
+
+    Iterable<Loop> loops() {
+        return loops.values();
     }
 
     @Override
-    public ModelProcess of(int worker) throws IOException {
-        ModelProcess loop = loops.get(worker);
-        if (loop == null) {
-            loop = crew.loop(worker, place(worker));
-            loops.put(worker, loop);
-        }
-        return loop;
+    public CompletableFuture<Map<String, Double>> ask(
+            int worker, Question question, float[] x, float[] state, float[] into) {
+        return loop(worker).ask(question, x, state, into);
+    }
+
+    @Override
+    public CompletableFuture<byte[]> buffers(int worker, long round) {
+        return loop(worker).mean(round, false);
     }
 
     @Override
     public CompletableFuture<Void> keep(int worker) {
-        ModelProcess loop = crew.starts() ? loops.get(worker) : null;
-        return loop == null ? CompletableFuture.completedFuture(null) : loop.keep();
+        return crew.starts() ? loop(worker).process().keep() : CompletableFuture.completedFuture(null);
     }
 
     @Override
@@ -60,11 +85,17 @@ final class LoopProcesses implements ModelProcesses.Kind {
         // What they know would be lost.
     }
 
+    /** A script that the hub has not ended is interrupted. A hub of release 467f363 ends none, so there each gets the last model. */
     @Override
     public void close(float[] last) {
-        CompletableFuture<?>[] released =
-                loops.values().stream().map(loop -> loop.release(last)).toArray(CompletableFuture[]::new);
-        CompletableFuture.allOf(released).handle((done, e) -> done).join();
-        loops.values().forEach(ModelProcess::close);
+        forwarder.shutdown();
+        CompletableFuture<?>[] closed = loops.values().stream()
+                .map(loop -> (loop.hasNode() || last == null && !loop.hasTrained()
+                                ? CompletableFuture.<Void>completedFuture(null)
+                                : loop.process().release(last, Lines.NO_BYTES))
+                        .handleAsync((done, e) -> loop.abort("").join(), THREADS))
+                .toArray(CompletableFuture[]::new);
+        CompletableFuture.allOf(closed).join();
+        loops.values().forEach(loop -> loop.process().closeOutput());
     }
 }

@@ -49,6 +49,32 @@ public record Model(
         return x;
     }
 
+    /** x⁰ + z. */
+    float[] at(float[] z) {
+        double[] wide = new double[z.length];
+        for (int j = 0; j < z.length; j++) {
+            wide[j] = z[j];
+        }
+        return at(wide, new float[z.length]);
+    }
+
+    /** The first layer in which another process's model differs, in words; null where all are the same. */
+    String difference(Model other) {
+        for (int k = 0; k < Math.max(layers.size(), other.layers.size()); k++) {
+            if (!layer(k).equals(other.layer(k))) {
+                return "it trains " + other.layer(k) + " where the first process trains " + layer(k);
+            }
+        }
+        return null;
+    }
+
+    private String layer(int k) {
+        return k < layers.size()
+                ? layers.get(k).name() + " (" + layers.get(k).rows() + "x"
+                        + layers.get(k).cols() + ")"
+                : "nothing more";
+    }
+
     /** What a process answered to its first question. */
     static Model of(JsonNode begun, SharedVectors vectors) {
         List<Layer> layers = new ArrayList<>();

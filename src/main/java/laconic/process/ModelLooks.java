@@ -62,20 +62,11 @@ public final class ModelLooks {
 
     /** Begins with the answer to a look, which concerns x and the state of a worker's; its process answers. */
     Looks.Pending at(int worker, Message.Look look, float[] state) {
-        double[] z = new double[look.x().length];
-        for (int j = 0; j < z.length; j++) {
-            z[j] = look.x()[j];
-        }
-        float[] x = model.at(z, new float[z.length]);
-        processes.sees(x);
-        CompletableFuture<Map<String, Double>> train = measure(worker, Question.Look.Part.TRAIN, x, state);
-        CompletableFuture<Map<String, Double>> test =
-                model.test() == 0 ? train : measure(worker, Question.Look.Part.TEST, x, state);
-        CompletableFuture<Map<String, Double>> own = ofPeers();
-        CompletableFuture<Message> answer = CompletableFuture.allOf(train, test, own)
-                .thenApply(done -> evaluation(train.join(), test.join(), own.join()))
-                .thenCombine(
-                        exported(worker, x, state), (at, file) -> (Message) new Message.Sight(look.round(), at, file))
+        long round = look.round() < 0 ? ~look.round() : look.round();
+        CompletableFuture<Message> answer = processes
+                .start(worker)
+                .thenCompose(started -> processes.buffers(worker, round))
+                .thenCompose(buffers -> sight(worker, look, state, buffers))
                 .exceptionally(e -> new Message.Unseen(look.round(), cause(e).getMessage()));
         return new Looks.Pending() {
             @Override
@@ -95,13 +86,31 @@ public final class ModelLooks {
         };
     }
 
+    private CompletableFuture<Message> sight(int worker, Message.Look look, float[] state, byte[] buffers) {
+        float[] x = model.at(look.x());
+        processes.sees(x);
+        Asker asker = question -> processes.ask(worker, new Question.WithBuffers(question, buffers), x, state, NONE);
+        CompletableFuture<Map<String, Double>> train = asker.ask(look(Question.Look.Part.TRAIN));
+        CompletableFuture<Map<String, Double>> test =
+                model.test() == 0 ? train : asker.ask(look(Question.Look.Part.TEST));
+        CompletableFuture<Map<String, Double>> own = ofPeers();
+        return CompletableFuture.allOf(train, test, own)
+                .thenApply(done -> evaluation(train.join(), test.join(), own.join()))
+                .thenCombine(exported(asker), (at, file) -> new Message.Sight(look.round(), at, file));
+    }
+
+    /** Asks a process about one model. */
+    @FunctionalInterface
+    interface Asker {
+        CompletableFuture<Map<String, Double>> ask(Question question);
+    }
+
     private static Throwable cause(Throwable e) {
         return e instanceof CompletionException && e.getCause() != null ? e.getCause() : e;
     }
 
-    private CompletableFuture<Map<String, Double>> measure(
-            int worker, Question.Look.Part part, float[] x, float[] state) {
-        return processes.ask(worker, new Question.Look(part, OptionalInt.empty(), rows), x, state, NONE);
+    private Question look(Question.Look.Part part) {
+        return new Question.Look(part, OptionalInt.empty(), rows);
     }
 
     /**
@@ -160,7 +169,7 @@ public final class ModelLooks {
         Question.Look.Part part = model.test() == 0 ? Question.Look.Part.TRAIN : Question.Look.Part.TEST;
         List<CompletableFuture<Map<String, Double>>> all = new ArrayList<>();
         if (peers) {
-            newest.forEach((worker, own) -> all.add(measure(worker, part, own.x, own.state)));
+            newest.forEach((worker, own) -> all.add(processes.ask(worker, look(part), own.x, own.state, NONE)));
         }
         return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new)).thenApply(done -> {
             Map<String, Double> means = new TreeMap<>();
@@ -179,23 +188,22 @@ public final class ModelLooks {
         return values.stream().reduce(0.0, Double::sum) / values.size();
     }
 
-    private CompletableFuture<byte[]> exported(int worker, float[] x, float[] state) {
+    /** The model as a file for its users. */
+    static CompletableFuture<byte[]> exported(Asker asker) {
         try {
             Path file = Files.createTempFile("laconic-", ".safetensors");
-            return processes
-                    .ask(worker, new Question.Export(file), x, state, NONE)
-                    .handle((measured, e) -> {
-                        try {
-                            if (e != null) {
-                                throw new CompletionException(cause(e));
-                            }
-                            return Files.readAllBytes(file);
-                        } catch (IOException disk) {
-                            throw new UncheckedIOException("the model file cannot be read: " + disk, disk);
-                        } finally {
-                            file.toFile().delete();
-                        }
-                    });
+            return asker.ask(new Question.Export(file)).handle((measured, e) -> {
+                try {
+                    if (e != null) {
+                        throw new CompletionException(cause(e));
+                    }
+                    return Files.readAllBytes(file);
+                } catch (IOException disk) {
+                    throw new UncheckedIOException("the model file cannot be read: " + disk, disk);
+                } finally {
+                    file.toFile().delete();
+                }
+            });
         } catch (IOException e) {
             return CompletableFuture.failedFuture(
                     new UncheckedIOException("the model file cannot be written: " + e, e));

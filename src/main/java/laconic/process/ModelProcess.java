@@ -1,6 +1,7 @@
 package laconic.process;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,30 +41,49 @@ public final class ModelProcess implements AutoCloseable {
     private final ThreadPoolExecutor thread;
     private final CompletableFuture<Model> begun;
     private volatile Thread own;
+    private final Board board = new Board();
+    private final PeerRequests requests;
+    private final Errors errors = new Errors();
+    private final OutputTail output;
     private Session session;
     private int threads;
+    private volatile boolean returning;
+    private volatile boolean sampled;
+    private volatile boolean keepsOutput;
+    private volatile CompletableFuture<Void> closed;
 
-    private ModelProcess(Origin origin, Setup setup, Duration patience) throws IOException {
+    /**
+     * @param loop whether the process is started as a training loop
+     * @param model that the process must have; null for any
+     */
+    private ModelProcess(Origin origin, Setup setup, Duration patience, boolean loop, Model model) throws IOException {
         this.origin = origin;
         this.setup = setup;
         this.patience = new Patience(patience);
+        requests = new PeerRequests(board, this.patience);
+        output = loop ? new OutputTail(origin.outputFile()) : null;
         thread = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
             Thread made = new Thread(task, "laconic-process");
             made.setDaemon(true);
             own = made;
             return made;
         });
-        begun = CompletableFuture.supplyAsync(this::begin, thread);
+        begun = CompletableFuture.supplyAsync(() -> begin(model), thread);
     }
 
     /** Starts a script. */
     public static ModelProcess start(Script script, Setup setup, Duration patience) throws IOException {
-        return new ModelProcess(new Started(script), setup, patience);
+        return new ModelProcess(new Started(script), setup, patience, false, null);
+    }
+
+    /** Starts a script as a worker's training loop. */
+    static ModelProcess startLoop(Script script, Setup setup, Duration patience, Model model) throws IOException {
+        return new ModelProcess(new Started(script), setup, patience, true, model);
     }
 
     /** Takes the process that waits at a named socket, and that somebody else starts and ends. */
     public static ModelProcess attach(Path socket, Setup setup, Duration patience) throws IOException {
-        return new ModelProcess(new Attached(socket), setup, patience);
+        return new ModelProcess(new Attached(socket), setup, patience, false, null);
     }
 
     /** The model, when the process has begun. Where a script does not serve no other process is tried, unless it was killed. */
@@ -93,31 +114,98 @@ public final class ModelProcess implements AutoCloseable {
 
     /** Has the process, and any that takes its place, compute with so many threads at most. */
     void share(int most) {
-        thread.execute(() -> {
-            threads = most;
-            try {
-                if (session != null) {
-                    session.share(most);
-                }
-            } catch (GoneException e) {
-                hangUp(true); // The next question has a new one begin.
-            }
-        });
+        thread.execute(() -> threads = most);
+        withSession(open -> open.share(most));
     }
 
     /** Has a loop save what it needs from its past, beside a checkpoint of the run. */
     CompletableFuture<Void> keep() {
-        return CompletableFuture.runAsync(
-                () -> {
-                    try {
-                        if (session != null) {
-                            session.keep();
-                        }
-                    } catch (GoneException e) {
-                        hangUp(true); // The next question has a new one begin.
-                    }
-                },
-                thread);
+        return withSession(Session::keep);
+    }
+
+    /** Something that a process is asked only if it lives. */
+    @FunctionalInterface
+    private interface Task {
+        void run(Session session) throws GoneException;
+    }
+
+    private CompletableFuture<Void> withSession(Task task) {
+        Runnable guarded = () -> {
+            try {
+                if (session != null) {
+                    task.run(session);
+                }
+            } catch (GoneException e) {
+                LOG.warn(e.getMessage());
+                errors.gone(origin);
+                hangUp(true); // The next question has a new one begin.
+            } catch (ProcessException e) {
+                failed(e);
+            }
+        };
+        try {
+            return CompletableFuture.runAsync(guarded, thread);
+        } catch (RejectedExecutionException e) {
+            return CompletableFuture.completedFuture(null);
+        }
+    }
+
+    /** What a training loop answers to another worker's request for its state; null where it has none. */
+    CompletableFuture<byte[]> state(byte[] request) {
+        CompletableFuture<byte[]> state = requests.add(request);
+        withSession(open -> requests.answer(open.lines())).whenComplete((done, e) -> state.complete(null));
+        return state;
+    }
+
+    /** Sets who answers what a training loop asks of other workers. */
+    void onRequest(Function<Lines.Line, CompletableFuture<byte[]>> peers) {
+        requests.to(peers);
+    }
+
+    /** As {@link LoopNode.Terms}. */
+    void joins(boolean returns, boolean samples) {
+        returning |= returns;
+        sampled = samples;
+    }
+
+    Board board() {
+        return board;
+    }
+
+    /** What a training loop prints; null for another process. */
+    OutputTail output() {
+        return output;
+    }
+
+    /** Whether the output is written to the run directory. */
+    boolean storesOutput() {
+        return origin.storesOutput();
+    }
+
+    /** The file of the output, which from now on is not deleted. */
+    Path keepOutput() {
+        keepsOutput = true;
+        return origin.outputFile();
+    }
+
+    void closeOutput() {
+        try {
+            if (output != null) {
+                output.close();
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Why Laconic cannot train this script; null if it can. A worker that returns does not end the run by its refusal. */
+    String refusal() {
+        return returning ? null : errors.refusal();
+    }
+
+    /** The errors of a training loop so far. */
+    Ending ending() {
+        return errors.ending();
     }
 
     /**
@@ -125,18 +213,14 @@ public final class ModelProcess implements AutoCloseable {
      *
      * @param x the run's model; null for the one that it was asked about last
      */
-    CompletableFuture<Void> release(float[] x) {
-        return CompletableFuture.runAsync(
-                () -> {
-                    try {
-                        if (session != null) {
-                            session.release(x);
-                        }
-                    } catch (GoneException e) {
-                        LOG.warn("{} when the run was over", e.getMessage());
-                    }
-                },
-                thread);
+    CompletableFuture<Void> release(float[] x, byte[] buffers) {
+        return withSession(open -> {
+            if (!errors.isFailing()) {
+                open.release(x, buffers);
+                errors.exited(origin);
+            }
+            hangUp(false);
+        });
     }
 
     /** Ends the process until something is asked again: what it holds, such as an accelerator's memory, is for others. */
@@ -146,10 +230,30 @@ public final class ModelProcess implements AutoCloseable {
         }
     }
 
-    private Model begin() {
+    private Model begin(Model expected) {
+        try {
+            Model model = open();
+            String difference = expected == null ? null : expected.difference(model);
+            if (difference != null) {
+                hangUp(false);
+                throw new ProcessException(
+                        origin + " builds another model in each worker: " + difference, List.of(), Ending.REFUSED);
+            }
+            return model;
+        } catch (ProcessException e) {
+            if (closed == null) {
+                errors.beforeTraining(e);
+            }
+            throw e;
+        } finally {
+            board.idles();
+        }
+    }
+
+    private Model open() {
         for (int attempt = 0; true; attempt++) {
             try {
-                session = Session.open(origin, setup, patience);
+                session = Session.open(origin, setup, patience, requests);
                 return session.model();
             } catch (IOException | GoneException e) {
                 if (attempt == RESTARTS || !origin.killed()) {
@@ -169,25 +273,50 @@ public final class ModelProcess implements AutoCloseable {
             throw new IllegalArgumentException("vectors of " + x.length + ", " + state.length + " and " + into.length
                     + " numbers for a model of " + d + " with a state of " + model.state());
         }
+        Question.Steps steps = model.loop() && question instanceof Question.Steps ofLoop ? ofLoop : null;
+        if (steps != null && errors.isFailing()) { // The process has stayed only to write the model.
+            errors.checkRestart(RESTARTS);
+            hangUp(false);
+        }
+        board.works();
+        try {
+            Map<String, Double> measured = retried(question, steps != null, model, x, state, into);
+            if (steps != null) {
+                errors.recovered();
+                board.finishes(steps.round());
+            }
+            return measured;
+        } finally {
+            board.idles();
+        }
+    }
+
+    private Map<String, Double> retried(
+            Question question, boolean trains, Model model, float[] x, float[] state, float[] into) {
         String why = "";
         for (int attempt = 0; attempt <= RESTARTS; attempt++) {
             try {
                 patience.ready(0);
                 if (session == null) {
+                    returning = true;
                     session = reopen(model);
                 }
-                return session.ask(question, x, state, into);
+                return session.ask(
+                        question,
+                        trains ? Map.of("returning", returning, "sampled", sampled) : Map.of(),
+                        x,
+                        state,
+                        into);
             } catch (IOException | GoneException e) {
                 why = e.getMessage();
                 LOG.warn("{} when asked for {}", why, question);
+                errors.gone(origin);
                 hangUp(true);
             } catch (ProcessException e) {
-                if (session != null && !session.lines().isOpen()) {
-                    hangUp(true);
-                }
+                failed(e);
                 throw e;
             } catch (CancellationException e) {
-                hangUp(true);
+                hangUp(!model.loop()); // A training loop has time for its finally blocks.
                 throw closed();
             }
         }
@@ -195,8 +324,15 @@ public final class ModelProcess implements AutoCloseable {
                 why + ", " + (RESTARTS + 1) + " times in a row when asked for " + question, origin.output());
     }
 
+    private void failed(ProcessException error) {
+        errors.add(error);
+        if (session != null && !session.lines().isOpen()) {
+            hangUp(true);
+        }
+    }
+
     private Session reopen(Model before) throws IOException, GoneException {
-        Session again = Session.open(origin, setup, patience);
+        Session again = Session.open(origin, setup, patience, requests);
         if (threads > 0) {
             again.share(threads);
         }
@@ -222,21 +358,23 @@ public final class ModelProcess implements AutoCloseable {
 
     private void discard() {
         patience.close();
-        origin.discard();
+        if (!keepsOutput) {
+            origin.discard();
+        }
     }
 
     /** Ends the process, and fails what waits for an answer. When this returns the process has ended. */
     @Override
     public void close() {
-        if (thread.isShutdown()) {
-            return;
+        synchronized (thread) {
+            if (closed == null) {
+                closed = CompletableFuture.runAsync(() -> hangUp(false), thread).thenRun(this::discard);
+                patience.end();
+                thread.shutdown();
+            }
         }
-        patience.end();
-        CompletableFuture<Void> ended =
-                CompletableFuture.runAsync(() -> hangUp(false), thread).thenRun(this::discard);
-        thread.shutdown();
         if (Thread.currentThread() != own) {
-            ended.join();
+            closed.join();
         }
     }
 }

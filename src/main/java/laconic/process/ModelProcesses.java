@@ -1,11 +1,14 @@
 package laconic.process;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import laconic.node.Report;
 
 /**
  * The processes that answer for the workers of this JVM: one for each where the script has a loop of its own, see {@link LoopProcesses},
@@ -13,11 +16,17 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class ModelProcesses implements AutoCloseable {
 
-    /** Either kind. Calls come one at a time. */
+    /** Either kind. */
     interface Kind {
 
-        /** The process that answers for a worker now. */
-        ModelProcess of(int worker) throws IOException;
+        /** As {@link ModelProcess#ask}, of the process that answers for a worker. */
+        CompletableFuture<Map<String, Double>> ask(
+                int worker, Question question, float[] x, float[] state, float[] into) throws IOException;
+
+        /** The workers' {@link BufferMean} after so many rounds. A served model has none. */
+        default CompletableFuture<byte[]> buffers(int worker, long round) {
+            return CompletableFuture.completedFuture(Lines.NO_BYTES);
+        }
 
         /** Saves what a worker's process knows besides the model. */
         default CompletableFuture<Void> keep(int worker) {
@@ -35,8 +44,14 @@ public final class ModelProcesses implements AutoCloseable {
     private final int most;
     private final ModelProcess first;
     private final TreeSet<Integer> workers = new TreeSet<>();
-    private Kind kind;
+    private volatile Kind kind;
     private volatile float[] last;
+    /** Whether a vector is the run's start; null while the first process's is. */
+    private Predicate<float[]> isStart;
+
+    private CompletableFuture<Void> start;
+    private boolean failedStart;
+    private boolean closed;
 
     /**
      * Starts a script, or takes the process that waits at a named socket and that somebody else starts and ends.
@@ -44,7 +59,13 @@ public final class ModelProcesses implements AutoCloseable {
      * @param most processes that may answer for a model that is served; 0 for as many as suit the machine
      */
     public ModelProcesses(Script script, Setup setup, int most, Duration patience) throws IOException {
-        crew = new Crew(script, setup, patience);
+        this(script, setup, most, patience, List.of());
+    }
+
+    /** @param here the workers of this machine; empty for all, or where that is not known yet */
+    public ModelProcesses(Script script, Setup setup, int most, Duration patience, List<Integer> here)
+            throws IOException {
+        crew = new Crew(script, setup, patience, here);
         this.most = most;
         first = crew.first();
     }
@@ -60,9 +81,10 @@ public final class ModelProcesses implements AutoCloseable {
     }
 
     /** As {@link ModelProcess#ask}, of the process that answers for a worker. */
-    CompletableFuture<Map<String, Double>> ask(int worker, Question question, float[] x, float[] state, float[] into) {
+    synchronized CompletableFuture<Map<String, Double>> ask(
+            int worker, Question question, float[] x, float[] state, float[] into) {
         try {
-            return of(worker).ask(question, x, state, into);
+            return kind().ask(worker, question, x, state, into);
         } catch (IOException e) {
             return CompletableFuture.failedFuture(
                     new ProcessException("worker " + worker + " has no process: " + e.getMessage(), List.of()));
@@ -78,14 +100,80 @@ public final class ModelProcesses implements AutoCloseable {
         kept.handle((done, e) -> done).join();
     }
 
-    private synchronized ModelProcess of(int worker) throws IOException {
+    private synchronized Kind kind() throws IOException {
+        if (kind == null && closed) {
+            throw new IOException("the run is over");
+        }
         if (kind == null) {
             Model model = first.begun().join();
             kind = model.loop()
                     ? new LoopProcesses(crew, first, workers)
                     : new ServingProcesses(crew, first, crew.room(model, workers.size(), most));
+            if (isStart == null) {
+                hasStart();
+            }
         }
-        return kind.of(worker);
+        return kind;
+    }
+
+    /** A worker's training loop. All workers of this JVM are known by now. */
+    Loop loop(int worker) {
+        try {
+            return ((LoopProcesses) kind()).loop(worker);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** As {@link Kind#buffers}. */
+    CompletableFuture<byte[]> buffers(int worker, long round) {
+        try {
+            return kind().buffers(worker, round);
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /** The training loop of this machine has drawn another start than the run's, which is to be copied from another worker. */
+    public synchronized void lacksStart(Predicate<float[]> isRunsStart) {
+        isStart = isRunsStart;
+    }
+
+    /** Completes when the model's start is the run's. */
+    synchronized CompletableFuture<Void> start(int worker) {
+        if (start == null || start.isCompletedExceptionally() && failedStart) {
+            start = isStart == null
+                    ? CompletableFuture.completedFuture(null)
+                    : loop(worker).start().thenAccept(this::takeStart);
+        }
+        failedStart =
+                start.isCompletedExceptionally(); // Once the failure has been seen, the next question tries again.
+        return start;
+    }
+
+    private void takeStart(byte[] bytes) {
+        float[] own = first.begun().join().start();
+        float[] copy = bytes == null ? null : Floats.of(bytes);
+        if (copy == null || copy.length != own.length || !isStart.test(copy)) {
+            throw new ProcessException(
+                    "the script builds another model than the run began with, and no worker has that one: seed what draws it",
+                    List.of());
+        }
+        System.arraycopy(copy, 0, own, 0, own.length);
+        hasStart();
+    }
+
+    private void hasStart() {
+        if (kind instanceof LoopProcesses all) {
+            all.loops().forEach(Loop::hasStart);
+        }
+    }
+
+    /** A file of the newest model of a training loop here; null where there is none of a round after this one. */
+    public synchronized CompletableFuture<Report.ModelFile> newestModel(long after) {
+        return kind instanceof LoopProcesses all
+                ? all.loop(workers.first()).newestModel(after)
+                : CompletableFuture.completedFuture(null);
     }
 
     /** How many workers the run has, here and elsewhere. */
@@ -118,11 +206,15 @@ public final class ModelProcesses implements AutoCloseable {
         }
     }
 
-    /** Ends them all. The script of a loop is told that the run is over, and has time for what it does then. */
+    /** Ends them all. */
     @Override
-    public synchronized void close() {
+    public void close() {
+        synchronized (this) {
+            closed = true;
+        }
         if (kind == null) {
             first.close();
+            first.closeOutput();
         } else {
             kind.close(last);
         }

@@ -37,6 +37,11 @@ interface Origin {
         return false;
     }
 
+    /** The exit code of the last process, once {@link #ending} has been asked; 0 where it is not known. */
+    default int exitCode() {
+        return 0;
+    }
+
     /** What it printed last. */
     List<String> output();
 
@@ -50,6 +55,16 @@ interface Origin {
     /** Waits until the process ends by itself, or does nothing for long. */
     default void awaitEnd() {
         // It is not ours.
+    }
+
+    /** The file to which the processes print; null where they are not started from here. */
+    default Path outputFile() {
+        return null;
+    }
+
+    /** Whether that file stays after {@link #discard}. */
+    default boolean storesOutput() {
+        return false;
     }
 
     /** There will be no other process: what was kept of them is not needed. */

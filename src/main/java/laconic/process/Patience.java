@@ -52,7 +52,7 @@ final class Patience implements Closeable {
      * @throws CancellationException after {@link #end}
      */
     void await(SelectableChannel channel, int operation, Origin origin) throws IOException, GoneException {
-        channel.register(selector, operation);
+        watch(channel, operation);
         long limit = limitMillis();
         long signs = -1;
         int still = 0;
@@ -70,6 +70,11 @@ final class Patience implements Closeable {
                 throw new GoneException(origin + " was busy for " + seconds(limit * WHILE_BUSY) + " and said nothing");
             }
         }
+    }
+
+    /** Sets what {@link #ready} looks for. */
+    void watch(SelectableChannel channel, int operation) throws IOException {
+        channel.register(selector, operation);
     }
 
     /** Waits for some time, or until something is ready. */

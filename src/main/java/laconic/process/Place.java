@@ -1,11 +1,10 @@
 package laconic.process;
 
-import java.io.File;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /**
  * A process's place among those that answer on this machine. They share its processors and its accelerators.
@@ -14,7 +13,10 @@ import java.util.Map;
  */
 record Place(int number, int processes) {
 
-    static final String VISIBLE = "CUDA_VISIBLE_DEVICES";
+    private static final String CUDA = "CUDA_VISIBLE_DEVICES";
+    private static final String HIP = "HIP_VISIBLE_DEVICES";
+    private static final String ROCR = "ROCR_VISIBLE_DEVICES";
+    private static final String THREADS = "OMP_NUM_THREADS";
 
     /** The threads with which it may compute. */
     int threads() {
@@ -23,31 +25,60 @@ record Place(int number, int processes) {
 
     /** What tells it so. One that is alone has all, as it finds it. */
     Map<String, String> environment() {
-        return processes == 1 ? Map.of() : environment(accelerators(System.getenv(VISIBLE), Path.of("/dev")));
+        return environment(System.getenv(), Path.of("/dev"));
     }
 
-    Map<String, String> environment(List<String> accelerators) {
+    /**
+     * @param given this program's own environment
+     * @param devices the directory of device files
+     */
+    Map<String, String> environment(Map<String, String> given, Path devices) {
         Map<String, String> variables = new HashMap<>();
-        variables.put("OMP_NUM_THREADS", Integer.toString(threads()));
+        if (processes == 1) {
+            return variables;
+        }
+        variables.put(THREADS, Integer.toString(Math.min(threads(), threadsAllowed(given))));
+        String name = given.containsKey(HIP) || given.containsKey(ROCR) && !given.containsKey(CUDA) ? HIP : CUDA;
+        // Both runtimes count the devices that they may use from 0, whatever their files or ROCm's own list call them.
+        List<String> accelerators = given.containsKey(name)
+                ? names(given.get(name))
+                : numbers(name.equals(HIP) ? names(given.get(ROCR)).size() : nvidiaDevices(devices));
         if (!accelerators.isEmpty()) {
-            variables.put(VISIBLE, accelerators.get(number % accelerators.size()));
+            variables.put(name, accelerators.get(number % accelerators.size()));
         }
         return variables;
     }
 
-    /**
-     * The accelerators that a process here may use, by their names or numbers.
-     *
-     * @param visible those that the user has chosen, separated by commas; null for all
-     */
-    static List<String> accelerators(String visible, Path devices) {
-        if (visible != null) {
-            return visible.isBlank() ? List.of() : List.of(visible.strip().split("\\s*,\\s*"));
-        }
-        List<String> found = new ArrayList<>();
-        while (new File(devices.toFile(), "nvidia" + found.size()).exists()) {
-            found.add(Integer.toString(found.size()));
-        }
-        return found;
+    /** The same for a training loop, which shares the cores anew when it knows all workers of its machine. */
+    Map<String, String> loopEnvironment() {
+        Map<String, String> variables = environment();
+        // A process that sees one accelerator finds it as number 0.
+        boolean seesOne = variables.containsKey(CUDA) || variables.containsKey(HIP);
+        String allowed = Integer.toString(threadsAllowed(System.getenv()));
+        variables.put("LACONIC_LOCAL_RANK", Integer.toString(seesOne ? 0 : number));
+        variables.put("LACONIC_CORES", Integer.toString(Runtime.getRuntime().availableProcessors()));
+        variables.put("LACONIC_THREADS", variables.getOrDefault(THREADS, allowed));
+        variables.put("LACONIC_THREADS_MAX", allowed);
+        return variables;
+    }
+
+    private static int threadsAllowed(Map<String, String> given) {
+        String threads = given.getOrDefault(THREADS, "");
+        return threads.matches("[1-9][0-9]{0,5}")
+                ? Integer.parseInt(threads)
+                : Runtime.getRuntime().availableProcessors();
+    }
+
+    private static List<String> names(String visible) {
+        return visible.isBlank() ? List.of() : List.of(visible.strip().split("\\s*,\\s*"));
+    }
+
+    private static List<String> numbers(int count) {
+        return IntStream.range(0, count).mapToObj(Integer::toString).toList();
+    }
+
+    private static int nvidiaDevices(Path devices) {
+        String[] files = devices.toFile().list((directory, name) -> name.matches("nvidia[0-9]+"));
+        return files == null ? 0 : files.length;
     }
 }

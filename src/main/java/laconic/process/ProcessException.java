@@ -9,9 +9,21 @@ public final class ProcessException extends RuntimeException {
 
     private final List<String> output;
 
+    private final int code;
+
     ProcessException(String sentence, List<String> output) {
+        this(sentence, output, 0);
+    }
+
+    ProcessException(String sentence, List<String> output, int code) {
         super(sentence);
         this.output = List.copyOf(output);
+        this.code = code;
+    }
+
+    /** The exit code that a training loop has given its error; 0 for any other failure. */
+    int code() {
+        return code;
     }
 
     /** The last lines that the process printed; none where it was not started from here. */

@@ -11,6 +11,25 @@ public sealed interface Question {
     /** As it goes over the channel: {@code do} names the question. */
     Map<String, Object> fields();
 
+    /** What follows its line. */
+    default byte[] bytes() {
+        return Lines.NO_BYTES;
+    }
+
+    /** A question to a training loop about the common model, with the workers' {@link BufferMean}. */
+    record WithBuffers(Question question, byte[] bytes) implements Question {
+
+        @Override
+        public Map<String, Object> fields() {
+            return question.fields();
+        }
+
+        @Override
+        public String toString() {
+            return question.toString();
+        }
+    }
+
     /** The gradient of the mean loss over the worker's batch of that round. */
     record Gradient(int worker, long round) implements Question {
 

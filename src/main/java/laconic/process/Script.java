@@ -10,12 +10,13 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /**
  * A user's script, and how it is run.
  *
  * @param python the program and what comes before the script: {@code python3}, or {@code conda run -n torch python}
- * @param file the script, whose last statement is {@code laconic.serve(…)}, or whose loop goes through {@code laconic.steps(…)}
+ * @param file the script, whose last statement is {@code laconic.serve(…)}, or which has a training loop with {@code laconic.sync} or {@code laconic.steps}
  * @param arguments that it gets
  * @param directory in which it runs
  * @param environment added to this process's own
@@ -28,6 +29,12 @@ public record Script(
         Path directory,
         Map<String, String> environment,
         Path output) {
+
+    /** The variable with a training loop's worker. */
+    static final String RANK = "LACONIC_RANK";
+
+    private static final Pattern LOOPS = Pattern.compile("\\blaconic\\.(sync|steps)\\(");
+    private static final Pattern SERVES = Pattern.compile("\\bserve\\(");
 
     public Script {
         python = List.copyOf(python);
@@ -47,21 +54,24 @@ public record Script(
         return new Script(python, file, arguments, directory, environment, other);
     }
 
-    /** Whether the script seems to have a loop of its own, whose variables it may read at once. */
-    boolean seemsToLoop() {
+    /** Whether the script seems to serve a model. If not, it has a training loop, perhaps in a file that it imports. */
+    boolean seemsToServe() {
         try {
             String text = Files.readString(file, StandardCharsets.ISO_8859_1);
-            return text.contains("steps(") && !text.contains("serve(");
+            return SERVES.matcher(text).find() && !LOOPS.matcher(text).find();
         } catch (IOException e) {
-            return false; // Starting it will say why.
+            return true; // Starting it will say why.
         }
     }
 
     /** Starts it; it will come to the socket. */
     Process start(Path socket, Path output) throws IOException {
         List<String> command = new ArrayList<>(python);
+        String rank = environment.get(RANK);
+        if (rank != null) {
+            command.addAll(List.of("-c", "from laconic.launch import main; main()"));
+        }
         command.add(file.toAbsolutePath().toString());
-        String rank = environment.get("RANK");
         arguments.forEach(each -> command.add(rank == null ? each : each.replace("$RANK", rank)));
         ProcessBuilder builder = new ProcessBuilder(command)
                 .directory(directory.toFile())
@@ -71,6 +81,8 @@ public record Script(
         Map<String, String> variables = builder.environment();
         // Threads that wait for work would else take the processor from this program, and from each other.
         variables.putIfAbsent("OMP_WAIT_POLICY", "passive");
+        // Else the order of a set of strings, and so a numbering of classes, differs between the processes.
+        variables.compute("PYTHONHASHSEED", (name, seed) -> seed != null && seed.matches("[0-9]+") ? seed : "0");
         variables.putAll(environment);
         variables.put("LACONIC_SOCKET", socket.toString());
         variables.put("PYTHONUNBUFFERED", "1"); // or the last words of a process that is killed would be lost

@@ -11,8 +11,18 @@ import java.util.Map;
  * @param directory where they are
  * @param closed whether none outside the directory may be run
  * @param output the file to which everything that they print is appended; null for one that is deleted with the process
+ * @param workers of this machine; empty for all
  */
-public record Scripts(List<String> python, Path directory, boolean closed, Path output) {
+public record Scripts(List<String> python, Path directory, boolean closed, Path output, List<Integer> workers) {
+
+    public Scripts(List<String> python, Path directory, boolean closed, Path output) {
+        this(python, directory, closed, output, List.of());
+    }
+
+    /** The same for a machine that has only these workers, ascending. */
+    public Scripts forWorkers(List<Integer> numbers) {
+        return new Scripts(python, directory, closed, output, numbers);
+    }
 
     /** Those that others may name: only what is in this directory. */
     public static Scripts only(String python, Path directory) {
@@ -29,7 +39,7 @@ public record Scripts(List<String> python, Path directory, boolean closed, Path 
 
     /** The same, whose output goes elsewhere. */
     public Scripts printingTo(Path file) {
-        return new Scripts(python, directory, closed, file);
+        return new Scripts(python, directory, closed, file, workers);
     }
 
     /** A script by its name; where the directory is closed, what is named by a path out of it is sought in it. */

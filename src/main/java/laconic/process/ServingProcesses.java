@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -38,7 +40,12 @@ final class ServingProcesses implements ModelProcesses.Kind {
     }
 
     @Override
-    public ModelProcess of(int worker) throws IOException {
+    public synchronized CompletableFuture<Map<String, Double>> ask(
+            int worker, Question question, float[] x, float[] state, float[] into) throws IOException {
+        return leastBusy().ask(question, x, state, into);
+    }
+
+    private ModelProcess leastBusy() throws IOException {
         if (coming != null && coming.begun().isDone()) {
             arrived();
         }
@@ -77,7 +84,7 @@ final class ServingProcesses implements ModelProcesses.Kind {
     }
 
     @Override
-    public void close(float[] last) {
+    public synchronized void close(float[] last) {
         if (coming != null) {
             coming.close();
         }

@@ -15,11 +15,12 @@ record Session(Origin origin, Lines lines, SharedVectors vectors, Model model) {
     private static final int PROTOCOL = 1;
 
     /** Has a new process begin. Where that fails, none is left. */
-    static Session open(Origin origin, Setup setup, Patience patience) throws IOException, GoneException {
+    static Session open(Origin origin, Setup setup, Patience patience, Lines.Listener listener)
+            throws IOException, GoneException {
         Path own = Files.createTempDirectory(origin.folder(), "laconic-");
         Path file = own.resolve("vectors");
         try {
-            Lines lines = new Lines(origin.connect(own, patience), origin, patience);
+            Lines lines = new Lines(origin.connect(own, patience), origin, patience, listener);
             try {
                 Map<String, Object> begin = new LinkedHashMap<>();
                 begin.put("do", "begin");
@@ -33,7 +34,7 @@ record Session(Origin origin, Lines lines, SharedVectors vectors, Model model) {
                         != null) { // An earlier package, in a process that was there already, does not know it.
                     begin.put("alpha", setup.alpha());
                 }
-                JsonNode begun = lines.ask(begin);
+                JsonNode begun = lines.ask(begin, Lines.NO_BYTES).fields();
                 SharedVectors vectors = SharedVectors.open(
                         file,
                         begun.get("dimension").longValue(),
@@ -52,10 +53,17 @@ record Session(Origin origin, Lines lines, SharedVectors vectors, Model model) {
         }
     }
 
-    /** As {@link ModelProcess#ask}. */
-    Map<String, Double> ask(Question question, float[] x, float[] state, float[] into) throws GoneException {
+    /**
+     * As {@link ModelProcess#ask}.
+     *
+     * @param further fields of the question
+     */
+    Map<String, Double> ask(Question question, Map<String, Object> further, float[] x, float[] state, float[] into)
+            throws GoneException {
         vectors.write(x, state);
-        JsonNode answer = lines.ask(question.fields());
+        Map<String, Object> fields = new LinkedHashMap<>(question.fields());
+        fields.putAll(further);
+        JsonNode answer = lines.ask(fields, question.bytes()).fields();
         if (into.length > 0) {
             vectors.readAnswer(into);
             vectors.readState(state);
@@ -68,12 +76,12 @@ record Session(Origin origin, Lines lines, SharedVectors vectors, Model model) {
 
     /** Has a loop save what it needs from its past, beside a checkpoint of the run. */
     void keep() throws GoneException {
-        lines.ask(Map.of("do", "keep"));
+        lines.ask(Map.of("do", "keep"), Lines.NO_BYTES);
     }
 
     /** Has the process compute with so many threads at most. */
     void share(int threads) throws GoneException {
-        lines.ask(Map.of("do", "share", "threads", threads));
+        lines.ask(Map.of("do", "share", "threads", threads), Lines.NO_BYTES);
     }
 
     /**
@@ -81,11 +89,11 @@ record Session(Origin origin, Lines lines, SharedVectors vectors, Model model) {
      *
      * @param x the run's model; null where the process was asked about it last
      */
-    void release(float[] x) throws GoneException {
+    void release(float[] x, byte[] buffers) throws GoneException {
         if (x != null) {
             vectors.write(x, new float[0]);
         }
-        lines.ask(Map.of("do", "end"));
+        lines.ask(Map.of("do", "end"), buffers);
         origin.awaitEnd();
     }
 

@@ -87,19 +87,21 @@ final class Started implements Origin {
             patience.await(door, SelectionKey.OP_ACCEPT, this);
         } catch (GoneException e) {
             if (killed) {
-                throw new GoneException(e.getMessage() + " before it called laconic.steps or laconic.serve");
+                throw new GoneException(
+                        e.getMessage() + " before it called laconic.sync, laconic.steps or laconic.serve");
             }
             List<String> output = output();
             boolean failed = !process.isAlive() && process.exitValue() != 0 && !output.isEmpty();
             String why = failed
                     ? output.get(output.size() - 1)
-                    : "put laconic.steps(model, …) around what its training loop goes through";
-            throw new GoneException(e.getMessage() + " and had not called laconic.steps or laconic.serve: " + why
-                    + (why.startsWith("ModuleNotFoundError")
-                            ? " for " + String.join(" ", script.python()) + "; " + ANOTHER
-                            : why.contains("MASTER_ADDR")
-                                    ? "; leave out init_process_group, whose place Laconic takes"
-                                    : ""));
+                    : "put its training loop into a block of laconic.sync(model, optimizer)";
+            throw new GoneException(
+                    e.getMessage() + " and had not called laconic.sync, laconic.steps or laconic.serve: " + why
+                            + (why.startsWith("ModuleNotFoundError")
+                                    ? " for " + String.join(" ", script.python()) + "; " + ANOTHER
+                                    : why.contains("MASTER_ADDR")
+                                            ? "; leave out init_process_group, whose place Laconic takes"
+                                            : ""));
         }
     }
 
@@ -119,6 +121,21 @@ final class Started implements Origin {
     @Override
     public boolean killed() {
         return killed;
+    }
+
+    @Override
+    public int exitCode() {
+        return process == null || process.isAlive() ? 0 : process.exitValue();
+    }
+
+    @Override
+    public Path outputFile() {
+        return output;
+    }
+
+    @Override
+    public boolean storesOutput() {
+        return script.output() != null;
     }
 
     private Stream<ProcessHandle> family() {
@@ -168,7 +185,7 @@ final class Started implements Origin {
         int still = 0;
         for (int looks = 0; looks < LAST_LOOKS && still < STILL_LOOKS && !endsWithin(FAREWELL_SECONDS); looks++) {
             if (looks == 0) {
-                LOG.warn("the run is over; {} is not yet, and is waited for", this);
+                LOG.warn("the training is over; waiting for {} to end", this);
             }
             long now = signs();
             still = now == signs ? still + 1 : 0;

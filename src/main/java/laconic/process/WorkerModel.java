@@ -94,6 +94,9 @@ public final class WorkerModel implements Gradients, Looks {
         if (left) {
             throw new DeclinedException(Report.Outcome.STOPPED, "its training loop is over");
         }
+        if (!asked && !hasStart()) {
+            return false;
+        }
         Answer answer = awaited && answers.size() == 1
                 ? answers.get(0)
                 : answers.stream().filter(each -> isAt(x, each)).findFirst().orElseGet(() -> ask(x));
@@ -119,6 +122,17 @@ public final class WorkerModel implements Gradients, Looks {
         return true;
     }
 
+    private boolean hasStart() {
+        CompletableFuture<Void> start = processes.start(worker);
+        newest = start;
+        try {
+            start.getNow(null);
+        } catch (CompletionException e) {
+            throw new DeclinedException(e.getCause().getMessage());
+        }
+        return start.isDone() && !start.isCompletedExceptionally();
+    }
+
     private boolean isAt(double[] x, Answer answer) {
         float[] start = model.start();
         for (int j = 0; j < x.length; j++) {
@@ -131,7 +145,10 @@ public final class WorkerModel implements Gradients, Looks {
 
     private Answer ask(double[] x) {
         asked = true;
-        float[] at = model.at(x, spare == null ? new float[x.length] : spare.x);
+        float[] at = spare == null ? new float[x.length] : spare.x;
+        synchronized (at) { // An interruption copies the newest model from it.
+            model.at(x, at);
+        }
         float[] gradient = spare == null ? new float[x.length] : spare.gradient;
         float[] moved = state.now(spare == null ? new float[model.state()] : spare.state);
         spare = null;

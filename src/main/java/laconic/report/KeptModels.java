@@ -43,6 +43,11 @@ final class KeptModels {
         }
     }
 
+    /** The round of the newest model; -1 for none. */
+    long round() {
+        return newest == null ? -1 : newest.round();
+    }
+
     /** Keeps the model of a row, if it is to be kept. */
     void keep(Row row) throws IOException {
         if (newest == null || newest.round() != row.round()) {

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import laconic.data.SplitFile;
 import laconic.experiment.Decimal;
 import laconic.experiment.Experiment;
@@ -52,6 +53,7 @@ public final class Recorder implements Consumer<Report> {
     private int said;
     private final Set<Mark> marks = new LinkedHashSet<>();
     private final KeptModels models;
+    private final ScriptRecord script;
     private boolean closed;
 
     /**
@@ -84,6 +86,7 @@ public final class Recorder implements Consumer<Report> {
         this.trial = trial;
         this.rounds = rounds;
         this.models = models;
+        script = new ScriptRecord(directory, trial);
         log = Files.newBufferedWriter(
                 directory.resolve("log.txt"), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         if (trial.mixing() != null) {
@@ -196,6 +199,8 @@ public final class Recorder implements Consumer<Report> {
                 models.take(model);
             } else if (report instanceof Report.Incident incident) {
                 log(incident);
+            } else if (report instanceof Report.Script said) {
+                script.take(said);
             } else if (report instanceof Report.Finished end) {
                 finished = end;
             }
@@ -234,6 +239,29 @@ public final class Recorder implements Consumer<Report> {
     /** By the run's own clock, whenever this is written. */
     private static String at(long nanos) {
         return String.format(Locale.ROOT, "%.3f s, ", nanos / 1e9);
+    }
+
+    /** The exit code of the first script that has failed; 0 if none has. */
+    public synchronized int scriptExitCode() {
+        return script.exitCode();
+    }
+
+    /** The round of a script's model file; -1 where there is none. */
+    public synchronized long modelRound() {
+        return trial.experiment().hasScript() ? models.round() : -1;
+    }
+
+    /**
+     * Completes the directory of a run that was interrupted.
+     *
+     * @param newest gives a model that may be newer than the last evaluation's; null for none
+     */
+    public void interrupt(Supplier<Report.ModelFile> newest) throws IOException {
+        Report.ModelFile model = finished() == null ? newest.get() : null;
+        if (model != null && model.round() > modelRound()) {
+            accept(model);
+        }
+        close("interrupted");
     }
 
     /** The last evaluated round; null where there is none. */
@@ -320,6 +348,7 @@ public final class Recorder implements Consumer<Report> {
         if (models.best() != null) {
             summary.put("best_model", models.best());
         }
+        script.addTo(summary);
         summary.put("warnings", warnings);
         SummaryJson.write(directory.resolve("summary.json"), summary);
         laconic.report.Report.write(RunDirectory.read(directory), directory.resolve("report.html"));
@@ -370,7 +399,11 @@ public final class Recorder implements Consumer<Report> {
         if (declined > 0 && !why.contains(lastDeclined.detail())) {
             warnings.add(Warning.declined(trial, declined, lastDeclined));
         }
-        warnings.addAll(Warning.ofScript(directory));
+        warnings.addAll(script.warnings());
+        if (last != null && modelRound() > last.round()) {
+            warnings.add(new Warning("model.safetensors has the model after round " + modelRound()
+                    + ". The last evaluation is of round " + last.round() + "."));
+        }
         if (finished != null && !finished.absent().isEmpty()) {
             warnings.add(Warning.absent(trial, finished.absent()));
         }

@@ -10,7 +10,7 @@ import laconic.node.Row;
 /** The reader of run directories. */
 public final class RunDirectory {
 
-    /** What a script prints that runs in this JVM's processes. */
+    /** What a script prints; of training loops, what worker 0 prints. */
     public static final String SCRIPT_OUTPUT = "script.txt";
 
     private RunDirectory() {}

@@ -84,6 +84,19 @@ public final class ClusterSubmission implements AutoCloseable {
     public static ClusterSubmission submit(
             String hostPort, Client client, int members, String experiment, boolean tied, Consumer<String> notices)
             throws ClusterException, InterruptedException {
+        return submit(hostPort, client, members, experiment, tied, "", notices);
+    }
+
+    /** @param first the member that is to host worker 0, as {@link #resolve} names it; empty for any */
+    public static ClusterSubmission submit(
+            String hostPort,
+            Client client,
+            int members,
+            String experiment,
+            boolean tied,
+            String first,
+            Consumer<String> notices)
+            throws ClusterException, InterruptedException {
         if (experiment.length() > Control.EXPERIMENT_MAX) {
             throw new ClusterException(
                     ClusterException.BAD_INPUT,
@@ -94,23 +107,33 @@ public final class ClusterSubmission implements AutoCloseable {
                 hostPort,
                 client,
                 false,
-                self -> new Control.Submit(experiment, members, tied, FrameVersions.OURS, self),
+                self -> new Control.Submit(experiment, members, tied, FrameVersions.OURS, self, first),
                 notices);
     }
+
+    /** A completed experiment, and the member that has started its script, as host:port. */
+    public record Resolved(String text, String member) {}
 
     /**
      * Has a member complete an experiment with what only a machine that runs its script can say of the model.
      *
+     * @param wanted that member, as host:port; empty for any
      * @throws ClusterException if there is no cluster, or the member cannot
      */
-    public static String resolve(String hostPort, Client client, String experiment, Consumer<String> notices)
+    public static Resolved resolve(
+            String hostPort, Client client, String experiment, String wanted, Consumer<String> notices)
             throws ClusterException, InterruptedException {
         try (Inquiry inquiry = Inquiry.open(hostPort, client, notices)) {
             ActorRef<Commands.Member> member = null;
             Inquiry.Told told = null;
             while (told == null) {
-                List<ActorRef<Commands.Member>> hosts =
-                        inquiry.find(Control.Found::hosts, FOUND_WITHIN, Inquiry.NO_HOST);
+                List<ActorRef<Commands.Member>> hosts = inquiry.find(
+                        found -> found.hosts().stream()
+                                .filter(host ->
+                                        wanted.isEmpty() || Addresses.name(host).equals(wanted))
+                                .toList(),
+                        FOUND_WITHIN,
+                        Inquiry.NO_HOST);
                 if (!hosts.contains(member)) {
                     member = Collections.min(hosts, Comparator.comparing(Addresses::name));
                 }
@@ -123,7 +146,7 @@ public final class ClusterSubmission implements AutoCloseable {
                         ClusterException.BAD_INPUT,
                         "member " + Addresses.name(member) + " declined: " + resolved.text());
             }
-            return resolved.text();
+            return new Resolved(resolved.text(), Addresses.name(member));
         }
     }
 

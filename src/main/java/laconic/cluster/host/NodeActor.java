@@ -272,8 +272,13 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
     /** The callback may run on any thread, even after this actor has stopped. */
     @Override
     public void wakeOnNews(News of, Timer timer) {
+        of.onNews(alarm(timer));
+    }
+
+    @Override
+    public Runnable alarm(Timer timer) {
         ActorRef<Commands.Node> self = getContext().getSelf();
-        of.onNews(() -> self.tell(new Wake(timer)));
+        return () -> self.tell(new Wake(timer));
     }
 
     private void tellAfter(long nanos, Commands.Node command) {

@@ -39,6 +39,11 @@ public record Program(
         /** @throws Exception if this machine cannot run it; the message, one sentence, is told to the user */
         Program assemble(String experiment) throws Exception;
 
+        /** The same for a member that is to host these nodes. */
+        default Program assemble(String experiment, List<Integer> nodes) throws Exception {
+            return assemble(experiment);
+        }
+
         /**
          * The text with what only this machine can say of the experiment's model; it may take a minute.
          *

@@ -55,6 +55,7 @@ final class KeptRun implements NodeActor.Keeper {
     private RunLog.Kept kept;
     private Program program;
     private Node hub;
+    private String firstMember = "";
     private long told;
     private long rowReported = -1;
     private long roundReported = Long.MIN_VALUE;
@@ -193,6 +194,17 @@ final class KeptRun implements NodeActor.Keeper {
         return head.membersMin();
     }
 
+    /** Names the member that is to host worker 0, as host:port. It counts only for the first placement, and is not stored. */
+    KeptRun beginningAt(String member) {
+        firstMember = member;
+        return this;
+    }
+
+    /** Empty for any. */
+    String firstMember() {
+        return firstMember;
+    }
+
     /** 0 for the first server. */
     int term() {
         return log == null ? 0 : log.term();
@@ -269,6 +281,9 @@ final class KeptRun implements NodeActor.Keeper {
     private static long done(Report report) {
         if (report instanceof Report.Evaluated evaluated) {
             return evaluated.row().round();
+        }
+        if (report instanceof Report.Script script && script.kind() == Report.Script.Kind.OUTPUT) {
+            return script.round();
         }
         return report instanceof Report.RoundClosed closed
                 ? closed.round() + 1

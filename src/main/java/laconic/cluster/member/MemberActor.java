@@ -224,7 +224,7 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
     private static Prepared prepared(Control.Host host, Program.Assembler assembler, NodeMetrics metrics) {
         Program program;
         try {
-            program = assembler.assemble(host.experiment());
+            program = assembler.assemble(host.experiment(), host.slots());
         } catch (Exception e) {
             return Prepared.declined(host, e.getMessage() == null ? e.toString() : e.getMessage());
         }

@@ -125,9 +125,8 @@ final class ServerActor extends AbstractBehavior<Commands.Server> {
             long session = new SecureRandom().nextLong();
             Path states = submit.tied() ? null : host.states();
             known = take(
-                    session,
-                    Instant.now(),
-                    () -> KeptRun.create(session, submit.experiment(), submit.members(), states));
+                    session, Instant.now(), () -> KeptRun.create(session, submit.experiment(), submit.members(), states)
+                            .beginningAt(submit.first()));
             known.submitter = submit.client();
         }
         known.run.tell(new RunActor.Follow(submit.client(), -1, submit.wires()));

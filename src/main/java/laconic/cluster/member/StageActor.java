@@ -101,7 +101,10 @@ final class StageActor extends AbstractBehavior<Commands.Stage>
                 play.run().hub().lost(),
                 play.speech().wires(),
                 play.host().membersTimeout());
-        placement = new Placement<>(terms, BY_ADDRESS, Addresses::name, this, System.nanoTime());
+        Comparator<ActorRef<?>> order = Comparator.<ActorRef<?>, Boolean>comparing(
+                        member -> !Addresses.name(member).equals(play.run().firstMember()))
+                .thenComparing(BY_ADDRESS);
+        placement = new Placement<>(terms, order, Addresses::name, this, System.nanoTime());
         subscribe();
     }
 

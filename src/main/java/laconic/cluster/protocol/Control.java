@@ -1,8 +1,10 @@
 package laconic.cluster.protocol;
 
 import akka.actor.typed.ActorRef;
+import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.Nulls;
 import java.util.List;
 import java.util.Map;
 import laconic.cluster.rules.Hosting;
@@ -73,9 +75,22 @@ public sealed interface Control {
      * @param members on how many members that host nodes; 0: on all that are free, one at least
      * @param tied whether the run is to end with the client
      * @param wires what the client speaks
+     * @param first the member that is to host worker 0, because it has started that worker's script; empty for any
      */
-    record Submit(String experiment, int members, boolean tied, FrameVersions wires, ActorRef<Commands.Submit> client)
-            implements Control, Commands.Server {}
+    record Submit(
+            String experiment,
+            int members,
+            boolean tied,
+            FrameVersions wires,
+            ActorRef<Commands.Submit> client,
+            @JsonSetter(nulls = Nulls.AS_EMPTY) String first)
+            implements Control, Commands.Server {
+
+        public Submit(
+                String experiment, int members, boolean tied, FrameVersions wires, ActorRef<Commands.Submit> client) {
+            this(experiment, members, tied, wires, client, "");
+        }
+    }
 
     /**
      * Client to server: tell me of this run, and go on with it where it was interrupted.

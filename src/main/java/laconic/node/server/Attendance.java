@@ -18,6 +18,9 @@ import laconic.node.Report;
 final class Attendance {
 
     private final long[] counted;
+    /** In how many rounds each has counted since this server began. */
+    private final long[] rounds;
+
     private final int[] everyone;
     private final boolean leave;
     private BitSet lost = new BitSet();
@@ -26,6 +29,7 @@ final class Attendance {
     Attendance(Plan plan) {
         counted = new long[plan.n()];
         Arrays.fill(counted, -1);
+        rounds = new long[plan.n()];
         everyone = IntStream.range(0, plan.n()).toArray();
         leave = plan.lost() == Plan.Lost.LEAVE;
     }
@@ -52,6 +56,7 @@ final class Attendance {
         Arrays.stream(away).forEach(lost::set);
         for (int i : workers) {
             counted[i] = round;
+            rounds[i]++;
             lost.clear(i);
         }
     }
@@ -85,6 +90,19 @@ final class Attendance {
         return lost.isEmpty() || !leave || lost.cardinality() == everyone.length
                 ? everyone
                 : Arrays.stream(everyone).filter(i -> !lost.get(i)).toArray();
+    }
+
+    /**
+     * Whether the workers that remain would only make up for rounds that they have missed, without the others. That would pull the model
+     * toward their data. It holds if none remains.
+     *
+     * @param left those that have left the run
+     */
+    boolean onlyStragglers(BitSet remaining, BitSet left) {
+        long most = left.stream().mapToLong(i -> rounds[i]).max().orElse(-1);
+        return !left.isEmpty()
+                && remaining.cardinality() <= left.cardinality()
+                && remaining.stream().allMatch(i -> rounds[i] < most);
     }
 
     /** The first round after the last one that counted a worker. */

@@ -125,6 +125,26 @@ public final class Round {
         return left.size() == n;
     }
 
+    /** Those that have left. */
+    BitSet left() {
+        return left.keySet().stream().collect(BitSet::new, BitSet::set, BitSet::or);
+    }
+
+    /** Why one of them has. */
+    String whyLeft() {
+        return left.get(left().nextSetBit(0));
+    }
+
+    /** Those that take part and can be reached. */
+    BitSet remaining() {
+        return reachable.get(0, n);
+    }
+
+    /** Whether the host cannot reach a worker that has not left. */
+    boolean isMissing(int worker) {
+        return !hasLeft(worker) && !reachable.get(worker);
+    }
+
     /** A worker has been heard that takes part, whatever was said before. */
     void takesPart(int worker) {
         if (left.remove(worker) != null) {

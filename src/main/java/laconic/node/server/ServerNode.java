@@ -68,9 +68,14 @@ public final class ServerNode implements Node {
         exchanges = new Exchanges(plan.n(), round.number());
     }
 
-    /** The workers that do not take part. Empty if the run ends because all of them have left. */
+    /** The workers that do not take part. If the run ends because workers have left, those are not among them. */
     private List<Report.Absent> absent() {
-        return round.isDeserted() ? List.of() : uplinks.absent();
+        return !hub.ends()
+                ? uplinks.absent()
+                : IntStream.range(0, plan.n())
+                        .filter(round::isMissing)
+                        .mapToObj(i -> new Report.Absent(i, uplinks.attendance().since(i)))
+                        .toList();
     }
 
     /** The method's model at this moment. */
@@ -305,6 +310,7 @@ public final class ServerNode implements Node {
     public void onPeers(BitSet nowReachable, Outbox out) {
         BitSet back = round.reach(nowReachable);
         back.and(round.waiting());
+        endIfOthersLeft(out);
         hub.onPeers(round.witnesses(), half.model(), out);
         if (!hub.finished() && asked.length > 0) {
             back.stream().forEach(i -> ask(i, out));
@@ -346,14 +352,21 @@ public final class ServerNode implements Node {
             return;
         }
         round.leaves(worker, why);
-        if (round.isDeserted() && !hub.ends()) {
-            hub.end("all workers have" + Report.Finished.LEFT + why);
+        endIfOthersLeft(out);
+        hub.onPeers(round.witnesses(), half.model(), out);
+        closeIfOver(out);
+    }
+
+    /** Ends the run when workers have left, and the rest are lost or have only missed rounds to make up for. */
+    private void endIfOthersLeft(Outbox out) {
+        BitSet left = round.left();
+        if (!hub.ends() && !hub.finished() && uplinks.attendance().onlyStragglers(round.remaining(), left)) {
+            String who = round.isDeserted() ? "all" : left.cardinality() + " of " + plan.n();
+            hub.end(who + " workers have" + Report.Finished.LEFT + round.whyLeft());
             if (!hub.looks()) {
                 goOn(out);
             }
         }
-        hub.onPeers(round.witnesses(), half.model(), out);
-        closeIfOver(out);
     }
 
     private void join(int worker, Message.Join join, Outbox out) {

@@ -1,0 +1,277 @@
+package laconic.process;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import laconic.node.Report;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One worker's training loop: its process, and what that asks of the other workers. The first worker that can be reached gathers values
+ * and averages buffers for all, and keeps the result, so that all get the same.
+ */
+final class Loop {
+
+    private static final Logger LOG = LoggerFactory.getLogger("laconic.process");
+
+    /** Of a worker's output on a cluster. A server stores all that it passes on. */
+    private static final long FORWARDED_MAX = 16 << 20;
+
+    /** The model of a round, whose array the worker reuses. */
+    private record Newest(long round, float[] x) {}
+
+    private final int worker;
+    private final int workers;
+    private final ModelProcess process;
+    private final Board board;
+    private final Model model;
+    private final IntFunction<Loop> here;
+    private final Map<String, CompletableFuture<byte[]>> gathered = new HashMap<>();
+    private final TreeMap<Long, CompletableFuture<byte[]>> means = new TreeMap<>();
+    private volatile Calls calls;
+    private volatile Newest newest;
+    private volatile boolean hasStart;
+    private long forwarded;
+
+    /**
+     * @param model of the first process of this JVM, whose start all its workers share
+     * @param here the loops of this JVM; null for a worker elsewhere
+     */
+    Loop(int worker, int workers, ModelProcess process, Model model, IntFunction<Loop> here) {
+        this.worker = worker;
+        this.workers = workers;
+        this.process = process;
+        this.model = model;
+        this.here = here;
+        board = process.board();
+        process.onRequest(this::request);
+    }
+
+    /** The loop has a node, through which it reaches other machines. Without one the run is of release 467f363. */
+    void joins(Calls of, LoopNode.Terms terms) {
+        calls = of;
+        process.joins(terms.returning(), terms.sampled());
+    }
+
+    boolean hasNode() {
+        return calls != null;
+    }
+
+    ModelProcess process() {
+        return process;
+    }
+
+    /** As {@link ModelProcess#ask}. */
+    CompletableFuture<Map<String, Double>> ask(Question question, float[] x, float[] state, float[] into) {
+        if (question instanceof Question.Steps steps) {
+            newest = new Newest(steps.round(), x);
+        }
+        return process.ask(question, x, state, into);
+    }
+
+    /** What the script asks for in the midst of a round. */
+    private CompletableFuture<byte[]> request(Lines.Line line) {
+        JsonNode fields = line.fields();
+        return switch (fields.get("ask").textValue()) {
+            case "gather" ->
+                first("gather " + fields.get("round") + " " + fields.get("key").textValue(), 0);
+            case "mean" -> mean(fields.get("round").longValue(), true);
+            default -> call(fields.get("worker").intValue(), "state", line.bytes());
+        };
+    }
+
+    /**
+     * The mean of the workers' buffers after so many rounds.
+     *
+     * @param waits for loops that are still loading their saved state
+     */
+    CompletableFuture<byte[]> mean(long round, boolean waits) {
+        return first("mean " + round + " " + waits, 0);
+    }
+
+    /** The start of the first worker that has the run's; null if none has. */
+    CompletableFuture<byte[]> start() {
+        return first("start", 0);
+    }
+
+    /** The model of this JVM has the run's start. */
+    void hasStart() {
+        hasStart = true;
+    }
+
+    private CompletableFuture<byte[]> first(String topic, int from) {
+        return from == workers
+                ? CompletableFuture.completedFuture(null)
+                : call(from, topic, Lines.NO_BYTES)
+                        .thenCompose(result ->
+                                result == null ? first(topic, from + 1) : CompletableFuture.completedFuture(result));
+    }
+
+    private CompletableFuture<byte[]> call(int other, String topic, byte[] argument) {
+        Loop loop = here.apply(other);
+        Calls remote = calls;
+        return loop != null
+                ? loop.answer(topic, argument)
+                : remote == null ? CompletableFuture.completedFuture(null) : remote.call(other, topic, argument);
+    }
+
+    /** The result of another worker's call; null for none. */
+    CompletableFuture<byte[]> answer(String topic, byte[] argument) {
+        String[] words = topic.split(" ", 3);
+        return switch (words[0]) {
+            case "gather" -> gather(words[2], words[1]);
+            case "value" -> board.value(words[2], Long.parseLong(words[1]));
+            case "mean" -> average(Long.parseLong(words[1]), words[2]);
+            case "buffers" -> board.buffers(Long.parseLong(words[1]), Boolean.parseBoolean(words[2]));
+            case "state" -> process.state(argument);
+            case "start" -> CompletableFuture.completedFuture(hasStart ? Floats.bytes(model.start()) : null);
+            default -> CompletableFuture.completedFuture(null);
+        };
+    }
+
+    /** All workers' values as a list in JSON. */
+    private synchronized CompletableFuture<byte[]> gather(String key, String round) {
+        return gathered.computeIfAbsent(
+                key, absent -> all("value " + round + " " + key).thenApply(values -> values.stream()
+                        .map(each -> each == null ? "null" : new String(each, StandardCharsets.UTF_8))
+                        .collect(Collectors.joining(",", "[", "]"))
+                        .getBytes(StandardCharsets.UTF_8)));
+    }
+
+    private synchronized CompletableFuture<byte[]> average(long round, String waits) {
+        CompletableFuture<byte[]> mean = means.get(round);
+        // An empty mean may be that of loops that had not loaded their saved state yet.
+        if (mean == null || mean.isDone() && mean.join().length == 0) {
+            mean = all("buffers " + round + " " + waits).thenApplyAsync(BufferMean::of);
+            means.put(round, mean);
+            means.headMap(round - 1).clear();
+        }
+        return mean;
+    }
+
+    private CompletableFuture<List<byte[]>> all(String topic) {
+        List<CompletableFuture<byte[]>> results = IntStream.range(0, workers)
+                .mapToObj(other -> call(other, topic, Lines.NO_BYTES))
+                .toList();
+        return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
+                .thenApply(done -> results.stream().map(CompletableFuture::join).toList());
+    }
+
+    /** A file of the model with which this worker began its last round; null unless that is later than this round. */
+    CompletableFuture<Report.ModelFile> newestModel(long after) {
+        Newest last = newest;
+        if (last == null || last.round <= after) {
+            return CompletableFuture.completedFuture(null);
+        }
+        float[] x;
+        synchronized (last.x) {
+            x = last.x.clone();
+        }
+        return mean(last.round, false)
+                .thenCompose(buffers -> ModelLooks.exported(export ->
+                        process.ask(new Question.WithBuffers(export, buffers), x, new float[0], new float[0])))
+                .handle((file, e) -> file == null ? null : new Report.ModelFile(last.round, file));
+    }
+
+    /**
+     * Gives the script the run's model, and waits until it has exited.
+     *
+     * @param z the model minus its start
+     * @param keeps whether the loop saves its state first
+     */
+    CompletableFuture<Ending> end(float[] z, long round, boolean keeps) {
+        if (keeps) {
+            process.keep();
+        }
+        return mean(round, false)
+                .thenCompose(buffers -> process.release(model.at(z), buffers))
+                .handleAsync((done, e) -> ended(e == null ? "" : cause(e)), LoopProcesses.THREADS);
+    }
+
+    private static String cause(Throwable e) {
+        return (e instanceof CompletionException ? e.getCause() : e).getMessage();
+    }
+
+    /** Hangs up, which the script gets as an exception. */
+    CompletableFuture<Ending> abort(String error) {
+        return CompletableFuture.supplyAsync(() -> ended(error), LoopProcesses.THREADS);
+    }
+
+    private Ending ended(String error) {
+        process.close();
+        forwardOutput(true);
+        Ending ending = process.ending();
+        return ending.error().isEmpty() ? new Ending(ending.code(), error) : ending;
+    }
+
+    /** Why Laconic cannot train this script; null if it can. */
+    String refusal() {
+        return process.refusal();
+    }
+
+    /** The next report for the hub; null for none. */
+    Report.Script nextReport() {
+        Board.Notice notice = board.nextNotice();
+        return notice == null ? null : new Report.Script(notice.kind(), worker, board.rounds(), 0, notice.text());
+    }
+
+    /** Passes on what the script has printed and said: to the hub, or without a node its warnings to the log. */
+    void forward() {
+        forwardOutput(false);
+        Calls node = calls;
+        if (node != null && board.hasNotice()) {
+            node.wake();
+        }
+        while (node == null && hasTrained() && board.hasNotice()) {
+            Board.Notice notice = board.nextNotice();
+            if (notice.kind() == Report.Script.Kind.WARNING) {
+                LOG.warn(notice.text());
+            }
+        }
+    }
+
+    boolean hasTrained() {
+        return newest != null;
+    }
+
+    private void forwardOutput(boolean last) {
+        OutputTail tail = process.output();
+        if (tail == null) {
+            return;
+        }
+        synchronized (tail) {
+            try {
+                for (String lines = tail.next(last); lines != null; lines = tail.next(last)) {
+                    forwardOutput(lines);
+                }
+            } catch (IOException e) {
+                LOG.warn("the output of worker {} cannot be read: {}", worker, e.toString());
+            }
+        }
+    }
+
+    private void forwardOutput(String lines) {
+        boolean stored = process.storesOutput();
+        if (lines.isEmpty() || stored && worker > 0 || forwarded > FORWARDED_MAX) {
+            return;
+        }
+        board.tell(Report.Script.Kind.OUTPUT, lines);
+        forwarded += stored ? 0 : lines.length();
+        if (forwarded > FORWARDED_MAX) {
+            board.tell(
+                    Report.Script.Kind.WARNING,
+                    "Worker " + worker + " has printed more than 16 MB. The rest is only in " + process.keepOutput()
+                            + " on its machine.");
+        }
+    }
+}

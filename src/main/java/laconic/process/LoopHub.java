@@ -1,0 +1,259 @@
+package laconic.process;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import laconic.coding.DecodeException;
+import laconic.coding.Saved;
+import laconic.node.Durable;
+import laconic.node.Message;
+import laconic.node.News;
+import laconic.node.Node;
+import laconic.node.Outbox;
+import laconic.node.Plan;
+import laconic.node.Report;
+import laconic.node.Row;
+import laconic.node.Timer;
+
+/**
+ * The hub of a run with training loops, around a server or coordinator. It passes the workers' {@link Calls} on, and it ends their scripts:
+ * the run is finished when every script has had the final model and has exited.
+ */
+public final class LoopHub implements Node {
+
+    /** A call to the hub, for the final model as float32. */
+    static final String MODEL = "model";
+
+    /** A call to the hub: the scripts cannot be trained, for the reason in the argument. */
+    static final String REFUSE = "refuse";
+
+    /** A call to a worker, for a file of its newest model. */
+    static final String EXPORT = "export";
+
+    /** A call to a worker, with the number of rounds: its script is to finish. The result is an {@link Ending}. */
+    static final String END = "end";
+
+    /** Likewise for a run without a result: the script is to exit at once. */
+    static final String ABORT = "abort";
+
+    private final Node hub;
+    private final Plan plan;
+    private final Calls calls;
+    private long rounds;
+    private long modelRound;
+    private long thinRounds;
+    private Report.RoundClosed firstThin;
+    private Report.Finished end;
+    private byte[] model;
+    private Outbox host;
+
+    /** @param process a number that no other hub of this run has */
+    public LoopHub(Node hub, Plan plan, long process) {
+        this.hub = hub;
+        this.plan = plan;
+        calls = new Calls(plan, plan.hub(), process, this::answer);
+    }
+
+    private CompletableFuture<byte[]> answer(String topic, byte[] argument) {
+        if (topic.equals(REFUSE)) {
+            finish(new Report.Finished(
+                    Report.Outcome.FAILED, new String(argument, StandardCharsets.UTF_8), new double[0]));
+        }
+        return CompletableFuture.completedFuture(topic.equals(MODEL) ? model : null);
+    }
+
+    @Override
+    public void onStart(Outbox out) {
+        calls.onStart(out);
+        on(out, () -> hub.onStart(watched));
+    }
+
+    @Override
+    public void onMessage(int from, Message message, Outbox out) {
+        on(out, () -> {
+            if (!calls.onMessage(from, message, out) && end == null) {
+                hub.onMessage(from, message, watched);
+            }
+        });
+    }
+
+    @Override
+    public void onTimer(Timer timer, Outbox out) {
+        on(out, () -> {
+            if (!calls.onTimer(timer, out) && end == null) {
+                hub.onTimer(timer, watched);
+            }
+        });
+    }
+
+    @Override
+    public void onPeers(BitSet reachable, Outbox out) {
+        on(out, () -> {
+            calls.onPeers(reachable);
+            if (end == null) {
+                hub.onPeers(reachable, watched);
+            }
+        });
+    }
+
+    private void on(Outbox out, Runnable event) {
+        host = out;
+        event.run();
+        calls.flush(out);
+    }
+
+    private void hears(Report report) {
+        if (report instanceof Report.Finished finished) {
+            finish(finished);
+            return;
+        }
+        if (report instanceof Report.ModelFile file) {
+            modelRound = file.round();
+        } else if (report instanceof Report.RoundClosed closed) {
+            rounds = closed.round() + 1;
+            if (closed.missed()
+                    && 2 * Arrays.stream(closed.responders()).distinct().count() <= closed.participants()) {
+                thinRounds++;
+                firstThin = firstThin == null ? closed : firstThin;
+            }
+        }
+        host.report(report);
+    }
+
+    private void finish(Report.Finished finished) {
+        if (end != null) {
+            return;
+        }
+        end = finished;
+        if (thinRounds > 0) {
+            warn("At most half of the workers trained in " + thinRounds + " of " + rounds + " rounds, first in round "
+                    + firstThin.round() + " (" + firstThin.responders().length + " of " + firstThin.participants()
+                    + "), so the model follows their data more than the others'.");
+        }
+        if (end.outcome() == Report.Outcome.STOPPED) {
+            model = Floats.bytes(end.model());
+            endScripts(END + " " + modelRound);
+        } else if (end.outcome() == Report.Outcome.FAILED) {
+            saveNewestModel(0);
+        } else {
+            endScripts(ABORT);
+        }
+    }
+
+    /** Asks one worker after the other. Any of them may know a round that this hub was not told of, as with slices. */
+    private void saveNewestModel(int worker) {
+        if (worker == plan.n()) {
+            endScripts(ABORT);
+            return;
+        }
+        calls.call(worker, EXPORT + " " + modelRound, Lines.NO_BYTES).thenAccept(bytes -> {
+            if (bytes == null) {
+                saveNewestModel(worker + 1);
+            } else {
+                host.report(LoopNode.modelFile(bytes));
+                endScripts(ABORT);
+            }
+        });
+    }
+
+    private void endScripts(String topic) {
+        List<CompletableFuture<byte[]>> endings = IntStream.range(0, plan.n())
+                .mapToObj(worker -> calls.call(worker, topic, Lines.NO_BYTES))
+                .toList();
+        CompletableFuture.allOf(endings.toArray(CompletableFuture[]::new)).thenRun(() -> {
+            List<String> errors = new ArrayList<>();
+            for (int worker = 0; worker < plan.n(); worker++) {
+                conclude(worker, endings.get(worker).join(), errors);
+            }
+            boolean failed = end.outcome() == Report.Outcome.STOPPED && !errors.isEmpty();
+            host.report(
+                    failed
+                            ? new Report.Finished(Report.Outcome.FAILED, errors.get(0), end.model(), end.absent())
+                            : end);
+        });
+    }
+
+    private void conclude(int worker, byte[] answer, List<String> errors) {
+        if (answer == null) {
+            if (end.outcome() == Report.Outcome.STOPPED
+                    && end.absent().stream().noneMatch(each -> each.node() == worker)) {
+                warn("Worker " + worker + " was missing at the end, and its script did not get the final model.");
+            }
+            return;
+        }
+        Ending ending = Ending.of(answer);
+        if (ending.code() != 0) {
+            host.report(new Report.Script(Report.Script.Kind.EXIT, worker, rounds, ending.code(), ending.error()));
+        }
+        if (!ending.error().isEmpty()) {
+            errors.add("worker " + worker + ": " + ending.error());
+        }
+    }
+
+    private void warn(String text) {
+        host.report(new Report.Script(Report.Script.Kind.WARNING, plan.hub(), rounds, 0, text));
+    }
+
+    @Override
+    public Saved save() {
+        return hub.save();
+    }
+
+    @Override
+    public void restore(Saved snapshot, List<Saved> entries) throws DecodeException {
+        hub.restore(snapshot, entries);
+    }
+
+    @Override
+    public void recall(List<Row> rows) {
+        modelRound = rows.isEmpty() ? 0 : rows.get(rows.size() - 1).round();
+        hub.recall(rows);
+    }
+
+    @Override
+    public BitSet lost() {
+        return hub.lost();
+    }
+
+    /** The host's outbox, whose reports this hub sees first. */
+    private final Outbox watched = new Outbox() {
+        @Override
+        public void send(int to, Message message) {
+            host.send(to, message);
+        }
+
+        @Override
+        public void persist(Durable part) {
+            host.persist(part);
+        }
+
+        @Override
+        public void wakeAfter(long nanos, Timer timer) {
+            host.wakeAfter(nanos, timer);
+        }
+
+        @Override
+        public void wakeOnNews(News of, Timer timer) {
+            host.wakeOnNews(of, timer);
+        }
+
+        @Override
+        public void report(Report report) {
+            hears(report);
+        }
+
+        @Override
+        public long nanos() {
+            return host.nanos();
+        }
+
+        @Override
+        public long wireBytes() {
+            return host.wireBytes();
+        }
+    };
+}

@@ -1,0 +1,76 @@
+package laconic.process;
+
+import java.io.IOException;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * The requests between one training loop and the other workers. While the loop waits for the reply to a request of its own, it answers
+ * theirs, so that no two loops wait for each other.
+ */
+final class PeerRequests implements Lines.Listener {
+
+    private static final long POLL_MILLIS = 50;
+
+    private record Request(byte[] bytes, CompletableFuture<byte[]> answer) {}
+
+    private final Board board;
+    private final Patience patience;
+    private final Queue<Request> forState = new ConcurrentLinkedQueue<>();
+    private volatile Function<Lines.Line, CompletableFuture<byte[]>> peers =
+            line -> CompletableFuture.completedFuture(null);
+
+    PeerRequests(Board board, Patience patience) {
+        this.board = board;
+        this.patience = patience;
+    }
+
+    /** Sets who answers the loop's requests. */
+    void to(Function<Lines.Line, CompletableFuture<byte[]>> answerer) {
+        peers = answerer;
+    }
+
+    /** Another worker asks for the loop's state. Any thread may call this. */
+    CompletableFuture<byte[]> add(byte[] bytes) {
+        Request request = new Request(bytes, new CompletableFuture<>());
+        forState.add(request);
+        return request.answer;
+    }
+
+    /** Has the loop, which waits for a line, answer all requests for its state. */
+    void answer(Lines lines) throws GoneException {
+        for (Request request = forState.poll(); request != null; request = forState.poll()) {
+            try {
+                if (!request.answer.isDone()) {
+                    byte[] state =
+                            lines.ask(Map.of("do", "state"), request.bytes).bytes();
+                    request.answer.complete(state.length == 0 ? null : state);
+                }
+            } finally {
+                request.answer.complete(null);
+            }
+        }
+    }
+
+    @Override
+    public byte[] hears(Lines.Line line, Lines lines) throws IOException, GoneException {
+        if (!line.fields().has("ask")) {
+            board.take(line);
+            return null;
+        }
+        CompletableFuture<byte[]> reply = peers.apply(line).exceptionally(e -> null);
+        for (answer(lines); !reply.isDone(); answer(lines)) {
+            reply.copy()
+                    .completeOnTimeout(null, POLL_MILLIS, TimeUnit.MILLISECONDS)
+                    .join();
+            if (patience.ready(0)) { // A loop that waits says nothing, so this is the channel's end.
+                throw new IOException("the loop has ended");
+            }
+        }
+        return reply.join() == null ? Lines.NO_BYTES : reply.join();
+    }
+}

@@ -1,0 +1,80 @@
+package laconic.report;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import laconic.experiment.Trial;
+import laconic.node.Report;
+
+/** What a run directory holds of its training loops: their output, what Laconic has understood, warnings, and the exit code. */
+final class ScriptRecord {
+
+    /** One a line, written at once, so that a resumed run still has them. */
+    private static final String WARNINGS = "warnings.txt";
+
+    private static final int WARNINGS_MAX = 100;
+
+    private final Path directory;
+    private final Trial trial;
+    private final Set<String> warnings = new LinkedHashSet<>();
+    private String understood;
+    private int exitCode;
+
+    ScriptRecord(Path directory, Trial trial) throws IOException {
+        this.directory = directory;
+        this.trial = trial;
+        if (Files.exists(directory.resolve(WARNINGS))) {
+            warnings.addAll(Files.readAllLines(directory.resolve(WARNINGS)));
+        }
+    }
+
+    void take(Report.Script report) throws IOException {
+        switch (report.kind()) {
+            case OUTPUT -> {
+                if (!trial.runsScripts()) { // Else the scripts write these files themselves.
+                    String name = RunDirectory.SCRIPT_OUTPUT;
+                    append(report.worker() == 0 ? name : name.replace(".", "-" + report.worker() + "."), report.text());
+                }
+            }
+            case UNDERSTOOD -> understood = understood == null ? report.text() : understood;
+            case WARNING -> {
+                String line = report.text().replaceAll("\\R", " ");
+                if (warnings.size() < WARNINGS_MAX && warnings.add(line)) {
+                    append(WARNINGS, line + "\n");
+                }
+            }
+            case EXIT -> exitCode = exitCode == 0 ? report.code() : exitCode;
+        }
+    }
+
+    private void append(String name, String text) throws IOException {
+        Files.writeString(directory.resolve(name), text, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    }
+
+    int exitCode() {
+        return exitCode;
+    }
+
+    /** Laconic's own, and those that Python has printed. */
+    List<Warning> warnings() throws IOException {
+        List<Warning> all = new ArrayList<>(warnings.stream().map(Warning::new).toList());
+        all.addAll(Warning.ofScript(directory));
+        return all;
+    }
+
+    /** Adds the fields of {@code summary.json}. */
+    void addTo(Map<String, Object> summary) {
+        if (understood != null) {
+            summary.put("script", understood);
+        }
+        if (exitCode != 0) {
+            summary.put("script_exit_code", exitCode);
+        }
+    }
+}

@@ -1,0 +1,85 @@
+"""What `laconic.sync` returns where the script runs alone."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from types import TracebackType
+from typing import TYPE_CHECKING, Any, TypeVar
+
+from laconic.unfit import Unfit
+
+if TYPE_CHECKING:
+    from torch.optim import Optimizer
+
+T = TypeVar("T")
+
+
+class Block:
+    """The `run` of `with laconic.sync(model, optimizer) as run`."""
+
+    def __init__(self, optimizer: Optimizer | Sequence[Optimizer]) -> None:
+        from torch.optim import Optimizer
+
+        from laconic.optimizers import unwrapped
+
+        given = [unwrapped(each) for each in (optimizer if isinstance(optimizer, Sequence) else [optimizer])]
+        for each in given or [optimizer]:
+            if not isinstance(each, Optimizer):
+                raise Unfit(f"the optimizer is a {type(each).__name__}: it must be a torch.optim.Optimizer, or a list of them")
+        self._counted = given[-1]
+        self._hooks: list[Any] = []
+        self._stepping = False
+        self._step = 0
+
+    @property
+    def rank(self) -> int:
+        """This worker's number, from 0."""
+        return 0
+
+    @property
+    def workers(self) -> int:
+        """How many workers the run has."""
+        return 1
+
+    @property
+    def step(self) -> int:
+        """This worker's optimizer steps: 0 at first, and after a restart the step at which it continues."""
+        return self._step
+
+    def epochs(self, count: int) -> Iterable[int]:
+        """As `range(count)`, without the epochs that are over."""
+        return range(count)
+
+    def shard(self, loader: Iterable[T]) -> Iterable[T]:
+        """This worker's batches of one pass over the loader. All workers get the same number, which `len` tells."""
+        return loader
+
+    def average(self) -> None:
+        """Exchanges now. Afterwards the model is the common one, as validation needs it. All workers must call this."""
+
+    def __enter__(self) -> Block:  # noqa: PYI034 (Python 3.9 has no Self)
+        from torch.optim.optimizer import register_optimizer_step_post_hook, register_optimizer_step_pre_hook
+
+        # Hooks on the optimizer itself would go into its copies and pickles.
+        self._hooks = [register_optimizer_step_pre_hook(self._pre_hook), register_optimizer_step_post_hook(self._post_hook)]
+        return self
+
+    def __exit__(self, kind: type[BaseException] | None, error: BaseException | None, traceback: TracebackType | None) -> bool:
+        for hook in self._hooks:
+            hook.remove()
+        return self._leave(error)
+
+    def _pre_hook(self, optimizer: Optimizer, *_: Any) -> None:
+        self._stepping |= optimizer is self._counted
+
+    def _post_hook(self, optimizer: Optimizer, *_: Any) -> None:
+        if self._stepping and optimizer is self._counted:  # once, also if a subclass calls its parent's step
+            self._stepping = False
+            self._stepped()
+
+    def _stepped(self) -> None:
+        self._step += 1
+
+    def _leave(self, error: BaseException | None) -> bool:
+        """Returns whether the script goes on behind the block in spite of the error."""
+        return False

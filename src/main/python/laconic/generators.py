@@ -1,0 +1,118 @@
+"""The random number generators that models and data draw from."""
+
+from __future__ import annotations
+
+import hashlib
+import random
+import sys
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
+from typing import Any
+
+import numpy as np
+
+
+def seed_of(*address: object) -> int:
+    """A seed of 32 bits that depends on the address alone."""
+    return int.from_bytes(hashlib.blake2b(repr(address).encode(), digest_size=4).digest(), "little")
+
+
+def seed_all(*address: object) -> None:
+    """Seeds the global generators, those of accelerators included."""
+    seed = seed_of(*address)
+    _seed_cpu(seed)
+    torch = sys.modules.get("torch")
+    if torch and (torch.cuda.is_initialized() or torch.backends.mps.is_available()):
+        torch.manual_seed(seed)  # Without an accelerator this call would store a stack trace each time.
+
+
+def _seed_cpu(seed: int) -> None:
+    random.seed(seed)
+    np.random.seed(seed)
+    if "torch" in sys.modules:
+        sys.modules["torch"].default_generator.manual_seed(seed)
+
+
+def states(cuda: bool = True) -> tuple[Any, ...]:
+    """The states of the global generators."""
+    torch = sys.modules["torch"]
+    found = random.getstate(), np.random.get_state(), torch.get_rng_state()
+    return (*found, torch.cuda.get_rng_state()) if cuda and torch.cuda.is_initialized() else found
+
+
+def restore(saved: tuple[Any, ...]) -> None:
+    """Gives the global generators the states that `states` returned."""
+    torch = sys.modules["torch"]
+    random.setstate(saved[0])
+    np.random.set_state(saved[1])
+    torch.set_rng_state(saved[2])
+    if len(saved) > 3 and torch.cuda.is_available():
+        torch.cuda.set_rng_state(saved[3])
+
+
+@contextmanager
+def undisturbed() -> Iterator[None]:
+    """Draws inside the block change no draw after it."""
+    before = states()
+    try:
+        yield
+    finally:
+        restore(before)
+
+
+def generators_of(*owners: object) -> list[Any]:
+    """The generators among the attributes of loaders and samplers."""
+    kinds = sys.modules["torch"].Generator, np.random.Generator, np.random.RandomState, random.Random
+    values = [value for owner in owners for value in getattr(owner, "__dict__", {}).values()]
+    found = [value for value in values if isinstance(value, kinds) and not isinstance(value, random.SystemRandom)]
+    return list({id(value): value for value in found}.values())
+
+
+def seed_each(generators: Sequence[Any], *address: object) -> None:
+    """Seeds generators that `generators_of` found."""
+    for number, generator in enumerate(generators):
+        seed = seed_of(*address, number)
+        if isinstance(generator, np.random.Generator):
+            generator.bit_generator.state = type(generator.bit_generator)(seed).state
+        else:
+            (generator.manual_seed if hasattr(generator, "manual_seed") else generator.seed)(seed)
+
+
+def _state(generator: Any) -> Any:
+    if isinstance(generator, np.random.Generator):
+        return generator.bit_generator.state
+    return generator.getstate() if isinstance(generator, random.Random) else generator.get_state()
+
+
+def _set_state(generator: Any, state: Any) -> None:
+    if isinstance(generator, np.random.Generator):
+        generator.bit_generator.state = state
+    else:
+        (generator.setstate if isinstance(generator, random.Random) else generator.set_state)(state)
+
+
+class RandomStream:
+    """A separate sequence of random numbers. Each `with` block continues it, and leaves the script's generators as they were."""
+
+    def __init__(self, address: tuple[object, ...], generators: Sequence[Any] = ()) -> None:
+        """generators: further ones that belong to the sequence, besides the global ones."""
+        self._generators = generators
+        self._inactive = self._states()
+        _seed_cpu(seed_of(*address))
+        seed_each(generators, *address)
+        self._swap()
+
+    def _states(self) -> tuple[tuple[Any, ...], list[Any]]:
+        return states(cuda=False), [_state(generator) for generator in self._generators]
+
+    def _swap(self) -> None:
+        (shared, further), self._inactive = self._inactive, self._states()
+        restore(shared)
+        for generator, state in zip(self._generators, further):
+            _set_state(generator, state)
+
+    def __enter__(self) -> None:
+        self._swap()
+
+    def __exit__(self, *_: object) -> None:
+        self._swap()

@@ -1,0 +1,83 @@
+"""Runs a worker's script as `python train.py` would, and sees how it ends.
+
+The run needs this process after the script's last line, for evaluations and the model file. An `atexit` handler would be
+too late: by then torch has closed its loaders.
+"""
+
+from __future__ import annotations
+
+import os
+import sys
+import tokenize
+from collections.abc import Sequence
+from importlib.machinery import ModuleSpec, PathFinder
+from types import ModuleType
+from typing import Any
+
+from laconic import generators, source
+
+RANKS = {"RANK": "LACONIC_RANK", "WORLD_SIZE": "LACONIC_WORKERS", "LOCAL_RANK": "LACONIC_LOCAL_RANK"}
+
+
+def main() -> None:
+    del sys.argv[0]
+    script = sys.argv[0]
+    sys.path[0] = os.path.dirname(os.path.realpath(script))
+    _set_ranks(script)
+    _seed(int(os.environ.pop("LACONIC_SEED")))
+    module = sys.modules["__main__"] = ModuleType("__main__")
+    module.__file__ = script
+    try:
+        with tokenize.open(script) as file:
+            code = compile(file.read(), script, "exec", dont_inherit=True)
+        exec(code, vars(module))  # noqa: S102
+    except SystemExit:
+        _finish(None)
+        raise
+    except BaseException as error:  # noqa: BLE001 (printed as Python would, without this file's frame)
+        error.__traceback__ = error.__traceback__ and error.__traceback__.tb_next
+        sys.excepthook(type(error), error, error.__traceback__)
+        _finish(error)
+        raise SystemExit(1) from None
+    _finish(None)
+
+
+def _finish(error: BaseException | None) -> None:
+    if "laconic.loop" in sys.modules:
+        sys.modules["laconic.loop"].finish(error)
+
+
+def _set_ranks(script: str) -> None:
+    """Scripts with `laconic.steps` get the variables of torchrun. Others would start a process group when they see them."""
+    used = source.names_used(script)
+    for name, own in RANKS.items():
+        if "laconic.sync" in used and "laconic.steps" not in used:
+            os.environ.pop(name, None)
+        else:
+            os.environ[name] = os.environ[own]
+
+
+def _seed(seed: int) -> None:
+    """A script that sets no seed draws the same model and the same split of its data in all workers."""
+    generators.seed_all(seed, "script")
+    sys.meta_path.insert(0, _TorchSeeder(generators.seed_of(seed, "script")))
+
+
+class _TorchSeeder:
+    """Seeds torch when the script imports it. A script may set variables before that, which torch reads once."""
+
+    def __init__(self, seed: int) -> None:
+        self._seed = seed
+
+    def find_spec(self, name: str, path: Sequence[str] | None, target: ModuleType | None = None) -> ModuleSpec | None:
+        spec = PathFinder.find_spec(name, path, target) if name == "torch" else None
+        if spec and spec.loader:
+            loader: Any = spec.loader
+            execute = loader.exec_module
+
+            def execute_and_seed(module: Any) -> None:
+                execute(module)
+                module.manual_seed(self._seed)
+
+            loader.exec_module = execute_and_seed
+        return spec

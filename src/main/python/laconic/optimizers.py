@@ -1,0 +1,80 @@
+"""The script's optimizers and schedulers. Laconic finds them among the process's objects, so a script need not name them."""
+
+from __future__ import annotations
+
+import gc
+from collections.abc import Iterable, Iterator, Mapping
+from types import FrameType
+from typing import Any
+
+import torch
+from torch.optim import Optimizer
+from torch.optim.lr_scheduler import LRScheduler, ReduceLROnPlateau
+
+
+def unwrapped(optimizer: Any) -> Any:
+    """The optimizer inside a wrapper, such as Accelerate's."""
+    while isinstance(getattr(optimizer, "optimizer", None), Optimizer):
+        optimizer = optimizer.optimizer
+    return optimizer
+
+
+def parameters(optimizer: Optimizer) -> list[torch.Tensor]:
+    return [p for group in optimizer.param_groups for p in group["params"]]
+
+
+def in_process() -> tuple[list[Optimizer], list[Any]]:
+    """All optimizers, and all schedulers that are not part of another one."""
+    gc.collect()
+    kinds = Optimizer, LRScheduler, ReduceLROnPlateau
+    found = [each for each in gc.get_objects() if issubclass(type(each), kinds)]  # isinstance would wake lazy objects
+    optimizers = [each for each in found if isinstance(each, Optimizer) and unwrapped(each) is each]
+    parts = {id(part) for each in found for part in vars(each).get("_schedulers", ())}
+    schedulers = [each for each in found if not isinstance(each, Optimizer) and id(each) not in parts]
+    return [each for each in optimizers if hasattr(each, "param_groups")], schedulers
+
+
+def named(optimizers: Iterable[Optimizer], schedulers: Iterable[Any], trained: Iterable[torch.Tensor]) -> dict[str, Any]:
+    """The optimizers of these tensors, and their schedulers, under names that are the same in every process."""
+    places = {id(tensor): place for place, tensor in enumerate(trained)}
+
+    def order(optimizer: Optimizer) -> tuple[list[int], str]:
+        return [places[id(p)] for p in parameters(optimizer) if id(p) in places], type(optimizer).__name__
+
+    found: dict[str, Any] = {}
+    for optimizer in sorted([each for each in optimizers if order(each)[0]], key=order):
+        own = [each for each in schedulers if unwrapped(getattr(each, "optimizer", None)) is optimizer]
+        for each in [optimizer, *sorted(own, key=lambda scheduler: (type(scheduler).__name__, _settings(scheduler)))]:
+            kind = type(each).__name__
+            earlier = sum(type(other).__name__ == kind for other in found.values())
+            found[f"{kind} {earlier + 1}" if earlier else kind] = each
+    return found
+
+
+def _settings(scheduler: Any) -> str:
+    """Tells two schedulers of one class apart, by numbers that training does not change."""
+    values = vars(scheduler).items()
+    return repr([value for key, value in values if isinstance(value, (int, float)) and key[0] != "_" and key != "last_epoch"])
+
+
+def variable_names(frame: FrameType | None, state: Mapping[str, Any]) -> dict[int, str]:
+    """Names of parameters by their ids, such as `critic.weight`, from the variables of the script and of its callers."""
+    names: dict[int, str] = {}
+    for variable, value in _variables(frame, state):
+        if issubclass(type(value), torch.nn.Parameter):
+            names.setdefault(id(value), variable)
+        elif issubclass(type(value), torch.nn.Module):
+            for name, p in value.named_parameters(prefix=variable):
+                names.setdefault(id(p), name)
+    return names
+
+
+def _variables(frame: FrameType | None, state: Mapping[str, Any]) -> Iterator[tuple[str, Any]]:
+    yield from state.items()
+    while frame:
+        if not frame.f_globals.get("__name__", "").startswith(("laconic", "torch.")):
+            for name, value in [*frame.f_locals.items(), *frame.f_globals.items()]:
+                yield name, value
+                if name == "self":
+                    yield from [(f"self.{key}", each) for key, each in getattr(value, "__dict__", {}).items()]
+        frame = frame.f_back

@@ -1,0 +1,290 @@
+"""Puts a new process where the run is: at its step and epoch, with optimizers and schedules.
+
+A worker takes its own saved state if that is of this very round. Otherwise it copies the state of another worker.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+from collections.abc import Mapping
+from dataclasses import asdict
+from types import FrameType
+from typing import TYPE_CHECKING, Any, Callable
+from weakref import WeakKeyDictionary
+
+import torch
+from torch.optim import Optimizer
+from torch.optim.optimizer import register_optimizer_step_pre_hook
+
+from laconic import checkpoint, generators, optimizers, transfer
+from laconic.buffers import Buffers
+from laconic.checkpoint import Files, Position, Saved
+
+if TYPE_CHECKING:
+    from laconic.loop import Loop
+
+RECENT_ROUNDS = 50
+"""An optimizer's moments that are no older need not cross the network."""
+
+MOMENTS_MAX = 1 << 30
+"""In bytes. Larger ones are not copied."""
+
+SEARCHES_MAX = 20
+"""A search of the process's objects takes a tenth of a second, and a script may make an optimizer for each batch."""
+
+
+class Recovery:
+    """What a worker saves, and how it continues from there."""
+
+    def __init__(self, loop: Loop, objects: Mapping[str, Any] | None) -> None:
+        self.named = checkpoint.check(objects)
+        """What the script has given as `state`."""
+        self.position = Position()
+        self.target: Position | None = None
+        """Where this process continues, until its script has come there."""
+        self.averaging = False
+        """Whether the script is about to get the mean of the buffers."""
+        self.drawn: tuple[Any, ...] | None = None
+        """The generators before a batch that is loaded, and that the script has not had yet."""
+        self._loop = loop
+        self._files = Files(os.environ.get("LACONIC_LOOP_STATE"), loop.warn)
+        self._found: dict[str, Any] = {}
+        self._schedulers: list[Any] = []
+        self._restored: Saved = {}
+        self._groups: WeakKeyDictionary[Optimizer, int] = WeakKeyDictionary()
+        self._searches = 0
+        self._joined = self._missed = self._sampled = self._save_again = False
+
+    @property
+    def objects(self) -> dict[str, Any]:
+        """All that is saved."""
+        named = {id(optimizers.unwrapped(each) if isinstance(each, Optimizer) else each) for each in self.named.values()}
+        return {**{name: each for name, each in self._found.items() if id(each) not in named}, **self.named}
+
+    def find_objects(self, caller: FrameType | None) -> None:
+        """Finds the optimizers, their schedulers, and the tensors that may change besides the exchanged ones."""
+        loop = self._loop
+        found = optimizers.in_process()
+        inside = set(map(id, loop.model.parameters()))
+        self._names = optimizers.variable_names(caller, self.named)
+        held = [p for optimizer in found[0] for p in optimizers.parameters(optimizer)]
+        outside = {self._names[id(p)]: p for p in held if id(p) not in inside and id(p) in self._names}
+        shared = dict(sorted(outside.items())) if loop.sharing.split != "own" else {}  # Else they may be meant to differ.
+        self.buffers = Buffers(loop.model, set(map(id, loop.trained.parameters)), shared)
+        self._tensors = [*loop.model.parameters(), *(outside[name] for name in sorted(outside))]
+        self._name(*found)
+        self.hook = register_optimizer_step_pre_hook(self._before_step)
+
+    def _name(self, found: list[Optimizer], schedulers: list[Any]) -> None:
+        self._found = optimizers.named(found, schedulers, self._tensors)
+        self._schedulers = [each for each in self._found.values() if not isinstance(each, Optimizer)]
+
+    def _search_again(self) -> bool:
+        """Returns whether there is a new object, such as a schedule that the script has made since."""
+        before = set(self._found)
+        if self._searches < SEARCHES_MAX:
+            self._searches += 1
+            self._found, self._schedulers = {}, []  # Else they would keep alive what the script has replaced.
+            self._name(*optimizers.in_process())
+        return bool(set(self._found) - before)
+
+    def _before_step(self, optimizer: Optimizer, *_: Any) -> None:
+        """Checks an optimizer at its first step, and when it has got more parameters."""
+        if self._loop.over or self._groups.get(optimizer) == len(optimizer.param_groups):
+            return
+        self._groups[optimizer] = len(optimizer.param_groups)
+        if self._search_again() and self.target:
+            self.load_again()
+        shared = {*map(id, self._loop.trained.parameters), *(id(self.buffers[name]) for name in self.buffers.names)}
+        held = [p for p in optimizers.parameters(optimizer) if isinstance(p, torch.nn.Parameter) and p.grad is not None]
+        names = [self._names.get(id(p), f"a parameter of shape {list(p.shape)}") for p in held if id(p) not in shared]
+        if names and self._searches < SEARCHES_MAX:
+            self._loop.warn(
+                f"The optimizer {type(optimizer).__name__} moves {_some(names)}, which the workers do not exchange, so each"
+                f" trains its own. To exchange them, give {self._loop.interface} a list of all modules."
+            )
+
+    def find_changes(self) -> None:
+        """Notes the tensors that the round has changed besides the exchanged ones."""
+        new, interface = self.buffers.find_changes(), self._loop.interface
+        unfrozen = [name for name in new if name not in self.buffers.outside]
+        outside = [name for name in new if name in self.buffers.outside]
+        if unfrozen:
+            self._loop.warn(
+                f"The script has unfrozen {_some(unfrozen)}. The workers average them after every round, without compression."
+                f" To compress them, freeze them only after {interface} has begun."
+            )
+        if outside:
+            self._loop.warn(
+                f"An optimizer moves {_some(outside)}, which the model does not have. The workers average them after every"
+                f" round, without compression, and model.safetensors lacks them. Give {interface} a list of all modules."
+            )
+
+    def check_schedules(self) -> None:
+        """Warns of a schedule whose length was computed from the whole loader."""
+        workers = self._loop.sharing.workers
+        for scheduler in self._schedulers if workers > 1 else ():
+            total = getattr(scheduler, "total_steps", None) or getattr(scheduler, "T_max", None)
+            if total and scheduler.last_epoch == self.position.step and 0.75 <= scheduler.last_epoch * workers / total <= 1.25:
+                self._loop.warn(
+                    f"{type(scheduler).__name__} has taken only {scheduler.last_epoch} of its {total} steps, because each of"
+                    f" {workers} workers has a share of the batches. Compute its length from that share."
+                )
+
+    def _saved(self) -> Saved:
+        return {
+            "round": self._loop.round,
+            "position": asdict(self.position),
+            "states": checkpoint.states_of(self.objects),
+            "buffers": self.buffers.values(self.buffers.changed),
+            "requires_grad": [p.requires_grad for p in self._tensors],
+            "averaging": self.averaging,
+            "drawn": self.drawn or generators.states(),
+        }
+
+    def _is_in_place(self) -> bool:
+        return self._joined and not self.target and not self._loop.failed
+
+    def save_periodically(self) -> None:
+        if self._is_in_place():
+            self._files.save_periodically(self._saved)
+
+    def save_beside_checkpoint(self) -> None:
+        if self._is_in_place():
+            self._files.save_beside_checkpoint(self._saved())
+            self._save_again = self.position.unfinished == "epoch"
+
+    def before_batch(self) -> None:
+        """Replaces a state that lacks the last lines of an epoch, now that the script has run them."""
+        self.position.unfinished = None
+        if self._save_again and not self._loop.taken:
+            self.save_beside_checkpoint()
+        self._save_again = False
+
+    def for_peer(self, request: bytes) -> bytes:
+        """The answer to another worker's `Peers.state`."""
+        asked = json.loads(request)
+        if "digests" in asked:
+            digests = self._loop.peers.start_digests
+            differing = [name for name in digests if digests[name] != asked["digests"].get(name)]
+            return transfer.encode({"digests": digests, "values": self.buffers.values(differing)})
+        if self._loop.left or not self._is_in_place():
+            return transfer.encode({"left": True}) if self._loop.left else b""
+        saved: Saved = {**self._saved(), "drawn": None}
+        of_optimizers = [name for name, each in self.objects.items() if isinstance(each, Optimizer)]
+        moments = [each for name in of_optimizers for own in saved["states"][name]["state"].values() for each in own.values()]
+        size = sum(each.numel() * each.element_size() for each in moments if torch.is_tensor(each))
+        if not asked["moments"] or size > MOMENTS_MAX:
+            saved["without_moments"] = of_optimizers
+            saved["states"].update({name: {**saved["states"][name], "state": {}} for name in of_optimizers})
+        return transfer.encode(saved)
+
+    def opens(self, round: int, sampled: bool) -> None:
+        """A round opens. sampled: whether the run asks only some of its workers in a round."""
+        self._sampled = sampled
+        self._missed |= self._joined and not sampled and round > self._loop.round
+
+    def join(self, returning: bool) -> None:
+        """Continues where the run is, in the first round of this process.
+
+        returning: whether this process replaces one that has died during the run.
+        """
+        loop = self._loop
+        worker, round = loop.sharing.worker, loop.round
+        generators.seed_all(loop.sharing.seed, worker, round)
+        own = self._files.newest(round) if round else None
+        exact = not round or bool(own and own["round"] == round) or self._sampled and not returning
+        if own and exact:
+            self._restore(own)
+        loop.peers.compare_start()
+        recent = own["states"] if own and round - own["round"] <= RECENT_ROUNDS else None
+        if not exact and not self._copy_peer(recent, lambda position: True):
+            self._missed = True
+            if own:
+                self._restore(own)
+            loop.warn(
+                f"Worker {worker} continues in round {round} from its own state of round {own['round']}."
+                if own
+                else f"Worker {worker} begins its training loop anew in round {round}: it has no saved state."
+            )
+        self._joined = True
+        self._average_restored()
+
+    def catch_up(self, is_ahead: Callable[[Position], bool]) -> None:
+        """Before an epoch, after rounds without this worker: skips the epochs that the others have finished."""
+        if self._missed and not self.target:
+            self._missed = self._joined = False
+            self._copy_peer(checkpoint.states_of(self.objects), is_ahead)
+            self._joined = True
+            self._average_restored()
+
+    def _copy_peer(self, own: Mapping[str, Any] | None, is_ahead: Callable[[Position], bool]) -> bool:
+        """Returns whether another worker had a state, or the others have finished.
+
+        own: states with recent moments of the optimizers; None for none.
+        """
+        loop = self._loop
+        worker, finished = loop.sharing.worker, False
+        for peer in [k for k in range(loop.sharing.workers) if k != worker]:
+            saved = loop.peers.state(peer, {"moments": own is None})
+            finished |= bool(saved and "left" in saved)
+            if not saved or "left" in saved:
+                continue
+            if not is_ahead(checkpoint.position_of(saved)):
+                return True
+            for name in saved.get("without_moments", ()):
+                saved["states"][name]["state"] = own[name]["state"] if own and name in own else {}
+            self._restore(saved)
+            moments = "its own" if own else "new" if saved.get("without_moments") else "that worker's"
+            loop.warn(
+                f"Worker {worker} has missed steps. It continues in round {saved['round']} at step {self.position.step}, as"
+                f" worker {peer} does, with {moments} moments of the optimizer."
+            )
+            # The peer has answered at the end of its round. Until then this worker sends no change.
+            while loop.round < saved["round"] <= loop.round + loop.sharing.workers and not loop.over:
+                loop.exchange()
+            return True
+        if finished:
+            loop.warn(f"Worker {worker} has missed the last steps: it came back when the others had finished.")
+            loop.leave()
+        return finished
+
+    def _restore(self, saved: Saved) -> None:
+        self._restored = saved
+        self.target = target = checkpoint.position_of(saved)
+        self.position.step, self.position.verdicts = target.step, target.verdicts
+        self.buffers.load(saved.get("buffers", {}))
+        self.load_again(search=False)
+        self.buffers.find_changes()
+        self._loop.peers.publish_buffers()
+        if saved.get("drawn"):
+            generators.restore(saved["drawn"])
+
+    def _average_restored(self) -> None:
+        """Takes the mean that the saved worker was about to get."""
+        averaging = self._restored.get("averaging")
+        if self.target and not self._loop.over and (self.buffers.changed if averaging else self.buffers.trained):
+            self.buffers.load_mean(self._loop.peers.mean(), only_trained=not averaging)
+
+    def load_again(self, search: bool = True) -> None:
+        """Loads the saved states. The script may have changed them on its way to the target, or have made a schedule."""
+        assert self.target
+        if search:
+            self._search_again()
+        for p, requires_grad in zip(self._tensors, self._restored.get("requires_grad", ())):
+            p.requires_grad_(requires_grad)
+        failed = checkpoint.load(self.objects, self._restored["states"])
+        checkpoint.finish_schedules(self._schedulers, self.target)
+        if failed:
+            self._loop.warn(f"Worker {self._loop.sharing.worker} has no saved state that fits {_some(failed)}.")
+
+    def arrived(self) -> tuple[Any, ...] | None:
+        """The script is at the target. Returns this worker's own generators as they were saved there, if it has them."""
+        drawn: tuple[Any, ...] | None = self._restored.get("drawn")
+        self.target, self._restored = None, {}
+        return drawn
+
+
+def _some(names: list[str]) -> str:
+    return ", ".join(names[:3]) + (f" and {len(names) - 3} more" if len(names) > 3 else "")

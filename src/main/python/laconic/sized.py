@@ -1,0 +1,30 @@
+"""What a script iterates over in place of its loader or range."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from typing import Any, Callable, TypeVar
+
+T = TypeVar("T")
+
+
+class Sized(Iterable[T]):
+    """Can be iterated several times, has a length, and has the attributes of what it stands for, such as `dataset`."""
+
+    def __init__(self, original: Any, items: Callable[[], Iterator[T]], count: Callable[[], int | None]) -> None:
+        self._original, self._items, self._count = original, items, count
+
+    def __iter__(self) -> Iterator[T]:
+        return self._items()
+
+    def __len__(self) -> int:
+        count = self._count()
+        if count is None:
+            raise TypeError(f"the {type(self._original).__name__} has no len(), so this worker's share has none")
+        return count
+
+    def __bool__(self) -> bool:
+        return True
+
+    def __getattr__(self, name: str) -> Any:
+        return getattr(object.__getattribute__(self, "_original"), name)

@@ -1,0 +1,74 @@
+"""State as bytes for another worker. Unlike a pickle, these bytes cannot make their reader run code."""
+
+from __future__ import annotations
+
+import json
+from collections import Counter
+from collections.abc import Mapping
+from typing import Any
+
+import numpy as np
+import torch
+
+SEQUENCES = {"list": list, "tuple": tuple, "set": set}
+
+
+def encode(value: Any) -> bytes:
+    """A line of JSON, followed by the numbers of all tensors. A dict's entry of any other kind, such as a function, is left out."""
+    arrays: list[Any] = []
+    return b"".join([json.dumps(_described(value, arrays)).encode(), b"\n", *arrays])
+
+
+def decode(data: bytes) -> Any:
+    end = data.index(b"\n")
+    return _Reader(data, end + 1).value(json.loads(data[:end]))
+
+
+def _described(value: Any, arrays: list[Any]) -> Any:
+    if isinstance(value, np.generic):
+        value = value.item()
+    if value is None or isinstance(value, (bool, int, float, str)):
+        return value
+    if isinstance(value, np.ndarray):
+        return {"array": _described(torch.from_numpy(value.copy()), arrays)}
+    if isinstance(value, torch.Tensor) and value.layout == torch.strided:
+        arrays.append(value.detach().cpu().resolve_conj().contiguous().reshape(-1).view(torch.uint8).numpy().data)
+        return {"tensor": [str(value.dtype).partition(".")[2], list(value.shape), arrays[-1].nbytes, value.is_cuda]}
+    if isinstance(value, Mapping):
+        items = []
+        for key, each in value.items():
+            before = len(arrays)
+            try:
+                items.append([_described(key, arrays), _described(each, arrays)])
+            except TypeError:
+                del arrays[before:]
+        return {"counter" if isinstance(value, Counter) else "dict": items}
+    for name, kind in SEQUENCES.items():
+        if isinstance(value, kind):
+            return {name: [_described(each, arrays) for each in value]}
+    raise TypeError(f"a {type(value).__name__} cannot be sent")
+
+
+class _Reader:
+    def __init__(self, data: bytes, at: int) -> None:
+        self._data, self._at = data, at
+
+    def value(self, described: Any) -> Any:
+        if not isinstance(described, dict):
+            return described
+        ((kind, content),) = described.items()
+        if kind == "tensor":
+            return self._tensor(*content)
+        if kind == "array":
+            return self.value(content).numpy()
+        if kind in SEQUENCES:
+            return SEQUENCES[kind](map(self.value, content))
+        items = {self.value(key): self.value(each) for key, each in content}
+        return Counter(items) if kind == "counter" else items
+
+    def _tensor(self, dtype: str, shape: list[int], size: int, cuda: bool) -> torch.Tensor:
+        tensor = torch.empty(shape, dtype=getattr(torch, dtype))
+        if size:
+            tensor.reshape(-1).view(torch.uint8).numpy()[:] = np.frombuffer(self._data, np.uint8, size, self._at)
+        self._at += size
+        return tensor.cuda() if cuda and torch.cuda.is_available() else tensor

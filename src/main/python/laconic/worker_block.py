@@ -1,0 +1,157 @@
+"""`laconic.sync` in a worker."""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import closing
+from typing import Any, TypeVar
+
+from torch.optim import Optimizer
+
+from laconic import source
+from laconic.block import Block
+from laconic.checkpoint import Position
+from laconic.loop import Loop
+from laconic.passes import Passes
+from laconic.sized import Sized
+from laconic.unfit import Unfit
+
+T = TypeVar("T")
+
+
+class Stopped(BaseException):
+    """Leaves the block when the run is over. A script's `except Exception` does not catch it."""
+
+
+class WorkerBlock(Block):
+    """A round ends before the next batch of `shard`, where the script's iteration is complete. Without a loader it ends in
+    the optimizer's step."""
+
+    def __init__(self, loop: Loop, optimizer: Optimizer | Sequence[Optimizer]) -> None:
+        with loop.refusing():
+            super().__init__(optimizer)
+        self._loop, self._recovery, self._passes = loop, loop.recovery, Passes(loop)
+        self._epoch_loops = 0
+        self._inside = self._shards = False
+
+    @property
+    def rank(self) -> int:
+        return max(0, self._loop.sharing.worker)
+
+    @property
+    def workers(self) -> int:
+        return self._loop.sharing.workers
+
+    @property
+    def step(self) -> int:
+        return self._recovery.position.step
+
+    def __enter__(self) -> Block:  # noqa: PYI034 (Python 3.9 has no Self)
+        if self._loop.started:
+            raise Unfit("a script has one block of laconic.sync: put all of its training into that block")
+        caller = sys._getframe(1)
+        files = {caller.f_code.co_filename, getattr(sys.modules["__main__"], "__file__", None) or ""}
+        self._shards = any(".shard" in source.names_used(file) for file in files)
+        self._loop.start(True, caller)
+        self._inside = True
+        if self._shards:
+            self._passes.draw_alike(self._loop.sharing.seed, "block")
+        return super().__enter__()
+
+    def _leave(self, error: BaseException | None) -> bool:
+        loop, self._inside = self._loop, False
+        if loop.failed or loop.channel.hung_up:
+            return False
+        if error and not isinstance(error, (Stopped, SystemExit)):
+            if not loop.channel.called:  # Nobody sees how a notebook's cell ends.
+                loop.fail(error)
+            loop.left_by = type(error).__name__
+            return False
+        if not self.step and not error:
+            loop.warn(f"The {type(self._counted).__name__} that laconic.sync got has taken no step, so nothing was exchanged.")
+        loop.leave()
+        loop.load_final_model()
+        self._recovery.hook.remove()
+        return isinstance(error, Stopped)
+
+    def _check(self) -> None:
+        if not self._inside:
+            self._loop.fail(Unfit("the training must be inside a block: with laconic.sync(model, optimizer) as run: …"))
+        if self._loop.over:
+            raise Stopped
+
+    def _is_behind_block(self) -> bool:
+        return self._loop.started and not self._inside
+
+    def _pre_hook(self, optimizer: Optimizer, *_: Any) -> None:
+        self._check()
+        super()._pre_hook(optimizer)
+
+    def _stepped(self) -> None:
+        loop, passes = self._loop, self._passes
+        target = self._recovery.target
+        if target:
+            if target.epoch and not target.passes:
+                loop.warn(f"Worker {self.rank} repeats the beginning of epoch {target.epoch[1]}, which has no run.shard.")
+            self._recovery.arrived()
+        loop.count_step()
+        passes.describe(f"steps of {type(self._counted).__name__}", "")
+        if passes.draws_alike:  # The script draws these batches itself.
+            passes.draw_own(loop.sharing.seed, "step", self.step)
+        if loop.taken > loop.steps or loop.due and not passes.open:
+            self._recovery.position.unfinished = "iteration"
+            loop.exchange()
+            self._check()
+
+    def epochs(self, count: int) -> Iterable[int]:
+        if self._is_behind_block():
+            return range(count)
+        self._epoch_loops += 1
+        which = self._epoch_loops
+        return Sized(range(count), lambda: self._epochs(which, count), lambda: count)
+
+    def _epochs(self, which: int, count: int) -> Iterator[int]:
+        self._check()
+        recovery, position = self._recovery, self._recovery.position
+        if recovery.target:
+            recovery.load_again()
+        for epoch in range(count):
+            here = which, epoch
+            recovery.catch_up(lambda other, here=here: _is_over(here, other))  # type: ignore[misc]
+            self._check()
+            if recovery.target and _is_over(here, recovery.target):
+                continue
+            position.passes_before = recovery.target.passes_before if recovery.target else position.passes
+            position.epoch, position.passes = here, 0
+            position.batches.clear()
+            if self._shards:
+                self._passes.draw_alike(self._loop.sharing.seed, here)
+            yield epoch
+
+    def shard(self, loader: Iterable[T]) -> Iterable[T]:
+        if self._is_behind_block():
+            return loader
+        return Sized(loader, lambda: self._batches(loader), lambda: self._passes.shard(loader).count())
+
+    def _batches(self, loader: Iterable[T]) -> Iterator[T]:
+        if self._is_behind_block() or self._loop.evaluating:
+            yield from loader
+            return
+        self._check()
+        with closing(self._passes.batches(loader)) as batches:
+            yield from batches
+        self._check()
+
+    def average(self) -> None:
+        if self._is_behind_block() or self._loop.evaluating:
+            return
+        self._check()
+        position = self._recovery.position
+        position.unfinished = "epoch" if position.passes and not self._passes.open else "iteration"
+        self._loop.average()
+        self._check()
+
+
+def _is_over(epoch: tuple[int, int], at: Position) -> bool:
+    return at.epoch is not None and (epoch < at.epoch or epoch == at.epoch and at.skips_epoch())
