@@ -3,7 +3,6 @@
 The model here is small and new, so that the example needs no download: take `AutoModelForCausalLM.from_pretrained(…)`.
 """
 
-import os
 import sys
 from pathlib import Path
 
@@ -37,13 +36,14 @@ def evaluate():
     return {"loss": model(**held_out).loss.item()}
 
 
-for epoch in range(2):
-    for batch in laconic.steps(model, loader, evaluate=evaluate, state={"optimizer": optimizer}):
-        loss = model(**batch).loss
-        loss.backward()
-        optimizer.step()
-        optimizer.zero_grad()
-        laconic.log(loss=loss, tokens=batch["input_ids"].numel())
+with laconic.sync(model, optimizer, evaluate=evaluate) as run:
+    for epoch in run.epochs(2):
+        for batch in run.shard(loader):
+            loss = model(**batch).loss
+            loss.backward()
+            optimizer.step()
+            optimizer.zero_grad()
+            laconic.log(loss=loss, tokens=batch["input_ids"].numel())
 
-if os.environ.get("RANK", "0") == "0":
+if run.rank == 0:
     model.save_pretrained("adapter")

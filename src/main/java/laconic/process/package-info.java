@@ -14,22 +14,32 @@
  * steps {worker, round, count}  → {loss, rows, …}; the answer is x − x′, where count steps lead from x to x′
  * look {part, worker, rows}     → {loss, …, rows}; whatever the process measures at x
  * export {path}                 → {}; a model file of x
- * end {}                        → {}; the run is over, and x is its model
  * </pre>
  *
- * A question's name is its field {@code do}. {@code alpha} is there for {@code split = dirichlet} only. {@code memory} is in
- * bytes, and may be absent. {@code loss} is absent where no row of the batch has a target that counts. Before an answer there
- * may be lines {@code {progress: true}}, with a {@code note} for the log where there is one; in its place there may be {@code {error: a sentence}}, after which the process ends. At
- * the end of the channel it ends too.
+ * A question's name is its field {@code do}. {@code alpha} is there for {@code split = dirichlet} only. {@code memory} is in bytes, and may
+ * be absent. {@code loss} is absent where no row of the batch has a target that counts. Before an answer there may be lines
+ * {@code {progress: true}}. In its place there may be {@code {error: a sentence}}, after which the process ends. At the end of the channel
+ * it ends, too.
  *
- * <p>There are two kinds of process.
+ * <p>A process that <b>serves</b> a model takes the steps that it is asked for. <b>Its answer depends on its question alone</b>. So several
+ * may answer for the same workers, and one that was lost is replaced and the new one asked the same.
  *
- * <ul>
- *   <li>One that <b>serves</b> a model takes the steps that it is asked for. <b>Its answer depends on its question alone</b>.
- *       So several may answer for the same workers, and one that was lost is replaced and the new one asked the same.
- *   <li>One with a <b>loop</b> of its own ({@code loop} is true) is one worker's. It answers between two iterations. It is asked
- *       for no gradients, and for its own worker's steps only. {@code ends} says whether its script repeats the loop, and so ends by itself. Where its script has ended it answers {@code steps} with
- *       {@code {left: 1}}: the worker leaves the run, and the process still answers {@code look} and {@code export}.
- * </ul>
+ * <p>A process with a <b>training loop</b> ({@code loop} is true) is one worker's; begin with {@link laconic.process.Loop}. {@code ends}
+ * says whether its script ends the run. {@code steps} also tells it whether it is {@code returning}, and whether workers are
+ * {@code sampled}. After its last step it answers {@code {left: 1}}. Its error has an exit {@code code}, and it then stays to write the
+ * model. A line with the field {@code bytes} is followed by that many bytes: for {@code look}, {@code export} and {@code end} the mean of the
+ * workers' buffers. It gets three more questions, and may say more before an answer:
+ *
+ * <pre>
+ * keep {}                       → {}; it saves its state beside a checkpoint of the run
+ * state {bytes}                 → {bytes}; what another worker has asked for
+ * end {}                        → {}; the run is over, and x is its model
+ *
+ * {progress, understood: a sentence}, {progress, warning: a sentence}
+ * {progress, publish: key, bytes}, {progress, publish: "buffers", round, bytes}
+ * {progress, ask: "gather", key, round}, {progress, ask: "mean", round}, {progress, ask: "state", worker, bytes}
+ * </pre>
+ *
+ * The reply to {@code ask} is a line without {@code do}. Questions for its {@code state} may come before it.
  */
 package laconic.process;

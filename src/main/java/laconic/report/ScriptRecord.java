@@ -32,6 +32,10 @@ final class ScriptRecord {
         if (Files.exists(directory.resolve(WARNINGS))) {
             warnings.addAll(Files.readAllLines(directory.resolve(WARNINGS)));
         }
+        Path summary = directory.resolve("summary.json"); // of an interruption
+        if (trial.experiment().hasLoop() && !trial.runsScripts() && Files.exists(summary)) {
+            understood = (String) SummaryJson.read(summary).get("script");
+        }
     }
 
     void take(Report.Script report) throws IOException {

@@ -16,6 +16,7 @@ import laconic.Child;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
@@ -115,7 +116,9 @@ class DocumentationTest {
                         ? directory.resolve(word).toString()
                         : word)
                 .toArray(String[]::new);
-        ParseResult parsed = Main.commandLine().parseArgs(words).subcommand();
+        CommandLine line = Main.commandLine();
+        RunCommand.findScriptArguments(line, words);
+        ParseResult parsed = line.parseArgs(words).subcommand();
         if (parsed == null || !complete) {
             return;
         }

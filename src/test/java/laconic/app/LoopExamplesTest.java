@@ -6,13 +6,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import laconic.process.PythonScripts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The scripts of docs/examples/loop do what docs/training-loop.md says, and the page shows their lines. */
@@ -38,26 +36,13 @@ class LoopExamplesTest {
                 .contains(each.lines().toList()));
     }
 
-    /** Half of the workers and 192 of the 320 iterations: a processor without bfloat16 needs 0.4 s for each. */
     @Tag("long")
     @Test
-    @Timeout(value = 30, unit = TimeUnit.MINUTES) // a busy machine took six
     void trainsTheGpt() throws Exception {
         PythonScripts.assumePython("torch");
         Files.delete(directory);
-        Path text = Path.of("LICENSE").toAbsolutePath();
 
-        Cli ran = Cli.run(
-                "run",
-                SCRIPTS.resolve("train.conf"),
-                "--set",
-                "workers=2",
-                "--set",
-                "problem.arguments=[\"" + text + "\", \"192\"]",
-                "--set",
-                "stop.rounds=12",
-                "--out",
-                directory);
+        Cli ran = Cli.run("run", SCRIPTS.resolve("train.conf"), "--out", directory);
 
         assertThat(ran.code()).as(ran.out() + ran.err()).isZero();
         List<Double> losses = losses(directory);

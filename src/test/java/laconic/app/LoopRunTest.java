@@ -139,7 +139,7 @@ class LoopRunTest {
         Cli resumed = Cli.run("resume", run);
 
         assertThat(resumed.code()).as(resumed.err()).isZero();
-        assertThat(resumed.err()).doesNotContain("goes on in round");
+        assertThat(resumed.err()).doesNotContain("warning");
         assertThat(summary().get("round").asInt()).isEqualTo(6);
         assertThat(summary().get("loss").asDouble()).isCloseTo(averaged(), within(1e-6));
         try (Stream<Path> files = Files.list(run)) {
@@ -186,7 +186,7 @@ class LoopRunTest {
         Cli resumed = Cli.run("resume", run);
 
         assertThat(resumed.code()).as(resumed.err()).isZero();
-        assertThat(resumed.err()).doesNotContain("goes on in round");
+        assertThat(resumed.err()).doesNotContain("warning");
         assertThat(run.resolve("model.safetensors")).hasSameBinaryContentAs(whole.resolve("model.safetensors"));
         assertThat(summary().get("round").asInt()).isEqualTo(300);
     }
@@ -247,9 +247,9 @@ class LoopRunTest {
     void aProcessThatIsKilledGoesOnWithItsOptimizer() throws Exception {
         String killed = LOOP.replace("import laconic\n", """
                 import laconic
-                import laconic.saved
-                laconic.saved.EVERY_SECONDS = 0
-                laconic.saved.COST = 0
+                import laconic.checkpoint
+                laconic.checkpoint.EVERY_SECONDS = 0
+                laconic.checkpoint.COST = 0
                 """).replace("        optimizer.step()\n", """
                         optimizer.step()
                         if os.environ["RANK"] == "1" and inputs is not None and not os.path.exists("killed"):

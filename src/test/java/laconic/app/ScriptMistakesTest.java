@@ -130,9 +130,10 @@ class ScriptMistakesTest {
     @Test
     void aScriptThatDoesNotServeIsTold() throws IOException {
         assertThat(run("print('trained')").err())
-                .contains("problem.script cannot be used: train.py ended with exit code 0 and had not called"
-                        + " laconic.steps or laconic.serve: put laconic.steps(model, …) around what its training loop goes"
-                        + " through\n  the script's last output:\n    trained\n");
+                .contains(
+                        "problem.script cannot be used: train.py ended with exit code 0 and had not called laconic.sync,"
+                                + " laconic.steps or laconic.serve: put its training loop into a block of"
+                                + " laconic.sync(model, optimizer)\n  the script's last output:\n    trained\n");
     }
 
     @Tag("long")

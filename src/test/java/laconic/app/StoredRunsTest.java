@@ -78,7 +78,7 @@ class StoredRunsTest {
         assertThat(resumed.code()).as(resumed.err()).isZero();
         assertThat(resumed.out()).contains("continuing after round 100");
         assertThat(resumed.out() + resumed.err() + Files.readString(run.resolve("log.txt")))
-                .doesNotContain("knows no earlier step");
+                .doesNotContain("saved state", "has missed steps");
         assertThat(summary(run).get("round").asLong()).isEqualTo(600);
         assertThat(summary(run).get("accuracy").asDouble()).isGreaterThan(0.98);
     }

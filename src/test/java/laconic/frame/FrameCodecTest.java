@@ -84,6 +84,9 @@ class FrameCodecTest {
                         new byte[] {1, 2, 3}),
                 new Message.Part(50, state, new Row().set(Column.UP_BITS, 10).set(Column.WIRE_BYTES, -1)),
                 new Message.Unseen(50, "no such row"),
+                new Message.Call(-7, 3, "gather 0 data 0", new byte[] {1, 2}, 1 << 20),
+                new Message.Reply(-7, 3, 5, 2, new byte[] {1, 2, 3}),
+                new Message.Reply(9, 0, Message.Reply.PENDING, 0, new byte[0]),
                 new Message.Working(-1, 1L << 40),
                 new Message.Broken(Report.Outcome.FAILED, "peer 3: ‖x‖ is not finite"));
     }
@@ -106,6 +109,7 @@ class FrameCodecTest {
         return List.of(
                 new Report.RoundClosed(-1, 20, new int[] {0, 3}, 1L << 50, 2, 3),
                 new Report.Evaluated(row),
+                new Report.Script(Report.Script.Kind.EXIT, 2, 50, 7, "train.py ended with exit code 7"),
                 new Report.ModelFile(50, new byte[] {1, 2, 3}),
                 new Report.Incident(Report.Incident.Kind.GAP, 4, 12, "stream H is at version 9"),
                 new Report.Incident(Report.Incident.Kind.JOINED, 4, 12, "", 1L << 40),

@@ -142,13 +142,16 @@ class ModelProcessTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "import no_such_thing | train.py ended with exit code 1 and had not called laconic.steps or laconic.serve:"
+                "import no_such_thing | train.py ended with exit code 1 and had not called laconic.sync,"
+                        + " laconic.steps or laconic.serve:"
                         + " ModuleNotFoundError: No module named 'no_such_thing' for PYTHON; LACONIC_PYTHON can name another"
                         + " Python",
-                "print('done') | train.py ended with exit code 0 and had not called laconic.steps or laconic.serve: put"
-                        + " laconic.steps(model, …) around what its training loop goes through",
-                "import time; time.sleep(1000) | train.py did nothing for 3 s and had not called laconic.steps or"
-                        + " laconic.serve: put laconic.steps(model, …) around what its training loop goes through",
+                "print('done') | train.py ended with exit code 0 and had not called laconic.sync,"
+                        + " laconic.steps or laconic.serve: put its training loop into a block of"
+                        + " laconic.sync(model, optimizer)",
+                "import time; time.sleep(1000) | train.py did nothing for 3 s and had not called laconic.sync,"
+                        + " laconic.steps or laconic.serve: put its training loop into a block of"
+                        + " laconic.sync(model, optimizer)",
                 "import laconic; laconic.serve(gradient=abs) | train.py: serve needs gradient=f, start=x0 and"
                         + " train=(inputs, targets)",
             })
@@ -179,8 +182,8 @@ class ModelProcessTest {
                 start(killed.replace("COUNT", "9") + PythonScripts.SERVING, ModelProcess.PATIENCE)) {
             assertThat(sentence(process.begun()))
                     .isEqualTo(
-                            "train.py was killed by signal 9 (was there enough memory?) before it called laconic.steps or"
-                                    + " laconic.serve");
+                            "train.py was killed by signal 9 (was there enough memory?) before it called laconic.sync,"
+                                    + " laconic.steps or laconic.serve");
         }
         assertThat(directory.resolve("started")).hasSize(4);
     }

@@ -110,8 +110,38 @@ class DepartureTest {
         for (long seed = 1; seed <= SEEDS; seed++) {
             run(method + ", faults { reorder = 0.01 }", seed, Map.of(0, 8L, 1, 8L, 2, 9L, 3, 5L, 4, 8L));
             assertThat(end.outcome()).isEqualTo(Report.Outcome.STOPPED);
-            assertThat(end.reason()).isEqualTo("all " + nodes + " have left: " + WHY);
+            // Workers that have counted in fewer rounds do not go on after the others.
+            assertThat(end.reason())
+                    .matches((nodes.equals("peers") ? "all" : "(all|[34] of 5)") + " " + nodes + " have left: " + WHY);
         }
+    }
+
+    @Test
+    void aWorkerThatHasMissedRoundsDoesNotGoOnAlone() {
+        String crash = ", faults.crash = [{ node = worker-4, at = 60ms, back = 2s }], network.compute = 500ms";
+        run("method { type = sgd, step = 0.1 }" + crash, 1, Map.of(0, 20L, 1, 20L, 2, 20L, 3, 20L));
+
+        assertThat(returns).extracting(Report.Incident::node).containsExactly(4);
+        assertThat(end.reason()).matches("[34] of 5 workers have left: " + WHY);
+        assertThat(last.round()).isEqualTo(20);
+        assertThat(end.absent()).isEmpty();
+    }
+
+    @Test
+    void aWorkerThatHasMissedNoRoundGoesOn() {
+        run("method { type = sgd, step = 0.1 }, faults.reorder = 0.01, participation.quorum = 0.2", 1, Map.of(0, 20L, 1, 20L, 2, 20L, 3, 20L));
+
+        assertThat(end.reason()).isEqualTo("rounds");
+    }
+
+    @Test
+    void runEndsWithoutAWorkerThatStaysAway() {
+        String crash = ", faults.crash = [{ node = worker-4, at = 60ms }]";
+        run("method { type = sgd, step = 0.1 }" + crash, 1, Map.of(0, 20L, 1, 20L, 2, 20L, 3, 20L));
+
+        assertThat(end.outcome()).isEqualTo(Report.Outcome.STOPPED);
+        assertThat(last.round()).isEqualTo(20);
+        assertThat(end.absent()).extracting(Report.Absent::node).containsExactly(4);
     }
 
     /** Loops that are as long as each other: nothing of what they have done is lost, and nobody has missed the end. */

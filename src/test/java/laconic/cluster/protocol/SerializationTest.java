@@ -10,6 +10,8 @@ import akka.serialization.ByteBufferSerializer;
 import akka.serialization.Serialization;
 import akka.serialization.SerializationExtension;
 import akka.serialization.Serializer;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import com.typesafe.config.ConfigFactory;
 import java.io.ByteArrayOutputStream;
 import java.io.NotSerializableException;
@@ -66,7 +68,7 @@ class SerializationTest {
         return List.of(
                 new Control.Find(ref()),
                 new Control.Found(List.of(ref()), List.of(member, ref())),
-                new Control.Submit("name = \"ü\"\n", 4, true, new FrameVersions(1, 2), client),
+                new Control.Submit("name = \"ü\"\n", 4, true, new FrameVersions(1, 2), client, "10.0.0.1:7"),
                 new Control.Resume(-3, 40, new FrameVersions(1, 2), client),
                 new Control.Started(Long.MIN_VALUE, 2, true, -1, "name = x", run),
                 new Control.Rejected(2, "data = a9a.txt: there is no such file", true),
@@ -130,6 +132,18 @@ class SerializationTest {
         }
         assertThat(control().stream().map(Object::getClass).collect(Collectors.toSet()))
                 .containsExactlyInAnyOrder(Control.class.getPermittedSubclasses());
+    }
+
+    @Test
+    void aSubmissionOfAnEarlierReleaseNamesNoFirstMember() throws Exception {
+        Control.Submit submit = new Control.Submit("x", 1, false, FrameVersions.OURS, ref(), "10.0.0.1:7");
+        int serializer = SERIALIZATION.findSerializerFor(submit).identifier();
+        CBORMapper cbor = new CBORMapper();
+        ObjectNode fields = (ObjectNode) cbor.readTree(SERIALIZATION.serialize(submit).get());
+        assertThat(fields.remove("first")).isNotNull();
+
+        assertThat(SERIALIZATION.deserialize(cbor.writeValueAsBytes(fields), serializer, "").get())
+                .isEqualTo(new Control.Submit("x", 1, false, FrameVersions.OURS, submit.client(), ""));
     }
 
     @Test

@@ -1,0 +1,32 @@
+package laconic.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Arrays;
+import java.util.HexFormat;
+import org.junit.jupiter.api.Test;
+
+class BufferMeanTest {
+
+    private static final String A = "01000000" + "61" + "02000000";
+    private static final String B = "01000000" + "62" + "01000000";
+    private static final String ONE = "0000803f";
+    private static final String TWO = "00000040";
+    private static final String THREE = "00004040";
+
+    private static byte[] bytes(String hex) {
+        return HexFormat.of().parseHex(hex);
+    }
+
+    @Test
+    void eachNameIsAveragedOverTheWorkersThatHaveIt() {
+        byte[] mean = BufferMean.of(Arrays.asList(bytes(A + ONE + THREE), null, bytes(B + THREE + A + THREE + THREE)));
+
+        assertThat(mean).isEqualTo(bytes(A + TWO + THREE + B + THREE));
+    }
+
+    @Test
+    void withoutBuffersThereIsNone() {
+        assertThat(BufferMean.of(Arrays.asList(null, null))).isEmpty();
+    }
+}
