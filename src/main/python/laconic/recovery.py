@@ -89,13 +89,17 @@ class Recovery:
             self._name(*optimizers.in_process())
         return bool(set(self._found) - before)
 
+    def load_new_objects(self) -> None:
+        """Gives a schedule that the script has made inside the block its saved state."""
+        if self._search_again() and self.target:
+            self.load_again(search=False)
+
     def _before_step(self, optimizer: Optimizer, *_: Any) -> None:
         """Checks an optimizer at its first step, and when it has got more parameters."""
         if self._loop.over or self._groups.get(optimizer) == len(optimizer.param_groups):
             return
         self._groups[optimizer] = len(optimizer.param_groups)
-        if self._search_again() and self.target:
-            self.load_again()
+        self.load_new_objects()
         shared = {*map(id, self._loop.trained.parameters), *(id(self.buffers[name]) for name in self.buffers.names)}
         held = [p for p in optimizers.parameters(optimizer) if isinstance(p, torch.nn.Parameter) and p.grad is not None]
         names = [self._names.get(id(p), f"a parameter of shape {list(p.shape)}") for p in held if id(p) not in shared]

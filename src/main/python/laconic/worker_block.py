@@ -33,7 +33,7 @@ class WorkerBlock(Block):
             super().__init__(optimizer)
         self._loop, self._recovery, self._passes = loop, loop.recovery, Passes(loop)
         self._epoch_loops = 0
-        self._inside = self._shards = False
+        self._inside = self._shards = self._step_read = False
 
     @property
     def rank(self) -> int:
@@ -45,6 +45,9 @@ class WorkerBlock(Block):
 
     @property
     def step(self) -> int:
+        if self._recovery.target and not self._step_read:  # A loop without a loader begins here.
+            self._step_read = True
+            self._recovery.load_new_objects()
         return self._recovery.position.step
 
     def __enter__(self) -> Block:  # noqa: PYI034 (Python 3.9 has no Self)
