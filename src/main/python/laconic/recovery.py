@@ -216,7 +216,7 @@ class Recovery:
         self._average_restored()
 
     def catch_up(self, is_ahead: Callable[[Position], bool]) -> None:
-        """Before an epoch, after rounds without this worker: skips the epochs that the others have finished."""
+        """Before an epoch, after rounds without this worker: skips the epochs and batches that the others have had."""
         if self._missed and not self.target:
             self._missed = self._joined = False
             self._copy_peer(checkpoint.states_of(self.objects), is_ahead)

@@ -121,7 +121,7 @@ class WorkerBlock(Block):
             recovery.load_again()
         for epoch in range(count):
             here = which, epoch
-            recovery.catch_up(lambda other, here=here: _is_over(here, other))  # type: ignore[misc]
+            recovery.catch_up(lambda other, here=here: other.epoch is not None and other.epoch >= here)  # type: ignore[misc]
             self._check()
             if recovery.target and _is_over(here, recovery.target):
                 continue

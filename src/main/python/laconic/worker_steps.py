@@ -83,7 +83,7 @@ class Steps:
         if self._empty_passes > EMPTY_PASSES_MAX:
             raise SystemExit(0)
         while not loop.over:
-            loop.recovery.catch_up(lambda other: other.passes - 1 > position.passes)
+            loop.recovery.catch_up(lambda other: other.passes > position.passes)
             skipped, before, index = loop.recovery.target is not None, position.step, position.passes
             try:
                 with closing(self.passes.batches(loader)) as batches:
