@@ -146,6 +146,10 @@ class Loop:
 
     def exchange(self) -> None:
         """Ends the open round, and opens the next one with the common model, unless the run is over."""
+        if self.recovery.is_left_behind():
+            self.taken = 0
+            self.leave()
+            return
         self._close_round()
         self.recovery.save_periodically()
         if self._open_round():
@@ -171,8 +175,9 @@ class Loop:
         if self.over:
             return
         self.recovery.check_schedules()
+        counts = self.taken and not self.recovery.is_left_behind()
         self.left = True
-        if self.taken:
+        if counts:
             self._close_round()
         else:
             self.channel.say(LEFT)

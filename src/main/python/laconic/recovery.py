@@ -173,6 +173,8 @@ class Recovery:
             digests = self._loop.peers.start_digests
             differing = [name for name in digests if digests[name] != asked["digests"].get(name)]
             return transfer.encode({"digests": digests, "values": self.buffers.values(differing)})
+        if "end" in asked:
+            return transfer.encode({"end": self._loop.round if self._loop.left else None})
         if self._loop.left or not self._is_in_place():
             return transfer.encode({"left": True}) if self._loop.left else b""
         saved: Saved = {**self._saved(), "drawn": None}
@@ -222,6 +224,18 @@ class Recovery:
             self._copy_peer(checkpoint.states_of(self.objects), is_ahead)
             self._joined = True
             self._average_restored()
+
+    def is_left_behind(self) -> bool:
+        """Whether this worker has missed rounds, and the others have finished before the open one."""
+        loop, finished = self._loop, False
+        for peer in [k for k in range(loop.sharing.workers) if k != loop.sharing.worker] if self._missed else ():
+            answer = loop.peers.state(peer, {"end": True})
+            if answer and (answer["end"] is None or answer["end"] > loop.round):
+                return False
+            finished |= bool(answer)
+        if finished:
+            loop.warn(f"Worker {loop.sharing.worker} has missed rounds. It leaves out its last steps: the others have finished.")
+        return finished
 
     def _copy_peer(self, own: Mapping[str, Any] | None, is_ahead: Callable[[Position], bool]) -> bool:
         """Returns whether another worker had a state, or the others have finished.
