@@ -32,7 +32,8 @@ def _described(value: Any, arrays: list[Any]) -> Any:
     if isinstance(value, np.ndarray):
         return {"array": _described(torch.from_numpy(value.copy()), arrays)}
     if isinstance(value, torch.Tensor) and value.layout == torch.strided:
-        arrays.append(value.detach().cpu().resolve_conj().contiguous().reshape(-1).view(torch.uint8).numpy().data)
+        flat = value.detach().cpu().resolve_conj().contiguous().reshape(-1)
+        arrays.append(flat.as_strided(flat.shape, (1,)).view(torch.uint8).numpy().data)  # One number may have any stride.
         return {"tensor": [str(value.dtype).partition(".")[2], list(value.shape), arrays[-1].nbytes, value.is_cuda]}
     if isinstance(value, Mapping):
         items = []
