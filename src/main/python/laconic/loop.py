@@ -263,12 +263,13 @@ class Loop:
         self.evaluating = True
         with torch.no_grad(), undisturbed(), self.buffers.using(buffers):
             numbers = self._evaluate()
+            if not isinstance(numbers, Mapping):
+                raise Unfit(f"evaluate must return a dict of numbers, it returned a {type(numbers).__name__}")
+            measured = {name: float(value) for name, value in numbers.items()}  # A value may be a view of a buffer.
         self.evaluating = False
         for module, training in modes:
             module.training = training
-        if not isinstance(numbers, Mapping):
-            raise Unfit(f"evaluate must return a dict of numbers, it returned a {type(numbers).__name__}")
-        return {name: float(value) for name, value in numbers.items()}
+        return measured
 
     def _export(self, path: str, buffers: bytes) -> None:
         self._load()
