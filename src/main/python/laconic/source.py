@@ -5,7 +5,7 @@ from __future__ import annotations
 import ast
 import linecache
 import os
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from functools import cache
 from types import FrameType
 
@@ -80,7 +80,16 @@ def _has(node: ast.AST, line: int, innermost: bool) -> bool:
     """Whether a node is a loop that repeats the line."""
     if isinstance(node, (ast.For, ast.AsyncFor)):
         in_header = line <= (node.iter.end_lineno or 0)
-        return node.body[0].lineno <= line <= (node.body[-1].end_lineno or 0) and not (in_header and innermost)
+        in_body = node.body[0].lineno <= line <= (node.body[-1].end_lineno or 0)
+        return in_body and (not (in_header and innermost) or _calls_steps(node.body))
     if isinstance(node, ast.While):
         return line <= (node.body[-1].end_lineno or 0)
-    return isinstance(node, (ast.ListComp, ast.SetComp, ast.DictComp, ast.GeneratorExp)) and not innermost
+    if isinstance(node, (ast.ListComp, ast.SetComp, ast.DictComp, ast.GeneratorExp)):
+        return not innermost or _calls_steps([each for each in ast.iter_child_nodes(node) if each is not node.generators[0]])
+    return False
+
+
+def _calls_steps(nodes: Sequence[ast.AST]) -> bool:
+    """Tells the loop over epochs from that over batches where they share a line."""
+    called = [each.func for node in nodes for each in ast.walk(node) if isinstance(each, ast.Call)]
+    return any(getattr(each, "attr", getattr(each, "id", None)) == "steps" for each in called)
