@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import warnings
-from collections.abc import Set
+from collections.abc import Container
 
 import numpy as np
 import torch
@@ -25,7 +25,7 @@ def unwrapped(model: torch.nn.Module) -> torch.nn.Module:
             return model
 
 
-def arrays(model: torch.nn.Module, trained: Set[int] | None = None) -> tuple[dict[str, np.ndarray], dict[str, str]]:
+def arrays(model: torch.nn.Module, trained: Container[int] | None = None) -> tuple[dict[str, np.ndarray], dict[str, str]]:
     """The state's arrays, and the types of those whose numbers NumPy does not know. What is no array is said.
 
     trained: the ids of the parameters that are among them; None for all.

@@ -50,7 +50,7 @@ class WorkerBlock(Block):
             self._recovery.load_new_objects()
         return self._recovery.position.step
 
-    def __enter__(self) -> Block:  # noqa: PYI034 (Python 3.9 has no Self)
+    def __enter__(self) -> Block:
         if self._loop.started:
             raise Unfit("a script has one block of laconic.sync: put all of its training into that block")
         caller = sys._getframe(1)
