@@ -69,6 +69,8 @@ class Passes:
                 batch = self._next(batches)
                 if batch is END:
                     break
+                if not done:  # A loader draws a seed for new processes, but none for those that it has kept.
+                    self.draw_own(*address, "begun")
                 self._recovery.before_batch()
                 if due:
                     loop.exchange()
