@@ -1,0 +1,162 @@
+"""Training scripts, drawn with a fixed seed from interface x shape of the loop x loader x ending x fault."""
+
+from __future__ import annotations
+
+import random
+from textwrap import indent
+from typing import NamedTuple
+
+EPOCHS = 4
+STEPS = 14
+"""Of a loop without epochs."""
+
+LOADERS = {
+    "shuffle": "DataLoader(data, 4, shuffle=True)",
+    "sequential": "DataLoader(data, 4)",
+    "drop_last": "DataLoader(data, 4, shuffle=True, drop_last=True)",
+    "batch_sampler": "DataLoader(data, batch_sampler=BatchSampler(SubsetRandomSampler(range(5, n)), 3, False))",
+    "subset": "DataLoader(data, 4, sampler=SubsetRandomSampler(range(3, n)))",
+    "weighted": "DataLoader(data, 4, sampler=WeightedRandomSampler([0.0] * 6 + [1.0] * (n - 6), n - 6, False))",
+    "own_generator": "DataLoader(data, 4, shuffle=True, generator=torch.Generator().manual_seed(3))",
+    "collate": "DataLoader(data, 4, shuffle=True, collate_fn=lambda rows: torch.stack([row for row, _ in rows]) + 2)",
+    "subclass": "toy.Reversing(data, 4, shuffle=True)",
+    "wrapper": "toy.OnDevice(DataLoader(data, 4, shuffle=True))",
+    "persistent": "DataLoader(data, 4, shuffle=True, num_workers=1, persistent_workers=True, timeout=60)",
+    "iterable": "DataLoader(toy.Stream(range(n)), 4)",
+    "list": "list(torch.arange(n).split(4))",
+    "range": "range(0, n, 4)",
+    "generator_function": "toy.generated(n)",
+    "shuffled_tensor": "torch.randperm(n).split(4)",
+}
+MADE_IN_EPOCH = "generator_function", "shuffled_tensor"
+UNSHUFFLED = "sequential", "iterable", "list", "range"
+SPLITTABLE = "shuffle", "sequential", "drop_last", "own_generator", "persistent"
+"""Loaders whose rows a split by position or by label can choose."""
+
+ENDINGS = {"end": "", "stop": "", "hang_up": "", "break": "break", "exit": "sys.exit(3)", "error": "raise ValueError('bad row')"}
+
+CHOICES = {
+    "interface": ["sync", "steps"],
+    "shape": ["epochs", "average", "no_epochs", "accumulation", "two_models", "made_once", "nested"],
+    "schedule": ["step", "epoch", "step_inside", "epoch_inside"],
+    "loader": list(LOADERS),
+    "split": ["shuffled", "shuffled", "contiguous", "by-label", "own"],
+    "rows": [37, 48, 49],
+    "workers": [2, 2, 3],
+    "ending": ["end", *ENDINGS],
+    "fault": ["none", "resume", "restart", "return", "return_saved", "missed"],
+}
+
+
+class Case(NamedTuple):
+    interface: str
+    shape: str
+    schedule: str
+    loader: str
+    split: str
+    rows: int
+    workers: int
+    ending: str
+    fault: str
+    seed: int
+
+    def __str__(self):
+        return "-".join(map(str, self))
+
+    @property
+    def has_loader(self):
+        return (self.interface, self.shape) != ("sync", "no_epochs")
+
+    @property
+    def averages(self):
+        """Whether an epoch ends with the common model."""
+        return self.shape != "no_epochs" and (self.interface == "steps" or self.shape in ("average", "two_models"))
+
+    @property
+    def local_steps(self):
+        return 2 if self.shape == "accumulation" else 3
+
+    @property
+    def momentum(self):
+        """The reference does not know whose moments a worker has after its absence."""
+        return 0.9 if self.fault in ("none", "resume", "restart") else 0.0
+
+
+def cases(count, seed=1):
+    """Each value of each choice occurs about equally often."""
+    draw = random.Random(seed)
+    columns = [draw.sample((values * count)[:count], count) for values in CHOICES.values()]
+    return [_possible(Case(*values, seed=number)) for number, values in enumerate(zip(*columns))]
+
+
+def _possible(case):
+    if case.loader not in SPLITTABLE and case.split in ("contiguous", "by-label"):
+        case = case._replace(split="shuffled")
+    if case.loader in MADE_IN_EPOCH and case.shape in ("made_once", "no_epochs"):
+        case = case._replace(shape="epochs")
+    if case.shape == "no_epochs":
+        case = case._replace(schedule=case.schedule.replace("epoch", "step"))
+    if case[:2] == ("steps", "no_epochs") and case.ending == "end":
+        case = case._replace(ending="stop")
+    if case.interface == "steps":
+        case = case._replace(schedule=case.schedule.replace("_inside", ""))
+    return case
+
+
+def script(case):
+    two, sync = case.shape == "two_models", case.interface == "sync"
+    parts = "model" if two else "[model]"
+    schedules = "schedules = [torch.optim.lr_scheduler.ExponentialLR(each, 0.9) for each in optimizers]"
+    head = [
+        f"n = {case.rows}",
+        "data, model = toy.numbered(n), toy.network()",
+        f"optimizers = [torch.optim.SGD(part.parameters(), 0.1, {case.momentum}) for part in {parts}]",
+        "" if case.loader in MADE_IN_EPOCH else f"loader = {LOADERS[case.loader]}",
+        "evaluate = lambda: {'loss': toy.loss(model, torch.randint(n, (8,)))}",
+    ]
+    models = "list(model)" if two else "model"
+    loader = LOADERS[case.loader] if case.loader in MADE_IN_EPOCH else "loader"
+    batches = f"run.shard({loader})" if sync else f"laconic.steps({models}, {loader}, evaluate=evaluate)"
+    body = _loop(case, batches)
+    (body if "inside" in case.schedule else head).insert(0 if "inside" in case.schedule else len(head), schedules)
+    if sync:
+        body = _block(f"with laconic.sync({models}, optimizers, evaluate=evaluate) as run:", *body)
+    if case.shape == "nested" or case.shape == "no_epochs" and case.seed % 2:
+        body = _block("def main():", *_block("try:", *_block("with torch.enable_grad():", *body)), "except KeyError:", "    pass")
+        body.append("main()")
+    return "\n".join(filter(None, [*head, *body, "toy.record(final=model.state_dict())\n"]))
+
+
+def _loop(case, batches):
+    advance = "for schedule in schedules: schedule.step()"
+    last = f"schedules[0].last_epoch == {STEPS - 1}" if case.shape == "no_epochs" else f"epoch == {EPOCHS - 1}"
+    step = [
+        "toy.step(*optimizers)",
+        advance if case.schedule.startswith("step") else "",
+        f"if {last}: {ENDINGS[case.ending]}" if ENDINGS[case.ending] else "",
+    ]
+    if not case.has_loader:
+        return _block(f"for _ in range(run.step, {STEPS}):", "toy.backward(model, optimizers[0], torch.randint(n, (4,)))", *step)
+    if case.shape == "no_epochs":
+        return _block(f"for batch in {batches}:", "toy.backward(model, optimizers[0], batch)", *step)
+    steps = "i % 2 == 1" if case.shape == "accumulation" else "True"
+    return [
+        f"batches = {batches}" if case.shape == "made_once" else "",
+        *_block(
+            f"for epoch in {'run.epochs' if case.interface == 'sync' else 'range'}({EPOCHS}):",
+            "model.zero_grad()",
+            "i = None",
+            *_block(
+                f"for i, batch in enumerate({'batches' if case.shape == 'made_once' else batches}):",
+                f"toy.backward(model, optimizers[0], batch, epoch, {steps})",
+                *_block(f"if {steps}:", *step),
+            ),
+            "run.average()" if case.averages and case.interface == "sync" else "",
+            "if i is not None: toy.record(common=model.state_dict())" if case.averages else "",
+            advance if case.schedule.startswith("epoch") else "",
+        ),
+    ]
+
+
+def _block(header, *lines):
+    return [header, *(indent(line, "    ") for line in lines if line)]

@@ -1,0 +1,233 @@
+"""The JVM's side of the channel, for real worker processes: plain averaging, and the requests between workers.
+
+Requests are served one at a time, when no worker computes. So a run is the same every time.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import signal
+import socket
+import struct
+import tempfile
+from textwrap import dedent
+
+import numpy as np
+from forks import TIMEOUT
+
+from laconic import tensorfile
+
+IMPORTS = "import os, sys, torch, laconic, toy\nfrom torch import nn\nfrom torch.utils.data import *\n"
+
+
+class Worker:
+    """One process."""
+
+    def __init__(self, run, rank, returning):
+        self.run, self.rank, self.returning = run, rank, returning
+        self.asked, self.request, self.answer = False, None, None
+        self._folder = tempfile.TemporaryDirectory(dir="/tmp")  # A socket's path must be short.
+        self.file = f"{self._folder.name}/vectors"
+        variables = {
+            "SOCKET": f"{self._folder.name}/socket",
+            "RANK": rank,
+            "LOCAL_RANK": rank,
+            "WORKERS": run.count,
+            "SEED": run.begin["seed"],
+            "LOOP_STATE": run.folder / f"worker-{rank}.state",
+        }
+        self._door = socket.socket(socket.AF_UNIX)
+        self._door.bind(variables["SOCKET"])
+        self._door.listen()
+        self._door.settimeout(TIMEOUT)
+        variables = {f"LACONIC_{name}": str(value) for name, value in variables.items()}
+        self.pid = run.forks.start(run.script, run.folder / f"output-{rank}", variables)
+
+    def connect(self):
+        self._socket = self._door.accept()[0]
+        self._socket.settimeout(TIMEOUT)
+        self._lines = self._socket.makefile("rb")
+
+    def send(self, fields, data=b""):
+        self._socket.sendall(json.dumps({**fields, "bytes": len(data)} if data else fields).encode() + b"\n" + data)
+
+    def receive(self):
+        """The next answer or request, and its bytes."""
+        while True:
+            line = self._lines.readline()
+            assert line, f"worker {self.rank} has hung up"
+            fields = json.loads(line)
+            data = self._lines.read(fields.pop("bytes", 0))
+            if "progress" not in fields or "ask" in fields:
+                return fields, data
+            self.run.hears(self.rank, fields, data)
+
+    def end(self, kill=False):
+        """Hangs up, and returns the exit code."""
+        if kill:
+            os.killpg(self.pid, signal.SIGKILL)
+        if hasattr(self, "_lines"):
+            self._lines.close()
+            self._socket.close()
+        self._door.close()
+        self._folder.cleanup()
+        return self.run.forks.wait(self.pid)
+
+
+class Run:
+    """A run of one script. It is over after `finish` or `hang_up`."""
+
+    def __init__(self, forks, folder, script, workers=2, local_steps=2, **begin):
+        self.forks, self.folder, self.count, self.local_steps = forks, folder, workers, local_steps
+        self.begin = {"protocol": 1, "seed": 7, "workers": workers, "split": "shuffled", "steps": True, **begin}
+        self.script = folder / "train.py"
+        self.script.write_text(IMPORTS + dedent(script))
+        self.workers, self.codes, self.errors, self.begun = {}, {}, {}, {}
+        self.warnings, self.understood, self.answers = [], [], []
+        self.rounds = []  # for each round and worker that took part, what its script recorded
+        self.x = None
+        self._values, self._buffers, self._replies, self._read = {}, {}, {}, {}
+
+    def start(self, *ranks, returning=False):
+        new = [Worker(self, rank, returning) for rank in ranks or range(self.count)]
+        self.workers.update({worker.rank: worker for worker in new})
+        for worker in new:
+            worker.connect()
+        answers = self._ask({worker: {"do": "begin", **self.begin, "vectors": worker.file} for worker in new})
+        self.begun.update(answers)
+        for worker in new if not self.errors else ():
+            worker.x, worker.displacement = np.split(np.memmap(worker.file, np.float32, "r+"), 2)
+            self.x = np.array(worker.x) if self.x is None else self.x
+        return self
+
+    def train(self, rounds=200, without=(), **fields):
+        """Takes so many rounds; fewer if all scripts have left, or one has failed."""
+        for _ in range(rounds if not self.errors else 0):
+            asked = [worker for rank, worker in sorted(self.workers.items()) if rank not in without]
+            question = {"do": "steps", "round": len(self.rounds), "count": self.local_steps, **fields}
+            answers = self._ask({each: {**question, "worker": each.rank, "returning": each.returning} for each in asked})
+            took = [worker for worker in asked if "left" not in answers[worker.rank]]
+            if self.errors or not took:
+                break
+            self.x = self.x - np.mean([worker.displacement for worker in took], axis=0)
+            self.rounds.append({worker.rank: self.new_records(worker.rank) for worker in took})
+            self.answers.append(answers)
+        return self
+
+    def ask(self, do, *ranks, **fields):
+        """Asks some or all workers a question about the common model."""
+        asked = [self.workers[rank] for rank in ranks or self.workers]
+        return self._ask({worker: {"do": do, **fields} for worker in asked}, self._mean(len(self.rounds)))
+
+    def export(self):
+        path = self.folder / "model.safetensors"
+        self.ask("export", min(self.workers), path=str(path))
+        return tensorfile.read(path)
+
+    def finish(self):
+        """Has the model written, and ends the scripts as the run's outcome demands."""
+        self.model = self.export() if self.x is not None else None
+        if not self.errors:
+            self.ask("end")
+        return self.hang_up()
+
+    def hang_up(self):
+        for rank in list(self.workers):
+            self.codes[rank] = self.workers.pop(rank).end()
+        self.last = {rank: self.new_records(rank) for rank in range(self.count)}
+        return self
+
+    def kill(self, *ranks):
+        for rank in ranks or list(self.workers):
+            self.workers.pop(rank).end(kill=True)
+            self.new_records(rank)  # of a round that is lost
+
+    def resume(self, lost=0):
+        """Writes a checkpoint, dies so many rounds later, and starts again from the checkpoint."""
+        self.ask("keep")
+        x, rounds = self.x, list(self.rounds)
+        self.train(lost).kill()
+        self.x, self.rounds, self._values, self._buffers, self._replies = x, rounds, {}, {}, {}
+        return self.start()
+
+    def new_records(self, rank):
+        path = self.folder / f"records-{rank}"
+        lines = path.read_text().splitlines() if path.exists() else []
+        new, self._read[rank] = lines[self._read.get(rank, 0) :], len(lines)
+        return list(map(json.loads, new))
+
+    def records(self, rank, field):
+        """All of a worker's records that have a field, after the run's end."""
+        return [each for round in [*self.rounds, self.last] for each in round.get(rank, ()) if field in each]
+
+    def values(self, field):
+        """For each worker, the values that it recorded for a field."""
+        return [[each[field] for each in self.records(rank, field)] for rank in range(self.count)]
+
+    def output(self, rank):
+        return (self.folder / f"output-{rank}").read_text()
+
+    def hears(self, rank, fields, data):
+        if "round" in fields:
+            self._buffers.setdefault(rank, {})[fields["round"]] = data
+        elif "publish" in fields:
+            self._values[rank, fields["publish"]] = json.loads(data)
+        for kind, said in ("warning", self.warnings), ("understood", self.understood):
+            said.extend([fields[kind]] if kind in fields else [])
+
+    def _ask(self, questions, data=b""):
+        for worker, question in questions.items():
+            if question["do"] != "begin":
+                worker.x[:] = self.x
+            worker.asked = True
+            worker.send(question, data)
+        while any(worker.asked for worker in questions):
+            for worker in [each for each in questions if each.asked and not each.request]:
+                line = worker.receive()
+                worker.asked = "ask" in line[0]
+                worker.request, worker.answer = (line, None) if worker.asked else (None, line[0])
+            self._serve([worker for worker in questions if worker.request])
+        self.errors.update({worker.rank: worker.answer for worker in questions if "error" in worker.answer})
+        return {worker.rank: worker.answer for worker in questions}
+
+    def _serve(self, waiting):
+        """The last worker first. Whether the others have ended is asked after a round's steps, so that comes last."""
+        for worker in sorted(waiting, key=lambda each: (b'"end"' in each.request[1], -each.rank)):
+            reply = self._reply(*worker.request)
+            if reply is not None:
+                worker.request = None
+                return worker.send({}, reply)
+        assert not waiting, f"the workers wait for each other: {[worker.request for worker in waiting]}"
+
+    def _reply(self, request, data):
+        """None while a worker may still publish what is asked for. All workers get the same reply."""
+        busy = [rank for rank, worker in self.workers.items() if worker.asked]
+        if request["ask"] == "state":
+            peer = self.workers.get(request["worker"])
+            return peer.send({"do": "state"}, data) or peer.receive()[1] if peer else b""
+        if request["ask"] == "mean":
+            return self._mean(request["round"]) if all(rank in self._buffers for rank in busy) else None
+        key = request["key"]
+        if key not in self._replies and (request["round"] < 0 or all((rank, key) in self._values for rank in busy)):
+            self._replies[key] = json.dumps([self._values.get((rank, key)) for rank in range(self.count)]).encode()
+        return self._replies.get(key)
+
+    def _mean(self, round):
+        if not self._replies.get(round):
+            published = [self._buffers[rank] for rank in sorted(self._buffers)]
+            nearest = [own[max((each for each in own if each <= round), default=min(own))] for own in published]
+            self._replies[round] = _mean_of(nearest)
+        return self._replies[round]
+
+
+def _mean_of(published):
+    """Each tensor is the length of its name, the name, a count, and that many float32."""
+    tensors = {}
+    for data in published:
+        while data:
+            start = 8 + struct.unpack_from("<I", data)[0]
+            (count,) = struct.unpack_from("<I", data, start - 4)
+            tensors.setdefault(data[:start], []).append(np.frombuffer(data, "<f4", count, start))
+            data = data[start + 4 * count :]
+    return b"".join(head + np.mean(each, 0, np.float64).astype("<f4").tobytes() for head, each in tensors.items())

@@ -1,0 +1,168 @@
+"""A script trains what it says: generated scripts, held against their loaders alone and against plain PyTorch.
+
+MATRIX_CASES and MATRIX_SEED in the environment draw other cases.
+"""
+
+from __future__ import annotations
+
+import os
+import random
+from collections import Counter
+from itertools import chain, groupby
+
+import numpy as np
+import pytest
+from nets import torch
+
+# isort: split
+import matrix
+import toy
+from plain import assert_close, replayed
+
+CASES = matrix.cases(int(os.environ.get("MATRIX_CASES", "32")), int(os.environ.get("MATRIX_SEED", "1")))
+
+
+@pytest.mark.parametrize("case", CASES, ids=str)
+def test_a_script_trains_what_it_says(case, new_run):
+    def started():
+        return new_run(matrix.script(case), workers=case.workers, local_steps=case.local_steps, split=case.split).start()
+
+    whole = ended(case, started())
+    check_rows(case, whole)
+    check_rounds(case, whole)
+    check_learning_rates(case, whole)
+    check_ending(case, whole, replayed(whole, case.momentum))
+    expected = ("same update", "repeats its own part")
+    assert [each for each in whole.warnings if not any(part in each for part in expected)] == []
+    if case.fault == "none":
+        return
+    run, victim = started(), case.seed % case.workers
+    disturb(case, run, victim, random.Random(case.seed).randint(1, max(1, len(whole.rounds) // 2 - 1)))
+    ended(case, run)
+    if case.fault in ("resume", "restart"):
+        for field in "rows", "noise", "lr", "final":
+            assert run.values(field) == whole.values(field)
+        assert all(np.array_equal(run.model[name], whole.model[name]) for name in whole.model)
+        assert run.codes == whole.codes and set(run.warnings) <= set(whole.warnings)
+    else:
+        check_clock(case, run, whole, victim)
+        check_ending(case, run, replayed(run, buffers=False), buffers=False)
+
+
+def ended(case, run):
+    if case.ending not in ("stop", "hang_up"):
+        return run.train().finish()
+    run.train(4 + case.seed % 2 * (case.shape != "accumulation") - len(run.rounds))
+    if case.ending == "stop":
+        return run.finish()
+    run.model = run.export()
+    return run.hang_up()
+
+
+def disturb(case, run, victim, round):
+    run.train(round).ask("look")
+    if case.fault == "resume":
+        run.resume(lost=1)
+    elif case.fault == "missed":
+        run.train(2, without=[victim])
+    else:
+        if case.fault != "return":
+            run.ask("keep")
+        run.kill(victim)
+        run.train(case.fault != "restart").start(victim, returning=True)
+
+
+def alone(case):
+    """The batches of one pass over the script's loader."""
+    names = {**vars(torch.utils.data), "torch": torch, "toy": toy, "n": case.rows, "data": toy.numbered(case.rows)}
+    batches = eval(matrix.LOADERS[case.loader.replace("persistent", "shuffle")], names)
+    return [list(range(b, b + 4)) if isinstance(b, int) else (b if torch.is_tensor(b) else b[0]).tolist() for b in batches]
+
+
+def shares(case):
+    """The rows of each worker where the split chooses them; else None."""
+    if case.split in ("contiguous", "by-label"):
+        order = sorted(range(case.rows), key=lambda row: row % 3 if case.split == "by-label" else row)
+        return [set(share.tolist()) for share in np.array_split(order, case.workers)]
+    return None
+
+
+def batches_per_pass(case):
+    if shares(case):
+        most = len(shares(case)[0])
+        return most // 4 if case.loader == "drop_last" else -(-most // 4)
+    return -(-len(alone(case)) // (1 if case.split == "own" else case.workers))
+
+
+def check_rows(case, run):
+    seen = run.values("rows")
+    assert len(set(map(len, seen))) == 1
+    assert len({noise for own in run.values("noise") for noise in own[1:]}) == case.workers * (len(seen[0]) - 1)
+    if not case.has_loader:
+        assert seen[0][1:] != seen[1][1:] and (case.ending != "end" or len(seen[0]) == matrix.STEPS)
+        return
+    count, batches = batches_per_pass(case), alone(case)
+    if case.shape != "no_epochs":
+        assert run.values("epoch")[0] == [at // count for at in range(len(seen[0]))]
+        last = {"end": count, "break": 1, "exit": 1}.get(case.ending)
+        last = last and max(last, 2 * (case.shape == "accumulation"))
+        assert not last or len(seen[0]) == (matrix.EPOCHS - 1) * count + last
+    passes = [[own[at : at + count] for own in seen] for at in range(0, len(seen[0]) - count + 1, count)]
+    for workers in passes:
+        if shares(case):
+            for own, share in zip(workers, shares(case)):
+                rows = set(chain(*own))
+                assert rows <= share and len(rows) == min(len(share), 4 * count) and {*map(len, own[:-1])} == {4}
+            continue
+        for together in workers if case.split == "own" else [list(dict.fromkeys(map(tuple, chain(*workers))))]:
+            assert Counter(map(len, together)) == Counter(map(len, batches))
+            rows = sorted(chain(*together))
+            assert len(set(rows)) == len(rows) and (case.loader == "drop_last" or rows == sorted(chain(*batches)))
+    assert len(passes) < 2 or (passes[0] == passes[1]) == (case.loader in matrix.UNSHUFFLED)
+
+
+def check_rounds(case, run):
+    """A round has `local.steps` steps, or ends with an epoch that is averaged."""
+    counted = [each["epoch"] for each in run.records(0, "rows") if each["steps"] or case.interface == "steps"]
+    expected = []
+    for _, steps in groupby(counted, lambda epoch: case.averages and epoch):
+        full, rest = divmod(len(list(steps)), case.local_steps)
+        expected += [case.local_steps] * full + [rest] * (rest > 0)
+    taken = [sum("rows" in each and (each["steps"] or case.interface == "steps") for each in own[0]) for own in run.rounds]
+    assert taken == expected or case.ending == "error" and taken == expected[:-1]
+
+
+def check_learning_rates(case, run):
+    for rank in range(case.workers):
+        steps = [each for each in run.records(rank, "lr") if each["steps"]]
+        times = range(len(steps)) if case.schedule.startswith("step") else [each["epoch"] for each in steps]
+        assert [each["lr"] for each in steps] == pytest.approx([0.1 * 0.9**time for time in times])
+
+
+def check_ending(case, run, expected, buffers=True):
+    assert_close(run.model, expected, buffers)
+    assert run.codes == dict.fromkeys(range(case.workers), {"exit": 3, "error": 1, "hang_up": 1}.get(case.ending, 0))
+    assert bool(run.errors) == (case.ending == "error")
+    for error in run.errors.values():
+        assert error["code"] == 1 and error["error"].startswith("ValueError: bad row (train.py, line ")
+    for finals in run.values("final"):
+        assert len(finals) == (case.ending in ("end", "stop", "break"))
+        for final in finals:
+            assert all(np.array_equal(final[name], run.model[name]) for name in final if "num_batches" not in name)
+
+
+def check_clock(case, run, whole, victim):
+    """The victim leaves out steps, but takes none that it would not have taken, and none after the others' end."""
+
+    def steps(records):
+        return [(each["epoch"], round(each["lr"], 9), case.has_loader and each["rows"]) for each in records if "rows" in each]
+
+    assert len(run.rounds) <= len(whole.rounds)
+    for rank in range(case.workers):
+        remaining = iter(steps(whole.records(rank, "rows")))
+        assert all(step in remaining for step in steps(run.records(rank, "rows")))
+    if case.fault != "missed":
+        for now, undisturbed in zip(run.rounds, whole.rounds):
+            assert all(steps(now[rank]) == steps(undisturbed[rank]) for rank in now if rank != victim or steps(now[rank]))
+        absent = [number for number, now in enumerate(run.rounds) if not steps(now.get(victim, ()))]
+        assert 1 <= len(absent) <= 2 and any(f"Worker {victim} has missed" in each for each in run.warnings)
