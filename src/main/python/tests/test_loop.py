@@ -1,0 +1,152 @@
+"""The rounds of a training loop, and what its script sees of them."""
+
+from __future__ import annotations
+
+from textwrap import indent
+
+import pytest
+from scripts import script
+
+from laconic.logged import Logged
+
+BOTH = pytest.mark.parametrize("interface", ["sync", "steps"])
+
+
+def test_the_run_says_what_it_has_understood(finished):
+    run = finished(
+        script(
+            "schedule = torch.optim.lr_scheduler.StepLR(optimizer, 1)",
+            "toy.record(seen=[run.rank, run.workers, run.step, len(run.shard(loader))])",
+        )
+    )
+    assert run.understood[0] == (
+        "2 workers; 4 batches of 4 in each epoch; 6 of 6 tensors are exchanged, after every 2 steps of SGD;"
+        " buffers are averaged if they change; saved for a restart: SGD, StepLR"
+    )
+    assert run.values("seen") == [[[rank, 2, 4, 4], [rank, 2, 8, 4]] for rank in range(2)]
+    assert run.begun[0]["dimension"] == 55 and run.begun[0]["layers"][0] == {"name": "0.0.weight", "shape": [6, 4]}
+
+
+def test_evaluations_leave_no_trace(new_run):
+    evaluate = """
+        model[1].eval()
+        def evaluate():
+            toy.record(modes=[model.training, model[0].training, torch.is_grad_enabled()])
+            return {"loss": torch.rand(1).sum(), "accuracy": 1}
+    """
+    text = script(
+        evaluate,
+        "toy.record(modes=[model.training, model[1].training, torch.is_grad_enabled()])",
+        given="evaluate=evaluate",
+        epochs=1,
+    )
+    run = new_run(text, workers=1).start()
+    answers = [run.ask("look")[0], run.train(1).ask("look")[0]]
+    run.train().finish()
+    assert all(each["accuracy"] == 1 and 0 <= each["loss"] < 1 for each in answers)
+    assert run.values("modes") == [[[False] * 3, [False] * 3, [True, False, True]]]
+    assert run.values("final") == new_run(text, workers=1).start().train().finish().values("final")
+
+
+def test_a_script_that_breaks_leaves_the_run_and_still_answers(new_run):
+    run = new_run(
+        """
+        model = toy.network()
+        for batch in laconic.steps(model, range(0, 32, 4), evaluate=lambda: {"loss": 2}):
+            toy.train(model, torch.optim.SGD(model.parameters(), 0.1), [batch])
+            if toy.rank(): break
+        """
+    ).start()
+    assert [list(round) for round in run.train(3).rounds] == [[0, 1], [0], [0]]
+    assert run.ask("look") == {0: {"loss": 2}, 1: {"loss": 2}} and not run.begun[0]["ends"]
+    assert run.finish().codes == {0: 0, 1: 0} and "repeated until stop" in run.understood[0]
+
+
+@BOTH
+def test_a_pass_that_the_script_leaves_is_over(finished, interface):
+    early = (
+        "import itertools\ntrain = toy.train\ntoy.train = lambda m, o, batches, e: train(m, o, itertools.islice(batches, 3), e)"
+    )
+    run = finished(script(early, interface=interface, loader="range(0, 40, 4)"))
+    assert [[rows[0] for rows in own] for own in run.values("rows")] == [[0, 4, 8] * 2, [20, 24, 28] * 2]
+    assert run.begun[0]["ends"] and not run.errors
+
+
+@pytest.mark.parametrize("interface, epochs", [("sync", []), ("steps", [0, 1, 2])])
+def test_stop_leaves_the_block_and_empties_the_remaining_epochs_of_steps(finished, interface, epochs):
+    run = finished(script(epoch="toy.record(ended=epoch)", interface=interface, epochs=3), rounds=1)
+    assert run.values("ended") == [epochs] * 2 and run.values("epoch") == [[0, 0]] * 2 and run.codes == {0: 0, 1: 0}
+
+
+@BOTH
+def test_an_error_after_the_training_leaves_the_trained_model(finished, interface):
+    run = finished(script(after="toy.record(trained=model[1].bias)\nraise OSError('disk full')", interface=interface))
+    assert run.values("trained") == [[run.model["1.bias"].tolist()]] * 2 and len(run.rounds) == 4
+    assert run.codes == {0: 1, 1: 1} and "OSError: disk full" in run.output(0)
+
+
+@pytest.mark.parametrize(
+    "text, settings, sentence",
+    [
+        (script(interface="steps"), {"steps": False}, "laconic.steps needs local.steps in the experiment"),
+        (script(), {"protocol": 9}, "this package speaks protocol 1, Laconic 9"),
+        (script(loader="[]"), {}, "there is no batch for worker 0"),
+        ("for _ in laconic.steps(toy.network(), []): pass", {}, "there is no batch for worker 0"),
+        (script(loader="[0, 4]", interface="steps"), {"split": "by-label", "workers": 2}, "by-label needs rows with numbers"),
+        (script(given="state={'x': 1}"), {}, 'state["x"] is a int, which has no state_dict'),
+        (script(models="[model, 3]"), {}, "the model is a int: it must be a torch.nn.Module"),
+        (script("optimizer = None"), {}, "the optimizer is a NoneType"),
+        (script(epoch="laconic.steps(model, loader)"), {}, "the script has both laconic.sync and laconic.steps"),
+    ],
+    ids=lambda value: value[:30] if isinstance(value, str) and "\n" not in value else "",
+)
+def test_what_cannot_work_is_refused(finished, text, settings, sentence):
+    run = finished(text, **{"workers": 1, **settings})
+    assert sentence in run.errors[0]["error"] and run.errors[0].get("code", 2) == 2 and run.codes[0] == 1
+
+
+def test_what_the_loop_logs_goes_with_its_update(finished):
+    run = finished(
+        """
+        for batch in laconic.steps(toy.network(), [0, 1, 8, 9]):
+            laconic.log(loss=torch.tensor(batch + 1.0, requires_grad=True), lr=0.5, tokens=512)
+        """,
+        rounds=2,
+        workers=1,
+    )
+    answers = [each[0] for each in run.answers]
+    assert all(each.pop("tokens_per_s") > 0 for each in answers)
+    assert answers == [{"loss": 1.5, "lr": 0.5}, {"loss": 9.5, "lr": 0.5}]
+
+
+def test_a_rate_is_that_of_many_rounds(monkeypatch):
+    now = iter([0, 10, 11, 15])  # It has waited for the others to begin.
+    monkeypatch.setattr("time.monotonic", lambda: next(now))
+    logged = Logged()
+    rates = []
+    for _ in range(3):
+        logged.add({"rows": 100})
+        rates.append(logged.take()["rows_per_s"])
+    assert rates == [10, 100, 40]
+
+
+def test_a_schedule_for_the_whole_loader_is_named(finished):
+    schedule = """
+        schedule = torch.optim.lr_scheduler.CosineAnnealingLR(optimizer, 2 * len(loader))
+        toy.step = lambda optimizer: (optimizer.step(), optimizer.zero_grad(), schedule.step())
+    """
+    assert "CosineAnnealingLR has taken only 8 of its 16 steps" in finished(script(schedule)).warnings[0]
+
+
+def test_an_error_that_the_script_catches_behind_the_block_is_named(finished):
+    text = "try:\n" + indent(script(epoch="raise KeyError(1)"), "    ") + "except KeyError:\n    pass"
+    run = finished(text, workers=1)
+    assert run.codes == {0: 0} and run.warnings == [
+        "KeyError has left the block of laconic.sync, so the script went on with its own model."
+    ]
+
+
+def test_an_evaluation_must_return_a_dict(new_run):
+    run = new_run(script(given="evaluate=lambda: 0.5"), workers=1).start().train(1)
+    assert run.ask("look") == {0: {"error": "evaluate must return a dict of numbers, it returned a float", "code": 2}}
+    assert run.finish().codes == {0: 1} and "1.bias" in run.model
