@@ -50,10 +50,12 @@ class Forks:
 def _serve():
     import toy
 
+    import laconic.checkpoint
     import laconic.launch
     import laconic.worker_block
-    import laconic.worker_steps  # noqa: F401 (so that no fork compiles them)
+    import laconic.worker_steps
 
+    laconic.checkpoint.EVERY_SECONDS = TIMEOUT  # Which states there are must not depend on the machine's load.
     toy.warm_up()
     sys.path.append(sys.path[0])  # A script's folder replaces the first entry.
     gc.collect()

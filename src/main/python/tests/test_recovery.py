@@ -78,6 +78,7 @@ def test_a_worker_without_any_state_says_so(new_run):
 def test_a_lone_worker_continues_from_its_periodic_state(new_run):
     often = "laconic.checkpoint.EVERY_SECONDS = laconic.checkpoint.COST = 0"
     run = new_run(script(often, loader="range(0, 20, 4)", interface="steps"), workers=1).start().train(4)
+    run.ask("look")  # The worker saves after it has answered the round.
     run.kill()
     run.rounds.append({})
     run.start(returning=True).train().finish()
