@@ -216,8 +216,9 @@ class Run:
     def _mean(self, round):
         if not self._replies.get(round):
             published = [self._buffers[rank] for rank in sorted(self._buffers)]
-            nearest = [own[max((each for each in own if each <= round), default=min(own))] for own in published]
-            self._replies[round] = _mean_of(nearest)
+            nearest = [(max((each for each in own if each <= round), default=min(own)), own) for own in published]
+            newest = max((min(at, round) for at, _ in nearest), default=0)
+            self._replies[round] = _mean_of([own[at] for at, own in nearest if at >= newest])
         return self._replies[round]
 
 

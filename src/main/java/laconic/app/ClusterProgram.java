@@ -1,6 +1,7 @@
 package laconic.app;
 
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -44,7 +45,7 @@ final class ClusterProgram implements Program.Assembler {
     private final boolean keeps;
     private final Scripts scripts;
     private final AtomicReference<Waiting> waiting = new AtomicReference<>();
-    private volatile Trial hosted;
+    private volatile WeakReference<Trial> hosted = new WeakReference<>(null);
     private Optional<Report.ModelFile> interrupted;
 
     /**
@@ -121,7 +122,7 @@ final class ClusterProgram implements Program.Assembler {
     /** For an interruption: the newest model of the training loop here, which is asked for once; null for none. */
     synchronized Report.ModelFile newestModel() {
         if (interrupted == null) {
-            interrupted = Optional.ofNullable(hosted).map(Training::newestModel);
+            interrupted = Optional.ofNullable(hosted.get()).map(Training::newestModel);
         }
         return interrupted.orElse(null);
     }
@@ -143,8 +144,8 @@ final class ClusterProgram implements Program.Assembler {
     @Override
     public Program assemble(String text, List<Integer> nodes) {
         Trial stateless = trialFor(text, nodes);
-        hosted = stateless.experiment().hasLoop() ? stateless : null;
         Trial trial = keeps ? stateless.keepingLog() : stateless;
+        hosted = new WeakReference<>(trial);
         SortedMap<String, String> contract = new TreeMap<>();
         contract.put("version", COMPUTES_AS);
         contract.put("experiment", Experiment.hash(text));

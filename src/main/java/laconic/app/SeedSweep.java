@@ -15,6 +15,7 @@ import laconic.check.Shrinking;
 import laconic.check.Swarm;
 import laconic.experiment.Catalogue;
 import laconic.experiment.Entry;
+import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import laconic.experiment.Trial;
 import laconic.method.GossipMethod;
@@ -157,6 +158,11 @@ final class SeedSweep {
 
     private static List<String> violations(Experiment experiment) {
         try (Trial trial = Trial.of(experiment)) {
+            if (trial.experiment().hasLoop()) {
+                throw new BadInputException(
+                        "--seeds computes each gradient twice, which a script's training loop cannot do;"
+                                + " it is for built-in problems and laconic.serve");
+            }
             return violations(experiment, trial);
         }
     }

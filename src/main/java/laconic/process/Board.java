@@ -96,7 +96,7 @@ final class Board {
     }
 
     /**
-     * The buffers after so many rounds, or the nearest ones; null if there are none.
+     * The buffers after so many rounds, or the nearest ones, as {@link BufferMean} takes them; null if there are none.
      *
      * @param waits whether a loop that has only just begun may still publish them
      */
@@ -105,7 +105,9 @@ final class Board {
                 () -> {
                     Map.Entry<Long, byte[]> nearest = buffers.floorEntry(round);
                     nearest = nearest == null ? buffers.firstEntry() : nearest;
-                    return nearest == null ? null : nearest.getValue();
+                    return nearest == null
+                            ? null
+                            : BufferMean.dated(Math.min(round, nearest.getKey()), nearest.getValue());
                 },
                 waits ? round : -1);
     }

@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * Averages the buffers that training loops publish, such as batch norm's statistics. Each tensor is the length of its name, the name, a
@@ -24,14 +25,29 @@ final class BufferMean {
 
     private BufferMean() {}
 
+    /** A worker's buffers, behind the number of rounds after which it has published them. */
+    static byte[] dated(long round, byte[] buffers) {
+        return ByteBuffer.allocate(Long.BYTES + buffers.length)
+                .putLong(round)
+                .put(buffers)
+                .array();
+    }
+
+    private static long round(byte[] dated) {
+        return ByteBuffer.wrap(dated).getLong();
+    }
+
     /**
-     * For each name the mean over the workers that have it.
+     * For each name the mean over the workers that have it. Only those of the newest round count: a worker that has left or died would pull
+     * the others back to its last values.
      *
-     * @param published in the order of workers; null for a worker without buffers
+     * @param published {@link #dated}, in the order of workers; null for a worker without buffers
      */
     static byte[] of(List<byte[]> published) {
         Map<String, Sum> sums = new LinkedHashMap<>();
-        published.stream().filter(each -> each != null).forEach(each -> add(each, sums));
+        List<byte[]> present = published.stream().filter(Objects::nonNull).toList();
+        long newest = present.stream().mapToLong(BufferMean::round).max().orElse(0);
+        present.stream().filter(each -> round(each) == newest).forEach(each -> add(each, sums));
         int length = sums.entrySet().stream()
                 .mapToInt(each ->
                         2 * Integer.BYTES + each.getKey().length() + Float.BYTES * each.getValue().numbers.length)
@@ -48,7 +64,7 @@ final class BufferMean {
     }
 
     private static void add(byte[] buffers, Map<String, Sum> sums) {
-        ByteBuffer in = ByteBuffer.wrap(buffers).order(ByteOrder.LITTLE_ENDIAN);
+        ByteBuffer in = ByteBuffer.wrap(buffers).order(ByteOrder.LITTLE_ENDIAN).position(Long.BYTES);
         while (in.hasRemaining()) {
             int nameLength = in.getInt();
             String name = new String(buffers, in.position(), nameLength, StandardCharsets.ISO_8859_1);

@@ -15,7 +15,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** The channel to one process: a line of JSON for each question and for each answer. A line's field {@code bytes} announces bytes after it. */
+/** The channel to one process: a line of JSON for each question and for each answer. A line's field {@code bytes} announces bytes after it.
+ * A script may give a measurement the name of any field, so a field counts by its type: measurements are floats. */
 final class Lines implements Closeable {
 
     /** A line, and the bytes after it. */
@@ -59,14 +60,14 @@ final class Lines implements Closeable {
         try {
             write(question, bytes);
             Line answer = next();
-            while (answer.fields.has("progress")) {
+            while (answer.fields.path("progress").isBoolean()) {
                 byte[] reply = listener.hears(answer, this);
                 if (reply != null) {
                     write(Map.of(), reply);
                 }
                 answer = next();
             }
-            if (answer.fields.has("error")) {
+            if (answer.fields.path("error").isTextual()) {
                 int code = answer.fields.path("code").asInt();
                 if (code == 0) {
                     channel.close();
@@ -110,7 +111,6 @@ final class Lines implements Closeable {
         }
         patience.answered(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - asked));
         JsonNode fields = JSON.readTree(line.toByteArray());
-        // An answer may have a measurement of this name, which is no whole number.
         byte[] bytes =
                 new byte[fields.path("bytes").isInt() ? fields.get("bytes").intValue() : 0];
         for (int at = 0; at < bytes.length; ) {

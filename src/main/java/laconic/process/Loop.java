@@ -37,7 +37,8 @@ final class Loop {
     private final Model model;
     private final IntFunction<Loop> here;
     private final Map<String, CompletableFuture<byte[]>> gathered = new HashMap<>();
-    private final TreeMap<Long, CompletableFuture<byte[]>> means = new TreeMap<>();
+    private final TreeMap<Long, CompletableFuture<byte[]>> trainingMeans = new TreeMap<>();
+    private final TreeMap<Long, CompletableFuture<byte[]>> evaluationMeans = new TreeMap<>();
     private volatile Calls calls;
     private volatile Newest newest;
     private volatile boolean hasStart;
@@ -131,7 +132,7 @@ final class Loop {
         return switch (words[0]) {
             case "gather" -> gather(words[2], words[1]);
             case "value" -> board.value(words[2], Long.parseLong(words[1]));
-            case "mean" -> average(Long.parseLong(words[1]), words[2]);
+            case "mean" -> average(Long.parseLong(words[1]), Boolean.parseBoolean(words[2]));
             case "buffers" -> board.buffers(Long.parseLong(words[1]), Boolean.parseBoolean(words[2]));
             case "state" -> process.state(argument);
             case "start" -> CompletableFuture.completedFuture(hasStart ? Floats.bytes(model.start()) : null);
@@ -148,15 +149,12 @@ final class Loop {
                         .getBytes(StandardCharsets.UTF_8)));
     }
 
-    private synchronized CompletableFuture<byte[]> average(long round, String waits) {
-        CompletableFuture<byte[]> mean = means.get(round);
-        // An empty mean may be that of loops that had not loaded their saved state yet.
-        if (mean == null || mean.isDone() && mean.join().length == 0) {
-            mean = all("buffers " + round + " " + waits).thenApplyAsync(BufferMean::of);
-            means.put(round, mean);
-            means.headMap(round - 1).clear();
-        }
-        return mean;
+    /** A mean that has not waited may lack loops, so it is kept apart from one that has. */
+    private synchronized CompletableFuture<byte[]> average(long round, boolean waits) {
+        TreeMap<Long, CompletableFuture<byte[]>> known = waits ? trainingMeans : evaluationMeans;
+        known.headMap(round - 1).clear();
+        return known.computeIfAbsent(
+                round, absent -> all("buffers " + round + " " + waits).thenApplyAsync(BufferMean::of));
     }
 
     private CompletableFuture<List<byte[]>> all(String topic) {

@@ -12,6 +12,9 @@ import java.util.Map;
 /** What one process and this end have in common, from its first answer to the end of the channel. */
 record Session(Origin origin, Lines lines, SharedVectors vectors, Model model) {
 
+    /** The only measurement of a loop that takes no further part. No column can have this name. */
+    static final String LEFT = "(left)";
+
     private static final int PROTOCOL = 1;
 
     /** Has a new process begin. Where that fails, none is left. */
@@ -67,6 +70,9 @@ record Session(Origin origin, Lines lines, SharedVectors vectors, Model model) {
         if (into.length > 0) {
             vectors.readAnswer(into);
             vectors.readState(state);
+        }
+        if (answer.path("left").isInt()) {
+            return Map.of(LEFT, 1.0);
         }
         Map<String, Double> measured = new LinkedHashMap<>();
         answer.properties()

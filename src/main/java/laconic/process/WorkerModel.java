@@ -26,9 +26,6 @@ import laconic.objective.Layer;
  */
 public final class WorkerModel implements Gradients, Looks {
 
-    /** What a loop answers that takes no further part. */
-    private static final String LEFT = "left";
-
     private final ModelProcesses processes;
     private final Model model;
     private final ModelLooks looks;
@@ -112,7 +109,7 @@ public final class WorkerModel implements Gradients, Looks {
         } catch (CompletionException e) {
             throw new DeclinedException(e.getCause().getMessage());
         }
-        if (measured.containsKey(LEFT)) {
+        if (measured.containsKey(Session.LEFT)) {
             left = true;
             return gradient(x, into);
         }

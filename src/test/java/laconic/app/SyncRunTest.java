@@ -130,8 +130,10 @@ class SyncRunTest {
 
     @Test
     void allWorkersEndWithTheRunsModel() throws Exception {
+        String logs =
+                "laconic.log(error=0.5, progress=0.25, left=1.0, bytes=2.0)"; // also names of the channel's fields
         Cli ran = Cli.run(
-                "run", "--out", run, "--set", "workers=2", script("", "", ""), "--lr", "0.01", "--out", "theirs");
+                "run", "--out", run, "--set", "workers=2", script("", logs, ""), "--lr", "0.01", "--out", "theirs");
 
         assertThat(ran.code()).as(ran.err()).isZero();
         String understood =
@@ -140,6 +142,7 @@ class SyncRunTest {
                 .contains("arguments --lr 0.01 --out theirs", understood, "done 0 of 2")
                 .doesNotContain("done 1");
         assertThat(summary().get("script").asText()).startsWith(understood);
+        assertThat(summary().get("error").asDouble()).isEqualTo(0.5);
         assertThat(summary().has("warnings")).isFalse();
         assertThat(run.resolve("script-1.txt")).content().contains("done 1 of 2");
         assertAreTheRunsModel("final-0.pt", "final-1.pt");

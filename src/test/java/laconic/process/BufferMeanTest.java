@@ -18,9 +18,21 @@ class BufferMeanTest {
         return HexFormat.of().parseHex(hex);
     }
 
+    private static byte[] after(long round, String hex) {
+        return BufferMean.dated(round, bytes(hex));
+    }
+
+    @Test
+    void aWorkerThatHasMissedTheRoundDoesNotCount() {
+        byte[] mean = BufferMean.of(Arrays.asList(after(4, B + THREE), after(5, B + ONE)));
+
+        assertThat(mean).isEqualTo(bytes(B + ONE));
+    }
+
     @Test
     void eachNameIsAveragedOverTheWorkersThatHaveIt() {
-        byte[] mean = BufferMean.of(Arrays.asList(bytes(A + ONE + THREE), null, bytes(B + THREE + A + THREE + THREE)));
+        byte[] mean =
+                BufferMean.of(Arrays.asList(after(5, A + ONE + THREE), null, after(5, B + THREE + A + THREE + THREE)));
 
         assertThat(mean).isEqualTo(bytes(A + TWO + THREE + B + THREE));
     }

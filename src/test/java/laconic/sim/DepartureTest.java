@@ -129,7 +129,10 @@ class DepartureTest {
 
     @Test
     void aWorkerThatHasMissedNoRoundGoesOn() {
-        run("method { type = sgd, step = 0.1 }, faults.reorder = 0.01, participation.quorum = 0.2", 1, Map.of(0, 20L, 1, 20L, 2, 20L, 3, 20L));
+        run(
+                "method { type = sgd, step = 0.1 }, faults.reorder = 0.01, participation.quorum = 0.2",
+                1,
+                Map.of(0, 20L, 1, 20L, 2, 20L, 3, 20L));
 
         assertThat(end.reason()).isEqualTo("rounds");
     }

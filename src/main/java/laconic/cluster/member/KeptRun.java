@@ -283,7 +283,8 @@ final class KeptRun implements NodeActor.Keeper {
             return evaluated.row().round();
         }
         if (report instanceof Report.Script script && script.kind() != Report.Script.Kind.EXIT) {
-            // A client that follows the run again must not append output twice. It knows a warning when it sees it again.
+            // A client that follows the run again must not append output twice. It knows a warning when it sees it
+            // again.
             return script.round() + (script.kind() == Report.Script.Kind.OUTPUT ? 0 : 1);
         }
         return report instanceof Report.RoundClosed closed

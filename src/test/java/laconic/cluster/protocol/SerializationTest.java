@@ -139,10 +139,13 @@ class SerializationTest {
         Control.Submit submit = new Control.Submit("x", 1, false, FrameVersions.OURS, ref(), "10.0.0.1:7");
         int serializer = SERIALIZATION.findSerializerFor(submit).identifier();
         CBORMapper cbor = new CBORMapper();
-        ObjectNode fields = (ObjectNode) cbor.readTree(SERIALIZATION.serialize(submit).get());
+        ObjectNode fields =
+                (ObjectNode) cbor.readTree(SERIALIZATION.serialize(submit).get());
         assertThat(fields.remove("first")).isNotNull();
 
-        assertThat(SERIALIZATION.deserialize(cbor.writeValueAsBytes(fields), serializer, "").get())
+        assertThat(SERIALIZATION
+                        .deserialize(cbor.writeValueAsBytes(fields), serializer, "")
+                        .get())
                 .isEqualTo(new Control.Submit("x", 1, false, FrameVersions.OURS, submit.client(), ""));
     }
 
