@@ -46,9 +46,9 @@ class Block:
         """This worker's optimizer steps: 0 at first, and after a restart the step at which it continues."""
         return self._step
 
-    def epochs(self, count: int) -> Iterable[int]:
-        """As `range(count)`, without the epochs that are over."""
-        return range(count)
+    def epochs(self, *bounds: int) -> Iterable[int]:
+        """As `range(n)` or `range(1, n + 1)`, without the epochs that are over."""
+        return range(*bounds)
 
     def shard(self, loader: Iterable[T]) -> Iterable[T]:
         """This worker's batches of one pass over the loader. All workers get the same number, which `len` tells."""

@@ -19,6 +19,9 @@ from laconic.unfit import Unfit
 SAMPLE = 4096
 """So many numbers of a tensor show whether it has changed. Its version counter misses changes through `.data`."""
 
+COPIED = "="
+"""Before the name of whole numbers, such as a counter. Laconic takes the first worker's, which travel as pieces of 16 bits."""
+
 
 class Buffers:
     """The model's buffers and frozen parameters, and parameters outside the model that an optimizer holds."""
@@ -55,12 +58,17 @@ class Buffers:
         return new
 
     def packed(self) -> bytes:
-        """The changed floats as Laconic averages them: for each a name, a count, and that many float32."""
+        """The changed tensors as Laconic averages them: for each a name, a count, and that many float32."""
         parts = []
         for name in self.changed:
-            if self[name].is_floating_point():
-                text, numbers = name.encode(), self[name].detach().to("cpu", torch.float32).numpy()
-                parts += [struct.pack("<I", len(text)), text, struct.pack("<I", numbers.size), numbers.astype("<f4").tobytes()]
+            tensor = self[name].detach().cpu()
+            if tensor.is_floating_point():
+                text, numbers = name.encode(), tensor.float().numpy()
+            elif tensor.is_complex():
+                continue
+            else:
+                text, numbers = (COPIED + name).encode(), tensor.long().numpy().astype("<i8").reshape(-1).view("<u2")
+            parts += [struct.pack("<I", len(text)), text, struct.pack("<I", numbers.size), numbers.astype("<f4").tobytes()]
         return b"".join(parts)
 
     def load_mean(self, packed: bytes, only_trained: bool = False) -> None:
@@ -128,6 +136,8 @@ def _unpacked(packed: bytes) -> dict[str, torch.Tensor]:
         (size,) = struct.unpack_from("<I", packed, at)
         (count,) = struct.unpack_from("<I", packed, at + 4 + size)
         numbers = np.frombuffer(packed, "<f4", count, at + 8 + size)
-        found[packed[at + 4 : at + 4 + size].decode()] = torch.from_numpy(numbers.astype(np.float32))
+        name = packed[at + 4 : at + 4 + size].decode()
+        values = numbers.astype("<u2").view("<i8") if name.startswith(COPIED) else numbers.astype(np.float32)
+        found[name.removeprefix(COPIED)] = torch.from_numpy(values)
         at += 8 + size + 4 * count
     return found

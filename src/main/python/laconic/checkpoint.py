@@ -127,7 +127,7 @@ class Files:
 
     def save_beside_checkpoint(self, saved: Saved) -> None:
         """The file before this one stays, because the run's checkpoint is not complete yet."""
-        if self._path and saved["round"]:
+        if self._path:
             self._write(saved, f"{self._path}-{saved['round']}")
             beside = self._beside_checkpoints()
             for old in sorted(beside)[:-2]:

@@ -17,6 +17,7 @@ from types import FrameType
 from typing import Any, Callable, NoReturn
 
 import torch
+from torch.optim.swa_utils import AveragedModel
 
 from laconic import state, tensorfile
 from laconic.buffers import Buffers
@@ -75,6 +76,7 @@ class Loop:
         self.channel, self.interface = channel, interface
         self.logged = Logged()
         self.round = 0  # the open one; between rounds the next one
+        self.first_round = 0  # -1 for a method with a dense start, such as EF21
         self.steps = self.taken = 0  # of the open round: how many Laconic asks for, and how many the script has taken
         self.started = self.over = self.left = self.failed = self.evaluating = False
         self.left_by: str | None = None  # the exception that has left the block of laconic.sync
@@ -183,11 +185,16 @@ class Loop:
             self.channel.say(LEFT)
         self._open_round()
 
+    def is_changed(self) -> bool:
+        """Whether the script has changed the parameters since the round opened."""
+        pairs = zip(self._start, self.trained.parameters)
+        return not all(torch.equal(start, as_real(p.detach()).to(start)) for start, p in pairs)
+
     def _close_round(self) -> None:
         with torch.no_grad():
             for there, start, p in zip(self._g, self._start, self.trained.parameters):
                 torch.sub(start, as_real(p.detach()).to(start), out=there)
-        if self.round == 0 and self.sharing.workers > 1 and self._displacement.any():
+        if self.round == self.first_round and self.sharing.workers > 1 and self._displacement.any():
             self._update = hashlib.sha1(self._displacement.data, usedforsecurity=False).hexdigest()
             self.peers.publish("update", self._update)
         self.round += 1
@@ -208,6 +215,7 @@ class Loop:
                 self.recovery.opens(question["round"], question.get("sampled", False))
                 self.sharing = self.sharing._replace(worker=question["worker"])
                 self.round, self.steps = question["round"], question["count"]
+                self.first_round = question.get("first", 0)
                 self._load()
                 self._start = [
                     here if p.dtype == here.dtype else as_real(p.detach()).to(here, copy=True)
@@ -218,7 +226,8 @@ class Loop:
 
     def receive(self) -> dict[str, Any]:
         """Laconic's next line."""
-        return self.channel.receive() or self._interrupted()
+        line = self.channel.receive()
+        return self._interrupted() if line is None else line
 
     def _interrupted(self) -> NoReturn:
         raise SystemExit(1 if self.failed else "laconic: the run was interrupted or has failed, so this script ends here")
@@ -316,4 +325,7 @@ def _one_module(model: Any) -> torch.nn.Module:
         if not isinstance(each, torch.nn.Module):
             raise Unfit(f"the model is a {type(each).__name__}: it must be a torch.nn.Module, or a list of modules")
     plain = [state.unwrapped(each) for each in modules]
+    for each in plain:
+        if isinstance(each, AveragedModel):  # It follows another module, and no optimizer trains it.
+            each.requires_grad_(False)
     return torch.nn.ModuleDict(dict(zip(model, plain))) if isinstance(model, Mapping) else torch.nn.ModuleList(plain)

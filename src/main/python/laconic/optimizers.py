@@ -60,7 +60,7 @@ def _settings(scheduler: Any) -> str:
 def variable_names(frame: FrameType | None, state: Mapping[str, Any]) -> dict[int, str]:
     """Names of parameters by their ids, such as `critic.weight`, from the variables of the script and of its callers."""
     names: dict[int, str] = {}
-    for variable, value in _variables(frame, state):
+    for variable, value in variables(frame, state):
         if issubclass(type(value), torch.nn.Parameter):
             names.setdefault(id(value), variable)
         elif issubclass(type(value), torch.nn.Module):
@@ -69,7 +69,8 @@ def variable_names(frame: FrameType | None, state: Mapping[str, Any]) -> dict[in
     return names
 
 
-def _variables(frame: FrameType | None, state: Mapping[str, Any]) -> Iterator[tuple[str, Any]]:
+def variables(frame: FrameType | None, state: Mapping[str, Any]) -> Iterator[tuple[str, Any]]:
+    """The names and values in `state`, in a frame, and in those that have called it."""
     yield from state.items()
     while frame:
         if not frame.f_globals.get("__name__", "").startswith(("laconic", "torch.")):

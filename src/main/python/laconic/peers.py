@@ -15,6 +15,9 @@ from laconic import transfer
 if TYPE_CHECKING:
     from laconic.loop import Loop
 
+NO_ROUND = -2
+"""Before every round, so no worker is waited for."""
+
 
 class Peers:
     """The other workers, as one of them sees them."""
@@ -31,7 +34,7 @@ class Peers:
     def gather(self, key: str, value: Any, wait: bool = True) -> list[Any]:
         """All workers' values for a key; None for a worker that has none in this round. All get the same list."""
         self.publish(key, value)
-        values: list[Any] = json.loads(self._ask({"ask": "gather", "key": key, "round": self._loop.round if wait else -1}))
+        values: list[Any] = json.loads(self._ask({"ask": "gather", "key": key, "round": self._loop.round if wait else NO_ROUND}))
         return values
 
     def publish_buffers(self) -> None:

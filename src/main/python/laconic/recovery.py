@@ -199,8 +199,8 @@ class Recovery:
         loop = self._loop
         worker, round = loop.sharing.worker, loop.round
         generators.seed_all(loop.sharing.seed, worker, round)
-        own = self._files.newest(round) if round else None
-        exact = not round or bool(own and own["round"] == round) or self._sampled and not returning
+        own = self._files.newest(round) if round > loop.first_round else None
+        exact = round == loop.first_round or bool(own and own["round"] == round) or self._sampled and not returning
         if own and exact:
             self._restore(own)
         loop.peers.compare_start()

@@ -5,14 +5,18 @@ from __future__ import annotations
 import sys
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import closing
+from types import FrameType
 from typing import Any, TypeVar
 
+import torch
 from torch.optim import Optimizer
+from torch.utils.data import DataLoader
 
 from laconic import source
 from laconic.block import Block
 from laconic.checkpoint import Position
 from laconic.loop import Loop
+from laconic.optimizers import variables
 from laconic.passes import Passes
 from laconic.sized import Sized
 from laconic.unfit import Unfit
@@ -60,7 +64,17 @@ class WorkerBlock(Block):
         self._inside = True
         if self._shards:
             self._passes.draw_alike(self._loop.sharing.seed, "block")
+        else:
+            self._warn_of_unshared_loader(caller)
         return super().__enter__()
+
+    def _warn_of_unshared_loader(self, caller: FrameType) -> None:
+        loaders = [name for name, value in variables(caller, {}) if issubclass(type(value), DataLoader)]
+        if loaders and self.workers > 1 and self._loop.sharing.split != "own":
+            self._loop.warn(
+                f"The script has the DataLoader {loaders[0]} and no run.shard. If it trains on that loader, every worker goes"
+                " through all of it: write run.shard(…) around it."
+            )
 
     def _leave(self, error: BaseException | None) -> bool:
         loop, self._inside = self._loop, False
@@ -73,10 +87,25 @@ class WorkerBlock(Block):
             return False
         if not self.step and not error:
             loop.warn(f"The {type(self._counted).__name__} that laconic.sync got has taken no step, so nothing was exchanged.")
+        own = self._weights_set_by_script()
         loop.leave()
         loop.load_final_model()
+        with torch.no_grad():
+            for tensor, value in own:
+                tensor.copy_(value)
         self._recovery.hook.remove()
         return isinstance(error, Stopped)
+
+    def _weights_set_by_script(self) -> list[tuple[torch.Tensor, torch.Tensor]]:
+        """The model's tensors and their values, if the script has set them after the last exchange, as to its best epoch's."""
+        loop = self._loop
+        if loop.over or loop.taken or not self._recovery.position.step or not loop.is_changed():
+            return []
+        loop.warn(
+            "The script has changed the model after its last step. It keeps these weights behind the block, and"
+            " model.safetensors has those of the last exchange."
+        )
+        return [(tensor, tensor.detach().to("cpu", copy=True)) for tensor in [*loop.model.parameters(), *loop.model.buffers()]]
 
     def _check(self) -> None:
         if not self._inside:
@@ -97,6 +126,11 @@ class WorkerBlock(Block):
         if target:
             if target.epoch and not target.passes:
                 loop.warn(f"Worker {self.rank} repeats the beginning of epoch {target.epoch[1]}, which has no run.shard.")
+            elif not target.passes and not self._step_read and not self._recovery.named:
+                loop.warn(
+                    f"Worker {self.rank} continues after step {target.step}, but its script does not read run.step. So it"
+                    " counts its steps from the beginning again, and so does a schedule that it computes from them."
+                )
             self._recovery.arrived()
         loop.count_step()
         passes.describe(f"steps of {type(self._counted).__name__}", "")
@@ -107,20 +141,21 @@ class WorkerBlock(Block):
             loop.exchange()
             self._check()
 
-    def epochs(self, count: int) -> Iterable[int]:
+    def epochs(self, *bounds: int) -> Iterable[int]:
+        epochs = range(*bounds)
         if self._is_behind_block():
-            return range(count)
+            return epochs
         self._epoch_loops += 1
         which = self._epoch_loops
-        return Sized(range(count), lambda: self._epochs(which, count), lambda: count)
+        return Sized(epochs, lambda: self._epochs(which, epochs), lambda: len(epochs))
 
-    def _epochs(self, which: int, count: int) -> Iterator[int]:
+    def _epochs(self, which: int, epochs: range) -> Iterator[int]:
         self._check()
         recovery, position = self._recovery, self._recovery.position
         if recovery.target:
             recovery.load_again()
-        for epoch in range(count):
-            here = which, epoch
+        for index, epoch in enumerate(epochs):
+            here = which, index
             recovery.catch_up(lambda other, here=here: other.epoch is not None and other.epoch >= here)  # type: ignore[misc]
             self._check()
             if recovery.target and _is_over(here, recovery.target):

@@ -111,7 +111,7 @@ def script(case):
         f"n = {case.rows}",
         "data, model = toy.numbered(n), toy.network()",
         f"optimizers = [torch.optim.SGD(part.parameters(), 0.1, {case.momentum}) for part in {parts}]",
-        "" if case.loader in MADE_IN_EPOCH else f"loader = {LOADERS[case.loader]}",
+        "" if case.loader in MADE_IN_EPOCH or not case.has_loader else f"loader = {LOADERS[case.loader]}",
         "evaluate = lambda: {'loss': toy.loss(model, torch.randint(n, (8,)))}",
     ]
     models = "list(model)" if two else "model"

@@ -231,4 +231,5 @@ def _mean_of(published):
             (count,) = struct.unpack_from("<I", data, start - 4)
             tensors.setdefault(data[:start], []).append(np.frombuffer(data, "<f4", count, start))
             data = data[start + 4 * count :]
+    tensors = {head: each[:1] if head[4:5] == b"=" else each for head, each in tensors.items()}  # whole numbers
     return b"".join(head + np.mean(each, 0, np.float64).astype("<f4").tobytes() for head, each in tensors.items())

@@ -72,3 +72,14 @@ def test_a_model_of_float64_is_exchanged(finished):
     run = finished(script("model.double()\ntoy.INPUTS = toy.INPUTS.double()"))
     assert run.model["1.weight"].dtype == np.float64
     assert_close(run.model, replayed(run, 0.9))
+
+
+COUNTER = """
+    model.register_buffer("count", torch.tensor(2**40))
+    model.register_forward_hook(lambda module, *_: (module.count.add_(3 - toy.rank()), None)[1])
+"""
+
+
+def test_a_counter_is_that_of_the_first_worker(finished):
+    run = finished(script(COUNTER))
+    assert [final["count"] for (final,) in run.values("final")] == [run.model["count"]] * 2 == [2**40 + 24] * 2

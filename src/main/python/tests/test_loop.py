@@ -150,3 +150,20 @@ def test_an_evaluation_must_return_a_dict(new_run):
     run = new_run(script(given="evaluate=lambda: 0.5"), workers=1).start().train(1)
     assert run.ask("look") == {0: {"error": "evaluate must return a dict of numbers, it returned a float", "code": 2}}
     assert run.finish().codes == {0: 1} and "1.bias" in run.model
+
+
+def test_weights_that_the_script_sets_after_its_last_step_stay(finished):
+    run = finished(script(epoch="run.average()\nif epoch == 1: nn.init.ones_(model[1].weight)"))
+    assert [final["1.weight"] for (final,) in run.values("final")] == [[[1.0] * 6] * 3] * 2
+    assert (run.model["1.weight"] != 1).all()
+    assert {each.partition(". It")[0] for each in run.warnings} == {"The script has changed the model after its last step"}
+
+
+def test_epochs_may_count_from_one(finished):
+    run = finished(script(epoch="toy.record(seen=epoch)", epochs="1, 3"))
+    assert run.values("seen") == [[1, 2], [1, 2]]
+
+
+def test_a_loader_without_shard_is_a_warning(finished):
+    run = finished(script().replace("run.shard(loader)", "loader"))
+    assert any(each.startswith("The script has the DataLoader loader and no run.shard") for each in run.warnings)

@@ -148,3 +148,13 @@ def test_a_resumed_script_draws_the_same_although_its_loader_starts_new_processe
     text = script(interface="steps", loader="DataLoader(toy.numbered(8), 4, num_workers=1, persistent_workers=True, timeout=60)")
     run = new_run(text, workers=1).start().train(1).resume().train().finish()
     assert run.values("noise") == finished(text, workers=1).values("noise")
+
+
+def test_workers_that_are_all_lost_go_on_from_their_own_states(new_run):
+    run = new_run(script(epochs=3)).start().train(1)
+    run.ask("keep")
+    run.train(1).kill(0)
+    run.kill(1)
+    run.start(0, returning=True).start(1, returning=True).train().finish()
+    assert run.codes == {0: 0, 1: 0}
+    assert any(each.endswith("continues in round 2 from its own state of round 1.") for each in run.warnings)

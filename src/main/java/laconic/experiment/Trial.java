@@ -328,6 +328,7 @@ public final class Trial implements Processes {
         if (!experiment.hasLoop()) {
             return node;
         }
+        int firstRound = method instanceof ServerMethod server ? server.firstRound() : 0;
         boolean sampled = experiment.participation().fraction() < 1;
         return number == n()
                 ? new LoopHub(node, plan(), process)
@@ -335,7 +336,7 @@ public final class Trial implements Processes {
                         node,
                         number,
                         plan(),
-                        new LoopNode.Terms(process, returning, sampled, durability.keeps() && keepsEnd()));
+                        new LoopNode.Terms(process, returning, sampled, firstRound, durability.keeps() && keepsEnd()));
     }
 
     private Node node(int number, long process, boolean returning, UnaryOperator<Gradients> watch) {

@@ -21,6 +21,9 @@ final class Board {
     /** A loop that has no question for so long is not sampled in this round, and will publish nothing. */
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    /** Before every round. */
+    private static final long NO_ROUND = -2;
+
     private static final long POLL_MILLIS = 10;
     private static final long BUSY = Long.MIN_VALUE;
 
@@ -29,7 +32,9 @@ final class Board {
     private final ConcurrentNavigableMap<Long, byte[]> buffers = new ConcurrentSkipListMap<>();
 
     private final Queue<Notice> notices = new ConcurrentLinkedQueue<>();
-    private volatile long rounds;
+    /** The loop's next round. A method with a dense start begins with round -1. */
+    private volatile long rounds = -1;
+
     private volatile long idleSince = BUSY;
 
     /** Takes a line that the loop has said before an answer. */
@@ -81,15 +86,15 @@ final class Board {
         rounds = round + 1;
     }
 
-    /** The number of the loop's next round. */
+    /** How many rounds the run had done when the loop finished its last one. */
     long rounds() {
-        return rounds;
+        return Math.max(0, rounds);
     }
 
     /**
      * A published value; null if there is none.
      *
-     * @param round in which the loop may still publish it; -1 not to wait
+     * @param round in which the loop may still publish it; {@link #NO_ROUND} not to wait
      */
     CompletableFuture<byte[]> value(String key, long round) {
         return awaited(() -> values.get(key), round);
@@ -109,7 +114,7 @@ final class Board {
                             ? null
                             : BufferMean.dated(Math.min(round, nearest.getKey()), nearest.getValue());
                 },
-                waits ? round : -1);
+                waits ? round : NO_ROUND);
     }
 
     private CompletableFuture<byte[]> awaited(Supplier<byte[]> value, long round) {

@@ -10,7 +10,7 @@ import java.util.Objects;
 
 /**
  * Averages the buffers that training loops publish, such as batch norm's statistics. Each tensor is the length of its name, the name, a
- * count, and that many float32, all little-endian.
+ * count, and that many float32, all little-endian. A name that begins with {@code =} is of whole numbers: those of the first worker are taken.
  */
 final class BufferMean {
 
@@ -72,7 +72,7 @@ final class BufferMean {
             int start = in.position();
             in.position(start + Math.multiplyExact(Float.BYTES, count));
             Sum sum = sums.computeIfAbsent(name, key -> new Sum(count));
-            if (sum.numbers.length == count) {
+            if (sum.numbers.length == count && (sum.workers == 0 || !name.startsWith("="))) {
                 sum.workers++;
                 for (int j = 0; j < count; j++) {
                     sum.numbers[j] += in.getFloat(start + Float.BYTES * j);

@@ -130,9 +130,12 @@ public final class LoopHub implements Node {
         }
         end = finished;
         if (thinRounds > 0) {
-            warn("At most half of the workers trained in " + thinRounds + " of " + rounds + " rounds, first in round "
-                    + firstThin.round() + " (" + firstThin.responders().length + " of " + firstThin.participants()
-                    + "), so the model follows their data more than the others'.");
+            warn(
+                    "At most half of the workers trained in " + thinRounds + " of " + rounds
+                            + " rounds, first in round "
+                            + firstThin.round() + " (only " + Arrays.toString(firstThin.responders())
+                            + "), so the model follows their data."
+                            + " The others were lost or late, or had ended: by break, or because only they call run.average().");
         }
         if (end.outcome() == Report.Outcome.STOPPED) {
             model = Floats.bytes(end.model());

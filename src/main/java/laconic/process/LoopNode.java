@@ -26,9 +26,10 @@ public final class LoopNode implements Node {
      * @param process a number that no other process of this worker has
      * @param returning whether the run has begun without this process
      * @param sampled whether the run asks only some workers in a round
+     * @param firstRound 0, or -1 for a method with a dense start
      * @param keepsEnd whether the run can get more rounds after its end
      */
-    public record Terms(long process, boolean returning, boolean sampled, boolean keepsEnd) {}
+    public record Terms(long process, boolean returning, boolean sampled, int firstRound, boolean keepsEnd) {}
 
     private final Node node;
     private final ModelProcesses processes;

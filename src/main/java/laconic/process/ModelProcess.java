@@ -48,7 +48,7 @@ public final class ModelProcess implements AutoCloseable {
     private Session session;
     private int threads;
     private volatile boolean returning;
-    private volatile boolean sampled;
+    private volatile LoopNode.Terms terms;
     private volatile boolean keepsOutput;
     private volatile CompletableFuture<Void> closed;
 
@@ -162,10 +162,10 @@ public final class ModelProcess implements AutoCloseable {
         requests.to(peers);
     }
 
-    /** As {@link LoopNode.Terms}. */
-    void joins(boolean returns, boolean samples) {
-        returning |= returns;
-        sampled = samples;
+    /** A training loop takes part in a run. */
+    void joins(LoopNode.Terms of) {
+        returning |= of.returning();
+        terms = of;
     }
 
     Board board() {
@@ -301,12 +301,7 @@ public final class ModelProcess implements AutoCloseable {
                     returning = true;
                     session = reopen(model);
                 }
-                return session.ask(
-                        question,
-                        trains ? Map.of("returning", returning, "sampled", sampled) : Map.of(),
-                        x,
-                        state,
-                        into);
+                return session.ask(question, trains ? fieldsOfLoop() : Map.of(), x, state, into);
             } catch (IOException | GoneException e) {
                 why = e.getMessage();
                 LOG.warn("{} when asked for {}", why, question);
@@ -322,6 +317,12 @@ public final class ModelProcess implements AutoCloseable {
         }
         throw new ProcessException(
                 why + ", " + (RESTARTS + 1) + " times in a row when asked for " + question, origin.output());
+    }
+
+    private Map<String, Object> fieldsOfLoop() {
+        return terms == null
+                ? Map.of("returning", returning)
+                : Map.of("returning", returning, "sampled", terms.sampled(), "first", terms.firstRound());
     }
 
     private void failed(ProcessException error) {

@@ -25,8 +25,8 @@
  * may answer for the same workers, and one that was lost is replaced and the new one asked the same.
  *
  * <p>A process with a <b>training loop</b> ({@code loop} is true) is one worker's; begin with {@link laconic.process.Loop}. {@code ends}
- * says whether its script ends the run. {@code steps} also tells it whether it is {@code returning}, and whether workers are
- * {@code sampled}. After its last step it answers {@code {left: 1}}. Its error has an exit {@code code}, and it then stays to write the
+ * says whether its script ends the run. {@code steps} also tells it whether it is {@code returning}, whether workers are
+ * {@code sampled}, and the run's {@code first} round. After its last step it answers {@code {left: 1}}. Its error has an exit {@code code}, and it then stays to write the
  * model. A line with the field {@code bytes} is followed by that many bytes: for {@code look}, {@code export} and {@code end} the mean of the
  * workers' buffers. It gets three more questions, and may say more before an answer:
  *

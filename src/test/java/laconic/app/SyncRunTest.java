@@ -190,6 +190,19 @@ class SyncRunTest {
         assertAreTheRunsModel("final-0.pt", "final-1.pt");
     }
 
+    /** EF21 begins with round -1. Both workers are lost, so neither has a state for the other. */
+    @Test
+    void workersThatAreAllKilledGoOnAndSayWhatIsLost() throws Exception {
+        String kill =
+                "if run.step == 4 and not os.path.exists(f'killed-{rank}'): open(f'killed-{rank}', 'x'); os.kill(os.getpid(), 9)";
+
+        Cli ran = train("run", script("", kill, ""), "--set", "method.type=ef21");
+
+        assertThat(ran.code()).as(ran.out() + ran.err()).isZero();
+        assertThat(summary().get("warnings").toString()).contains("in round 0").doesNotContain("in round -1");
+        assertAreTheRunsModel("final-0.pt", "final-1.pt");
+    }
+
     @Test
     void stopLeavesTheBlockAndResumeGoesOnWithTheSameBits() throws Exception {
         Path script = script("", "", "");

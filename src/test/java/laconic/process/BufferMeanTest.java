@@ -38,6 +38,14 @@ class BufferMeanTest {
     }
 
     @Test
+    void wholeNumbersAreThoseOfTheFirstWorker() {
+        String counter = "02000000" + "3d6e" + "01000000";
+
+        assertThat(BufferMean.of(Arrays.asList(null, after(5, counter + ONE), after(5, counter + THREE))))
+                .isEqualTo(bytes(counter + ONE));
+    }
+
+    @Test
     void withoutBuffersThereIsNone() {
         assertThat(BufferMean.of(Arrays.asList(null, null))).isEmpty();
     }
