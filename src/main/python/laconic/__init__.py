@@ -1,8 +1,8 @@
 """Trains a PyTorch model across many machines, and compresses what they send to each other.
 
 `laconic.sync` goes around a training loop, and `laconic.steps` is its one-line form. `laconic.serve` lends a model, and
-Laconic takes the steps. These are called in a script that Laconic starts. At the desk, `laconic.run` runs an experiment, and `laconic.read` reads
-what runs have left.
+Laconic takes the steps. These are called in a script that Laconic starts. At the desk, `laconic.run` runs an experiment,
+and `laconic.read` reads what runs have left.
 """
 
 from __future__ import annotations

@@ -18,7 +18,7 @@ final class Board {
     /** A sentence for the run's reader. */
     record Notice(Report.Script.Kind kind, String text) {}
 
-    /** A loop that has no question for so long is not sampled in this round, and will publish nothing. */
+    /** A loop that gets no question for so long after a request is not sampled in this round, and will publish nothing. */
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** Before every round. */
@@ -119,19 +119,20 @@ final class Board {
 
     private CompletableFuture<byte[]> awaited(Supplier<byte[]> value, long round) {
         CompletableFuture<byte[]> result = new CompletableFuture<>();
-        poll(value, round, result);
+        poll(value, round, System.nanoTime(), result);
         return result;
     }
 
-    private void poll(Supplier<byte[]> value, long round, CompletableFuture<byte[]> result) {
+    private void poll(Supplier<byte[]> value, long round, long asked, CompletableFuture<byte[]> result) {
         long since = idleSince;
-        boolean over = rounds > round || since != BUSY && System.nanoTime() - since > IDLE_NANOS;
+        long now = System.nanoTime();
+        boolean over = rounds > round || since != BUSY && Math.min(now - since, now - asked) > IDLE_NANOS;
         byte[] found = value.get();
         if (found != null || over) {
             result.complete(found);
         } else {
             CompletableFuture.delayedExecutor(POLL_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
-                    .execute(() -> poll(value, round, result));
+                    .execute(() -> poll(value, round, asked, result));
         }
     }
 }

@@ -1,37 +1,53 @@
 package laconic.process;
 
 import java.util.List;
+import java.util.Set;
 
 /** The errors of one worker's script, over all its processes. A signal from elsewhere is no error of the script, unless the run is over. */
 final class Errors {
 
+    /** The exit codes of SIGILL, SIGABRT, SIGBUS, SIGFPE and SIGSEGV on Linux, which a process brings on itself. */
+    private static final Set<Integer> CRASHES = Set.of(132, 134, 135, 136, 139);
+
     private int count;
+    private boolean exitedEarly;
     private int firstCode;
     /** Of the present process; null while it has none. */
     private ProcessException last;
 
     private String refusal;
 
-    /** A process has answered with an error. */
-    synchronized void add(ProcessException error) {
+    private void add(ProcessException error) {
         if (error.code() != 0) {
             count++;
             last = error;
             noteCode(error.code());
-            refusal = refusal == null && error.code() == Ending.REFUSED ? error.getMessage() : refusal;
         }
+    }
+
+    /** A process has answered with an error. */
+    synchronized void answered(ProcessException error) {
+        add(error);
+        refusal = refusal == null && error.code() == Ending.REFUSED ? error.getMessage() : refusal;
     }
 
     /** The first process has not come to its first round, so none will. */
     synchronized void beforeTraining(ProcessException error) {
-        add(new ProcessException(error.getMessage(), error.output(), Ending.REFUSED));
+        answered(new ProcessException(error.getMessage(), error.output(), Ending.REFUSED));
     }
 
-    /** A process has hung up during the run. */
-    synchronized void gone(Origin origin) {
-        if (!origin.killed()) {
-            noteCode(origin.exitCode());
+    /** A process has hung up during the run, or was given up. */
+    synchronized void gone(Origin origin, String why) {
+        int code = origin.exitCode();
+        if (code != 0 && (!origin.killed() || CRASHES.contains(code))) {
+            add(new ProcessException(why, origin.output(), code));
         }
+        exitedEarly |= code == 0 && origin.renews() && !origin.alive();
+    }
+
+    /** Whether a process has exited with 0 during the run, as by {@code os._exit}: its script is over. */
+    synchronized boolean exitedEarly() {
+        return exitedEarly;
     }
 
     /** A process has had the run's model, and the time to exit. */
@@ -60,7 +76,7 @@ final class Errors {
 
     /** @throws ProcessException the last error, if the script has failed more often than so many restarts allow, or was refused */
     synchronized void checkRestart(int restarts) {
-        if (count > restarts || last.code() == Ending.REFUSED) {
+        if (last != null && (count > restarts || refusal != null)) {
             throw last;
         }
     }

@@ -137,7 +137,7 @@ public final class ModelProcess implements AutoCloseable {
                 }
             } catch (GoneException e) {
                 LOG.warn(e.getMessage());
-                errors.gone(origin);
+                errors.gone(origin, e.getMessage());
                 hangUp(true); // The next question has a new one begin.
             } catch (ProcessException e) {
                 failed(e);
@@ -295,6 +295,12 @@ public final class ModelProcess implements AutoCloseable {
             Question question, boolean trains, Model model, float[] x, float[] state, float[] into) {
         String why = "";
         for (int attempt = 0; attempt <= RESTARTS; attempt++) {
+            if (trains && errors.exitedEarly()) {
+                return Map.of(Session.LEFT, 1.0);
+            }
+            if (trains) {
+                errors.checkRestart(RESTARTS);
+            }
             try {
                 patience.ready(0);
                 if (session == null) {
@@ -305,7 +311,7 @@ public final class ModelProcess implements AutoCloseable {
             } catch (IOException | GoneException e) {
                 why = e.getMessage();
                 LOG.warn("{} when asked for {}", why, question);
-                errors.gone(origin);
+                errors.gone(origin, why);
                 hangUp(true);
             } catch (ProcessException e) {
                 failed(e);
@@ -326,7 +332,7 @@ public final class ModelProcess implements AutoCloseable {
     }
 
     private void failed(ProcessException error) {
-        errors.add(error);
+        errors.answered(error);
         if (session != null && !session.lines().isOpen()) {
             hangUp(true);
         }

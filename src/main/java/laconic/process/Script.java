@@ -33,6 +33,9 @@ public record Script(
     /** The variable with a training loop's worker. */
     static final String RANK = "LACONIC_RANK";
 
+    /** The file beside the socket that starts a training loop's script. */
+    static final String LAUNCHER = "laconic_launch.py";
+
     private static final Pattern LOOPS = Pattern.compile("\\blaconic\\.(sync|steps)\\(");
     private static final Pattern SERVES = Pattern.compile("\\bserve\\(");
 
@@ -69,7 +72,10 @@ public record Script(
         List<String> command = new ArrayList<>(python);
         String rank = environment.get(RANK);
         if (rank != null) {
-            command.addAll(List.of("-c", "from laconic.launch import main; main()"));
+            // A file, because the command need not be Python itself: it may be a profiler, or uv run.
+            Path launcher = socket.resolveSibling(LAUNCHER);
+            command.add(Files.writeString(launcher, "from laconic.launch import main\nmain()\n")
+                    .toString());
         }
         command.add(file.toAbsolutePath().toString());
         arguments.forEach(each -> command.add(rank == null ? each : each.replace("$RANK", rank)));

@@ -71,6 +71,7 @@ final class Started implements Origin {
             return door.accept();
         } finally {
             Files.deleteIfExists(socket);
+            Files.deleteIfExists(own.resolve(Script.LAUNCHER));
         }
     }
 

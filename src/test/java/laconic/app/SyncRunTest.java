@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Scripts with laconic.sync through the whole program. The tests of the Python package have more shapes of scripts. */
 @Tag("long")
@@ -74,6 +75,9 @@ class SyncRunTest {
                 for name in run:
                     assert torch.equal(model[name], run[name]), name
             """;
+
+    /** A periodic save goes by the clock. One of the very round of a kill would leave nothing to copy. */
+    private static final String NEVER_SAVES = "import laconic.checkpoint; laconic.checkpoint.EVERY_SECONDS = 1e9";
 
     @TempDir
     private Path directory;
@@ -181,7 +185,7 @@ class SyncRunTest {
         String kill =
                 "if rank == 1 and run.step == 17 and not os.path.exists('killed'): open('killed', 'x'); os.kill(os.getpid(), 9)";
 
-        Cli ran = train("run", script("", kill, ""));
+        Cli ran = train("run", script(NEVER_SAVES, kill, ""));
 
         assertThat(ran.code()).as(ran.err()).isZero();
         assertThat(summary().get("warnings").toString())
@@ -196,7 +200,7 @@ class SyncRunTest {
         String kill =
                 "if run.step == 4 and not os.path.exists(f'killed-{rank}'): open(f'killed-{rank}', 'x'); os.kill(os.getpid(), 9)";
 
-        Cli ran = train("run", script("", kill, ""), "--set", "method.type=ef21");
+        Cli ran = train("run", script(NEVER_SAVES, kill, ""), "--set", "method.type=ef21");
 
         assertThat(ran.code()).as(ran.out() + ran.err()).isZero();
         assertThat(summary().get("warnings").toString()).contains("in round 0").doesNotContain("in round -1");
@@ -233,6 +237,18 @@ class SyncRunTest {
         assertThat(summary().get("outcome").asText()).isEqualTo("failed");
         assertThat(summary().get("stop_reason").asText()).contains(reason);
         assertThat(summary().get("script_exit_code").asInt()).isEqualTo(code);
+    }
+
+    /** Python runs no handler then, so Laconic sees only that the process is gone. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 5})
+    void aScriptThatExitsAtOnceIsNotStartedForEver(int code) throws Exception {
+        Cli ran = train("run", script("", "if run.step == 4: os._exit(" + code + ")", ""), "--set", "workers=1");
+
+        assertThat(ran.code()).as(ran.out() + ran.err()).isEqualTo(code);
+        assertThat(summary().get("outcome").asText()).isEqualTo(code == 0 ? "stopped" : "failed");
+        // The last start writes the model.
+        assertThat(Files.readAllLines(directory.resolve("starts.txt"))).hasSize(code == 0 ? 2 : 5);
     }
 
     @Test
