@@ -94,6 +94,15 @@ public final class Sink {
         position += 8;
     }
 
+    /** The first {@code count} words, four bytes each. */
+    public void ints(int[] words, int count) {
+        byte[] into = reserve(4 * count);
+        for (int w = 0; w < count; w++) {
+            INT.set(into, position + 4 * w, words[w]);
+        }
+        position += 4 * count;
+    }
+
     /** Writes factor · x_j as {@link #float32} for {@code count} numbers. */
     public Seen floats(double factor, double[] x, int from, int count) {
         last(Math.multiplyExact(4, count));

@@ -74,6 +74,15 @@ public final class Source {
         return value >>> 1 ^ -(value & 1);
     }
 
+    /** Reads what {@link Sink#ints} wrote. */
+    public void ints(int[] words, int count) throws DecodeException {
+        require(4L * count);
+        for (int w = 0; w < count; w++) {
+            words[w] = (int) Sink.INT.get(bytes, position + 4 * w);
+        }
+        position += 4 * count;
+    }
+
     public float float32() throws DecodeException {
         require(4);
         position += 4;

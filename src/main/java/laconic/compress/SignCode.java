@@ -5,6 +5,7 @@ import laconic.coding.DecodeException;
 import laconic.coding.IndexSet;
 import laconic.coding.Source;
 import laconic.math.Draw;
+import laconic.math.Pieces;
 
 /** The code of a vector of ± one scale and zeros: the scale, the set of zeros, one bit for every other entry. */
 final class SignCode implements Code {
@@ -25,7 +26,9 @@ final class SignCode implements Code {
         if (zeros > 0) {
             IndexSet.write(positions(zero, zeros), zeros, m, out.sink);
         }
-        for (int w = 0; w < below.length; w++) {
+        int copied = copied(m, zeros);
+        out.sink.ints(below, copied);
+        for (int w = copied; w < below.length; w++) {
             int size = Math.min(Integer.SIZE, m - Integer.SIZE * w);
             out.sink.bits(without(zero[w], below[w]), size - Integer.bitCount(zero[w]));
         }
@@ -33,6 +36,11 @@ final class SignCode implements Code {
         if (m >= KEPT_FROM) {
             out.levels.keep(begin, new Signs(scale, below, zero, out.sink.position()));
         }
+    }
+
+    /** How many words of signs are their own code: all whole ones, if no zero takes a bit out. */
+    private static int copied(int m, int zeros) {
+        return zeros == 0 ? m / Integer.SIZE : 0;
     }
 
     private static int[] positions(int[] zero, int zeros) {
@@ -78,7 +86,7 @@ final class SignCode implements Code {
     public double read(Input in, int m, Draw draw, double[] v, int offset, double rate) throws DecodeException {
         Signs signs = signs(in, m);
         if (v != null) {
-            signs.addTo(v, offset, rate, 0, m);
+            Pieces.each(m, (from, to) -> signs.addTo(v, offset + from, rate, from, to));
         }
         return in.wire.bits() + (double) m;
     }
@@ -106,8 +114,10 @@ final class SignCode implements Code {
             }
         }
         int[] below = new int[zero.length];
+        int copied = copied(m, zeros);
+        in.source.ints(below, copied);
         BitReader bits = new BitReader(in.source);
-        for (int w = 0; w < below.length; w++) {
+        for (int w = copied; w < below.length; w++) {
             int size = Math.min(Integer.SIZE, m - Integer.SIZE * w);
             below[w] = with(zero[w], bits.bits(size - Integer.bitCount(zero[w])));
         }

@@ -18,7 +18,8 @@ record Signs(double scale, int[] below, int[] zero, int end) implements Ranged {
         int words = (to - first) / 32;
         int last = first + 32 * words;
         few(v, at - from, step, from, first);
-        Kernels.of(below.length * 32).addSigns(below, zero, first / 32, words, step, v, at - from + first);
+        Kernels.of(Math.max(v.length, below.length * 32))
+                .addSigns(below, zero, first / 32, words, step, v, at - from + first);
         few(v, at - from, step, last, to);
     }
 

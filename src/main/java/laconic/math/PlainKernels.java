@@ -207,23 +207,25 @@ final class PlainKernels implements Kernels {
 
     @Override
     public void addSigns(int[] below, int[] zero, int from, int count, long step, double[] v, int to) {
+        // −0 changes nothing, not even another −0.
+        double[] term = {Double.longBitsToDouble(step), Double.longBitsToDouble(step ^ Long.MIN_VALUE), -0.0};
         for (int w = 0; w < count; w++) {
             int signs = below[from + w];
-            int others = ~zero[from + w];
+            int zeros = zero[from + w];
             int start = to + w * Integer.SIZE;
-            if (others == -1) {
-                for (int b = 0; b < Integer.SIZE; b++) {
-                    v[start + b] += Double.longBitsToDouble(step ^ (long) (signs >>> b) << 63);
+            if (zeros == 0) {
+                for (int b = 0; b < Integer.SIZE; b++, signs >>>= 1) {
+                    v[start + b] += term[signs & 1];
                 }
-            } else { // −0 changes nothing, not even another −0.
-                for (int b = 0; b < Integer.SIZE; b++) {
-                    v[start + b] +=
-                            Double.longBitsToDouble(step & -(long) (others >>> b & 1) ^ (long) (signs >>> b) << 63);
+            } else {
+                for (int b = 0; b < Integer.SIZE; b++, signs >>>= 1, zeros >>>= 1) {
+                    v[start + b] += term[(signs & 1) + (zeros & 1)];
                 }
             }
         }
     }
 
+    /** Subtracting 1 from the bits of a double flips its sign bit only if it is ±0. So two words of sign bits also give the zeros. */
     @Override
     public void signs(double[] x, int from, int first, int count, int[] below, int[] zero, double[] sums) {
         double s0 = sums[0];
@@ -232,25 +234,31 @@ final class PlainKernels implements Kernels {
         double s3 = sums[3];
         for (int w = first; w < first + count; w++) {
             int start = from + w * Integer.SIZE;
-            int negative = 0;
-            int none = 0;
-            for (int b = 0; b < Integer.SIZE; b++) {
-                long bits = Double.doubleToRawLongBits(x[start + b]);
-                negative |= (int) (bits >>> 63) << b;
-                none |= (int) ((bits & Long.MAX_VALUE) - 1 >>> 63) << b;
+            long signs = 0;
+            long less = 0;
+            for (int j = start; j < start + Integer.SIZE; j += 4) {
+                s0 += Math.abs(x[j]);
+                s1 += Math.abs(x[j + 1]);
+                s2 += Math.abs(x[j + 2]);
+                s3 += Math.abs(x[j + 3]);
+                long a = Double.doubleToRawLongBits(x[j]);
+                long b = Double.doubleToRawLongBits(x[j + 1]);
+                long c = Double.doubleToRawLongBits(x[j + 2]);
+                long d = Double.doubleToRawLongBits(x[j + 3]);
+                signs = append(signs, a, b, c, d);
+                less = append(less, a - 1, b - 1, c - 1, d - 1);
             }
-            below[w] = negative | none;
-            zero[w] = none;
-            for (int b = 0; b < Integer.SIZE; b += 4) {
-                s0 += Math.abs(x[start + b]);
-                s1 += Math.abs(x[start + b + 1]);
-                s2 += Math.abs(x[start + b + 2]);
-                s3 += Math.abs(x[start + b + 3]);
-            }
+            below[w] = Integer.reverse((int) (signs | less));
+            zero[w] = Integer.reverse((int) (signs ^ less));
         }
         sums[0] = s0;
         sums[1] = s1;
         sums[2] = s2;
         sums[3] = s3;
+    }
+
+    /** Shifts four sign bits into a word from below. */
+    private static long append(long word, long a, long b, long c, long d) {
+        return (((word * 2 + (a >>> 63)) * 2 + (b >>> 63)) * 2 + (c >>> 63)) * 2 + (d >>> 63);
     }
 }

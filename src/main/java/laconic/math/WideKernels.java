@@ -48,12 +48,8 @@ final class WideKernels implements Kernels {
 
     private static final VectorSpecies<Double> FOUR = DoubleVector.SPECIES_256;
     private static final VectorSpecies<Long> FOUR_LONGS = LongVector.SPECIES_256;
-    /** Bit k of a byte at bit 4k. */
-    private static final int[] APART = IntStream.range(0, 256)
-            .map(bits -> IntStream.range(0, Byte.SIZE)
-                    .map(k -> (bits >>> k & 1) << 4 * k)
-                    .sum())
-            .toArray();
+    /** {@link #TO_LAST} for four lanes. */
+    private static final LongVector TO_FOURTH = LongVector.fromArray(FOUR_LONGS, new long[] {3, 2, 1, 0}, 0);
 
     /** Four factors for each four bits of zeros and four of signs: 1, −1, or −0, which changes no sum. */
     private static final double[] FACTORS = IntStream.range(0, 4 * 256)
@@ -308,40 +304,26 @@ final class WideKernels implements Kernels {
         }
     }
 
-    /**
-     * Four lanes whatever the registers have, because there are four sums. A lane collects the bits of every fourth entry in its top byte:
-     * that takes fewer operations than to put each bit where it belongs.
-     */
+    /** The method of {@link PlainKernels#signs} in four lanes, whatever the registers have, because there are four sums. */
     @Override
     public void signs(double[] x, int from, int first, int count, int[] below, int[] zero, double[] sums) {
         DoubleVector sum = DoubleVector.fromArray(FOUR, sums, 0);
-        long[] negative = new long[4];
-        long[] none = new long[4];
         for (int w = first; w < first + count; w++) {
             LongVector signs = LongVector.zero(FOUR_LONGS);
-            LongVector zeros = signs;
+            LongVector less = signs;
             for (int b = 0; b < Integer.SIZE; b += 4) {
-                LongVector bits = DoubleVector.fromArray(FOUR, x, from + w * Integer.SIZE + b)
-                        .reinterpretAsLongs();
-                LongVector magnitude = bits.and(Long.MAX_VALUE);
-                sum = sum.add(magnitude.reinterpretAsDoubles());
-                signs = signs.lanewise(VectorOperators.LSHR, 1).or(bits.and(Long.MIN_VALUE));
-                zeros = zeros.lanewise(VectorOperators.LSHR, 1)
-                        .or(magnitude.sub(1).and(Long.MIN_VALUE));
+                DoubleVector value = DoubleVector.fromArray(FOUR, x, from + w * Integer.SIZE + b);
+                LongVector bits = value.reinterpretAsLongs();
+                sum = sum.add(value.abs());
+                signs = signs.lanewise(VectorOperators.LSHR, 4).or(bits.and(Long.MIN_VALUE));
+                less = less.lanewise(VectorOperators.LSHR, 4).or(bits.sub(1).and(Long.MIN_VALUE));
             }
-            signs.intoArray(negative, 0);
-            zeros.intoArray(none, 0);
-            zero[w] = everyFourth(none);
-            below[w] = everyFourth(negative) | zero[w];
+            long both = signs.or(less.lanewise(VectorOperators.LSHR, Integer.SIZE))
+                    .lanewise(VectorOperators.LSHR, TO_FOURTH)
+                    .reduceLanes(VectorOperators.OR);
+            below[w] = (int) (both | both >>> Integer.SIZE);
+            zero[w] = (int) (both ^ both >>> Integer.SIZE);
         }
         sum.intoArray(sums, 0);
-    }
-
-    /** Bit 4k + j of the result is bit k of the top byte of the j-th. */
-    private static int everyFourth(long[] top) {
-        return APART[(int) (top[0] >>> 56)]
-                | APART[(int) (top[1] >>> 56)] << 1
-                | APART[(int) (top[2] >>> 56)] << 2
-                | APART[(int) (top[3] >>> 56)] << 3;
     }
 }
