@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import warnings
 from collections.abc import Container
+from typing import Any
 
 import numpy as np
 import torch
@@ -12,6 +13,23 @@ WRAPPERS = (torch.nn.DataParallel, torch.nn.parallel.DistributedDataParallel)
 
 UNKNOWN_TO_NUMPY = {"bfloat16": "BF16", "float8_e4m3fn": "F8_E4M3", "float8_e5m2": "F8_E5M2"}
 """What the file format calls types that NumPy has not."""
+
+METADATA = {"format": "pt"}
+"""Without it, `from_pretrained` of older versions of transformers refuses the file."""
+
+
+class LazyArray:
+    """A tensor that is copied to the host only when NumPy converts it. A contiguous tensor on the CPU is not copied."""
+
+    def __init__(self, tensor: torch.Tensor) -> None:
+        """Raises a TypeError if the file format has no such type."""
+        self._tensor = tensor.detach()
+        self.shape = tuple(tensor.shape)
+        self.dtype = _array(torch.empty(0, dtype=tensor.dtype, device="cpu")).dtype
+
+    def __array__(self, dtype: Any = None, copy: bool | None = None) -> np.ndarray:
+        array = _array(self._tensor)
+        return array.astype(dtype or array.dtype, copy=bool(copy))
 
 
 def unwrapped(model: torch.nn.Module) -> torch.nn.Module:
@@ -25,8 +43,12 @@ def unwrapped(model: torch.nn.Module) -> torch.nn.Module:
             return model
 
 
-def arrays(model: torch.nn.Module, trained: Container[int] | None = None) -> tuple[dict[str, np.ndarray], dict[str, str]]:
-    """The state's arrays, and the types of those whose numbers NumPy does not know. What is no array is said.
+def arrays(
+    model: torch.nn.Module, trained: Container[int] | None = None
+) -> tuple[dict[str, LazyArray], dict[str, str], dict[str, str]]:
+    """The arguments of `tensorfile.write`: the state's arrays, the types that NumPy does not know, and the metadata.
+
+    Warns of entries that are no arrays. Tied weights appear under each of their names, as `load_state_dict` requires.
 
     trained: the ids of the parameters that are among them; None for all.
     """
@@ -40,15 +62,10 @@ def arrays(model: torch.nn.Module, trained: Container[int] | None = None) -> tup
         if not isinstance(value, torch.Tensor) or value.layout != torch.strided or value.is_quantized:
             others.append(name)
             continue
-        tensor = value.detach().cpu().resolve_conj()
-        if tensor.dtype == torch.complex128:  # which the format has not, and a float32 start is no better
-            tensor = tensor.to(torch.complex64)
-        kind = str(tensor.dtype).partition(".")[2]
-        if kind in UNKNOWN_TO_NUMPY:
-            types[name] = UNKNOWN_TO_NUMPY[kind]
-            tensor = tensor.contiguous().view(torch.int16 if tensor.element_size() == 2 else torch.uint8)
+        if _type_name(value) in UNKNOWN_TO_NUMPY:
+            types[name] = UNKNOWN_TO_NUMPY[_type_name(value)]
         try:
-            found[name] = tensor.numpy()
+            found[name] = LazyArray(value)
         except TypeError:
             others.append(name)
     if others:
@@ -56,4 +73,18 @@ def arrays(model: torch.nn.Module, trained: Container[int] | None = None) -> tup
             f"model.safetensors has no {', '.join(others)}, which are no plain arrays: load_state_dict takes it with strict=False",
             stacklevel=2,
         )
-    return found, types
+    return found, types, METADATA
+
+
+def _array(tensor: torch.Tensor) -> np.ndarray:
+    """The tensor on the host. Numbers of a type that NumPy does not know come as integers with the same bits."""
+    tensor = tensor.cpu().resolve_conj()
+    if tensor.dtype == torch.complex128:  # which the format has not, and a float32 start is no better
+        tensor = tensor.to(torch.complex64)
+    if _type_name(tensor) in UNKNOWN_TO_NUMPY:
+        tensor = tensor.contiguous().view(torch.int16 if tensor.element_size() == 2 else torch.uint8)
+    return tensor.numpy()
+
+
+def _type_name(tensor: torch.Tensor) -> str:
+    return str(tensor.dtype).partition(".")[2]

@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import json
+import math
 import os
 from collections.abc import Mapping
 from pathlib import Path
+from typing import Any, Protocol
 
 import numpy as np
 
@@ -19,21 +21,35 @@ TYPES = {
 }
 
 
-def write(path: str, tensors: Mapping[str, np.ndarray], types: Mapping[str, str]) -> None:
-    """Writes a file that is there whole or not at all.
+class Array(Protocol):
+    """A NumPy array, or an object that NumPy converts to one."""
+
+    @property
+    def shape(self) -> tuple[int, ...]: ...
+
+    @property
+    def dtype(self) -> np.dtype: ...
+
+    def __array__(self) -> np.ndarray: ...
+
+
+def write(path: str, tensors: Mapping[str, Array], types: Mapping[str, str], metadata: Mapping[str, str] | None = None) -> None:
+    """Writes a file that is there whole or not at all. Only one tensor at a time is converted to an array.
 
     types: what the format calls the types that NumPy does not know, such as BF16, whose tensors come as whole numbers.
     """
     # Wide numbers first, as the format's own library does: then every tensor lies at a multiple of its numbers' size.
-    ordered = sorted(tensors.items(), key=lambda item: -item[1].itemsize)
-    header, offset = {}, 0
+    ordered = sorted(tensors.items(), key=lambda item: -item[1].dtype.itemsize)
+    header: dict[str, Any] = {"__metadata__": dict(metadata)} if metadata else {}
+    offset = 0
     for name, tensor in ordered:
+        size = math.prod(tensor.shape) * tensor.dtype.itemsize
         header[name] = {
             "dtype": types.get(name) or _type(tensor.dtype),
             "shape": tensor.shape,
-            "data_offsets": [offset, offset + tensor.nbytes],
+            "data_offsets": [offset, offset + size],
         }
-        offset += tensor.nbytes
+        offset += size
     text = json.dumps(header).encode()
     text += b" " * (-len(text) % 8)
     aside = f"{path}.{os.getpid()}"

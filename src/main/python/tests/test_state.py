@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+import weakref
+
 import numpy as np
 import pytest
 from asking import Asked
 from nets import module, net, torch
 from torch import nn
 
-from laconic import tensorfile
+from laconic import state, tensorfile
 
 FLOAT8 = getattr(torch, "float8_e4m3fn", None)  # PyTorch 2.0 has none
 
@@ -31,6 +33,40 @@ def test_the_names_are_those_of_the_plain_model(tmp_path, wrap):
     start = model[0].bias.detach().clone()
     model.load_state_dict({name: torch.from_numpy(array) for name, array in arrays.items()})
     assert torch.equal(model[0].bias, start + 1)
+
+
+def test_the_metadata_names_pytorch_and_tied_weights_have_both_names(tmp_path):
+    safetensors = pytest.importorskip("safetensors", reason="there is no safetensors here")
+    model = net(nn.Linear(8, 8), nn.Linear(8, 8))
+    model[2].weight = model[1].weight
+    with safetensors.safe_open(exported(model, tmp_path), "pt") as file:
+        assert file.metadata() == {"format": "pt"}
+        assert set(file.keys()) == set(model.state_dict())
+        assert torch.equal(file.get_tensor("2.weight"), model[1].weight)
+
+
+@pytest.mark.parametrize("dtype", [torch.float32, torch.bfloat16])
+def test_tensors_on_the_cpu_are_not_copied(dtype):
+    model = net().to(dtype)
+    array = np.ascontiguousarray(state.arrays(model)[0]["0.weight"])
+    assert array.ctypes.data == model[0].weight.data_ptr()
+
+
+def test_the_host_has_one_tensor_of_a_device_at_a_time(tmp_path, monkeypatch):
+    copies = []
+
+    def copy_to_host(tensor):
+        assert all(copy() is None for copy in copies)
+        array = tensor.numpy().copy()
+        if array.size:
+            copies.append(weakref.ref(array))
+        return torch.from_numpy(array)
+
+    monkeypatch.setattr(torch.Tensor, "cpu", copy_to_host)
+    model, file = net(), str(tmp_path / "model.safetensors")
+    tensorfile.write(file, *state.arrays(model))
+    assert len(copies) == 4
+    assert np.array_equal(tensorfile.read(file)["2.weight"], model[2].weight.detach().numpy())
 
 
 class Odd(nn.Module):
@@ -61,7 +97,7 @@ def test_what_the_format_has_not_is_left_out_and_said(tmp_path):
     assert arrays["0.weight"].tolist() == [2 + 1j] * 6
     assert arrays["0.narrow"].tolist() == [0.5, -1.5]
     safetensors = pytest.importorskip("safetensors.torch", reason="there is no safetensors here")
-    state = safetensors.load_file(file)
-    nn.Sequential(Odd(), net()).load_state_dict(state, strict=False)
+    loaded = safetensors.load_file(file)
+    nn.Sequential(Odd(), net()).load_state_dict(loaded, strict=False)
     if FLOAT8:
-        assert arrays["0.scale"].dtype == np.uint8 and state["0.scale"].float().tolist() == [0.5, -1.5]
+        assert arrays["0.scale"].dtype == np.uint8 and loaded["0.scale"].float().tolist() == [0.5, -1.5]
