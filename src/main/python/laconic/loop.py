@@ -7,7 +7,6 @@ Between two rounds this process answers Laconic's other questions. `laconic.proc
 from __future__ import annotations
 
 import atexit
-import hashlib
 import os
 import sys
 import traceback
@@ -21,12 +20,12 @@ from torch.optim.swa_utils import AveragedModel
 
 from laconic import state, tensorfile
 from laconic.buffers import Buffers
-from laconic.carried import as_real
 from laconic.channel import Channel, opened, sentence
 from laconic.generators import undisturbed
 from laconic.logged import Logged
 from laconic.peers import Peers
-from laconic.protocol import check, mapped, memory
+from laconic.protocol import check, memory
+from laconic.ranges import Ranges
 from laconic.recovery import Recovery
 from laconic.shard import Sharing
 from laconic.trained import Trained
@@ -83,7 +82,7 @@ class Loop:
         self.peers = Peers(self)
         self._evaluate = evaluate
         self._update: str | None = None  # the hash of the first one
-        self._final_buffers = b""
+        self._final: tuple[list[torch.Tensor], bytes] | None = None
         channel.has_loop = True
         self._begin = begin = self.receive()
         worker = int(os.environ.get("LACONIC_RANK", "-1"))  # A process that Laconic has not started hears it in its first round.
@@ -107,11 +106,7 @@ class Loop:
             self.trained = trained = Trained(self.model)
             self.recovery.find_objects(caller)
             self.buffers: Buffers = self.recovery.buffers
-            x, self._displacement, _ = mapped(self._begin["vectors"], [trained.size, trained.size, 0])
-            self._x, self._g = trained.parts(x), trained.parts(self._displacement)
-            with torch.no_grad():
-                for here, p in zip(self._x, trained.parameters):
-                    here.copy_(as_real(p))
+            self._ranges = Ranges(trained, self._begin["vectors"], self.channel.say, self.receive)
             self.peers.introduce()
         self.started = True
         self.channel.say(
@@ -126,6 +121,7 @@ class Loop:
                 "memory": memory(),
                 "loop": True,
                 "ends": ends,
+                "range": self._ranges.length,
             }
         )
         question = self._open_round()
@@ -187,15 +183,13 @@ class Loop:
 
     def is_changed(self) -> bool:
         """Whether the script has changed the parameters since the round opened."""
-        pairs = zip(self._start, self.trained.parameters)
-        return not all(torch.equal(start, as_real(p.detach()).to(start)) for start, p in pairs)
+        return self._ranges.differ()
 
     def _close_round(self) -> None:
-        with torch.no_grad():
-            for there, start, p in zip(self._g, self._start, self.trained.parameters):
-                torch.sub(start, as_real(p.detach()).to(start), out=there)
-        if self.round == self.first_round and self.sharing.workers > 1 and self._displacement.any():
-            self._update = hashlib.sha1(self._displacement.data, usedforsecurity=False).hexdigest()
+        compared = self.round == self.first_round and self.sharing.workers > 1 and self.is_changed()
+        digest = self._ranges.send(compared)
+        if compared:
+            self._update = digest
             self.peers.publish("update", self._update)
         self.round += 1
         self.taken = 0
@@ -216,11 +210,7 @@ class Loop:
                 self.sharing = self.sharing._replace(worker=question["worker"])
                 self.round, self.steps = question["round"], question["count"]
                 self.first_round = question.get("first", 0)
-                self._load()
-                self._start = [
-                    here if p.dtype == here.dtype else as_real(p.detach()).to(here, copy=True)
-                    for here, p in zip(self._x, self.trained.parameters)
-                ]
+                self._ranges.load()
                 return question
         return None
 
@@ -237,7 +227,9 @@ class Loop:
         do, data = question["do"], question.get("bytes", b"")
         reply, attached = {}, b""
         with self.refusing():
-            if do == "look":
+            if do == "start":
+                self._ranges.send()
+            elif do == "look":
                 reply = self._evaluation(data)
             elif do == "export":
                 self._export(question["path"], data)
@@ -246,27 +238,32 @@ class Loop:
             elif do == "state":
                 attached = self.recovery.for_peer(data)
             elif do == "end":
-                self._final_buffers = data
-                self.load_final_model()
+                self._take_final_model(data)
                 self.over = True
                 self.channel.release()
             self.channel.say(reply, attached)
 
-    @torch.no_grad()
-    def _load(self) -> None:
-        """Puts the model of the question into the script's."""
-        for here, p in zip(self._x, self.trained.parameters):
-            as_real(p).copy_(here)
+    def _take_final_model(self, buffers: bytes) -> None:
+        if self.failed:
+            return
+        self._ranges.load()
+        self.buffers.load_mean(buffers)
+        if not self.left and self.interface == "laconic.sync":  # The script still has to leave its block.
+            self._final = [p.detach().to("cpu", copy=True) for p in self.trained.parameters], buffers
 
-    def load_final_model(self) -> None:
-        if not self.failed:
-            self._load()
-            self.buffers.load_mean(self._final_buffers)
+    @torch.no_grad()
+    def restore_final_model(self) -> None:
+        """Undoes what the script has done to the model on its way out of the block."""
+        if self._final:
+            for p, final in zip(self.trained.parameters, self._final[0]):
+                p.copy_(final)
+            self.buffers.load_mean(self._final[1])
+            self._final = None
 
     def _evaluation(self, buffers: bytes) -> dict[str, Any]:
         if self._evaluate is None:
             return {}
-        self._load()
+        self._ranges.load()
         modes = [(module, module.training) for module in self.model.modules()]
         self.model.eval()
         self.evaluating = True
@@ -281,7 +278,7 @@ class Loop:
         return measured
 
     def _export(self, path: str, buffers: bytes) -> None:
-        self._load()
+        self._ranges.load()
         with self.buffers.using(buffers) as changed:
             trained = [*self.trained.parameters, *changed]
             tensorfile.write(path, *state.arrays(self.model, set(map(id, trained))))

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import hashlib
 import json
+import mmap
 import os
 import socket
-from typing import TYPE_CHECKING, Any
+import tempfile
+from typing import IO, TYPE_CHECKING, Any
 
 import torch
 
@@ -18,6 +20,9 @@ if TYPE_CHECKING:
 NO_ROUND = -2
 """Before every round, so no worker is waited for."""
 
+CHUNK_BYTES = 64 << 20
+"""A larger state, such as a real model's moments, waits in a temporary file and travels in chunks."""
+
 
 class Peers:
     """The other workers, as one of them sees them."""
@@ -26,6 +31,7 @@ class Peers:
         self._loop = loop
         self.start_digests: dict[str, str] = {}
         """Of this worker's buffers and frozen parameters before any training."""
+        self._offered: dict[int, IO[bytes]] = {}
 
     def publish(self, key: str, value: Any) -> None:
         """Leaves a value with Laconic, where others can gather it."""
@@ -48,8 +54,42 @@ class Peers:
 
     def state(self, worker: int, request: dict[str, Any]) -> Any:
         """What a worker's `Recovery.for_peer` answers; None if that worker is away or has nothing."""
-        answer = self._ask({"ask": "state", "worker": worker}, json.dumps(request).encode())
-        return transfer.decode(answer) if answer else None
+        answer = self._ask_worker(worker, request)
+        state = transfer.decode(answer) if answer else None
+        if not state or "chunks" not in state:
+            return state
+        with tempfile.TemporaryFile() as file:
+            for index in range(state["chunks"]):
+                if not file.write(self._ask_worker(worker, {"chunk": index})):
+                    return None
+            file.flush()
+            with mmap.mmap(file.fileno(), 0, access=mmap.ACCESS_READ) as data:
+                return transfer.decode(data)
+
+    def _ask_worker(self, worker: int, request: dict[str, Any]) -> bytes:
+        return self._ask({"ask": "state", "worker": worker}, json.dumps({**request, "asker": self._loop.sharing.worker}).encode())
+
+    def offer(self, state: Any, asker: int) -> bytes:
+        """The answer to `state`: the state itself, or how many chunks it has."""
+        parts = transfer.parts(state)
+        if sum(map(len, parts)) <= CHUNK_BYTES:
+            return b"".join(parts)
+        if asker in self._offered:
+            self._offered[asker].close()
+        self._offered[asker] = file = tempfile.TemporaryFile()  # noqa: SIM115 (its last chunk closes it)
+        file.writelines(parts)
+        return transfer.encode({"chunks": -(-file.tell() // CHUNK_BYTES)})
+
+    def chunk(self, index: int, asker: int) -> bytes:
+        """Empty if another process has made the offer."""
+        file = self._offered.get(asker)
+        if not file:
+            return b""
+        file.seek(index * CHUNK_BYTES)
+        chunk = file.read(CHUNK_BYTES)
+        if not file.read(1):
+            self._offered.pop(asker).close()
+        return chunk
 
     def _ask(self, request: dict[str, Any], data: bytes = b"") -> bytes:
         """Another worker may ask this one meanwhile. Neither waits for the other."""

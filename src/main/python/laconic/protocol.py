@@ -6,6 +6,7 @@ import mmap
 import os
 import sys
 from collections.abc import Sequence
+from contextlib import suppress
 from typing import Any
 
 import numpy as np
@@ -33,6 +34,10 @@ def share(threads: int) -> dict[str, Any]:
 
 def memory() -> int:
     """How many bytes this process has taken so far; 0 where nobody says it."""
+    with suppress(OSError), open("/proc/self/status") as status:  # On Linux, ru_maxrss may be that of the parent.
+        for line in status:
+            if line.startswith("VmHWM:"):
+                return int(line.split()[1]) * 1024
     try:
         import resource
     except ImportError:

@@ -27,8 +27,6 @@ if TYPE_CHECKING:
 RECENT_ROUNDS = 50
 """An optimizer's moments that are no older need not cross the network."""
 
-MOMENTS_MAX = 1 << 30
-"""In bytes. Larger ones are not copied."""
 
 SEARCHES_MAX = 20
 """A search of the process's objects takes a tenth of a second, and a script may make an optimizer for each batch."""
@@ -169,22 +167,23 @@ class Recovery:
     def for_peer(self, request: bytes) -> bytes:
         """The answer to another worker's `Peers.state`."""
         asked = json.loads(request)
+        peers = self._loop.peers
+        if "chunk" in asked:
+            return peers.chunk(asked["chunk"], asked["asker"])
         if "digests" in asked:
-            digests = self._loop.peers.start_digests
+            digests = peers.start_digests
             differing = [name for name in digests if digests[name] != asked["digests"].get(name)]
-            return transfer.encode({"digests": digests, "values": self.buffers.values(differing)})
+            return peers.offer({"digests": digests, "values": self.buffers.values(differing)}, asked["asker"])
         if "end" in asked:
             return transfer.encode({"end": self._loop.round if self._loop.left else None})
         if self._loop.left or not self._is_in_place():
             return transfer.encode({"left": True}) if self._loop.left else b""
         saved: Saved = {**self._saved(), "drawn": None}
         of_optimizers = [name for name, each in self.objects.items() if isinstance(each, Optimizer)]
-        moments = [each for name in of_optimizers for own in saved["states"][name]["state"].values() for each in own.values()]
-        size = sum(each.numel() * each.element_size() for each in moments if torch.is_tensor(each))
-        if not asked["moments"] or size > MOMENTS_MAX:
+        if not asked["moments"]:
             saved["without_moments"] = of_optimizers
             saved["states"].update({name: {**saved["states"][name], "state": {}} for name in of_optimizers})
-        return transfer.encode(saved)
+        return peers.offer(saved, asked["asker"])
 
     def opens(self, round: int, sampled: bool) -> None:
         """A round opens. sampled: whether the run asks only some of its workers in a round."""
@@ -254,7 +253,7 @@ class Recovery:
             for name in saved.get("without_moments", ()):
                 saved["states"][name]["state"] = own[name]["state"] if own and name in own else {}
             self._restore(saved)
-            moments = "its own" if own else "new" if saved.get("without_moments") else "that worker's"
+            moments = "its own" if own else "that worker's"
             loop.warn(
                 f"Worker {worker} has missed steps. It continues in round {saved['round']} at step {self.position.step}, as"
                 f" worker {peer} does, with {moments} moments of the optimizer."

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from collections import Counter
 from collections.abc import Mapping
+from mmap import mmap
 from typing import Any
 
 import numpy as np
@@ -14,13 +15,17 @@ SEQUENCES = {"list": list, "tuple": tuple, "set": set}
 
 
 def encode(value: Any) -> bytes:
+    return b"".join(parts(value))
+
+
+def parts(value: Any) -> list[Any]:
     """A line of JSON, followed by the numbers of all tensors. A dict's entry of any other kind, such as a function, is left out."""
     arrays: list[Any] = []
-    return b"".join([json.dumps(_described(value, arrays)).encode(), b"\n", *arrays])
+    return [json.dumps(_described(value, arrays)).encode(), b"\n", *arrays]
 
 
-def decode(data: bytes) -> Any:
-    end = data.index(b"\n")
+def decode(data: bytes | mmap) -> Any:
+    end = data.find(b"\n")
     return _Reader(data, end + 1).value(json.loads(data[:end]))
 
 
@@ -51,7 +56,7 @@ def _described(value: Any, arrays: list[Any]) -> Any:
 
 
 class _Reader:
-    def __init__(self, data: bytes, at: int) -> None:
+    def __init__(self, data: bytes | mmap, at: int) -> None:
         self._data, self._at = data, at
 
     def value(self, described: Any) -> Any:

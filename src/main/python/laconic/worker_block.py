@@ -89,7 +89,7 @@ class WorkerBlock(Block):
             loop.warn(f"The {type(self._counted).__name__} that laconic.sync got has taken no step, so nothing was exchanged.")
         own = self._weights_set_by_script()
         loop.leave()
-        loop.load_final_model()
+        loop.restore_final_model()
         with torch.no_grad():
             for tensor, value in own:
                 tensor.copy_(value)

@@ -18,6 +18,9 @@ from forks import TIMEOUT
 
 from laconic import tensorfile
 
+RANGE = 5
+"""So small that every model has several ranges, and most parameters are cut."""
+
 IMPORTS = "import os, sys, torch, laconic, toy\nfrom torch import nn\nfrom torch.utils.data import *\n"
 
 
@@ -35,6 +38,7 @@ class Worker:
             "LOCAL_RANK": rank,
             "WORKERS": run.count,
             "SEED": run.begin["seed"],
+            "RANGE": RANGE,
             "LOOP_STATE": run.folder / f"worker-{rank}.state",
         }
         self._door = socket.socket(socket.AF_UNIX)
@@ -61,7 +65,23 @@ class Worker:
             data = self._lines.read(fields.pop("bytes", 0))
             if "progress" not in fields or "ask" in fields:
                 return fields, data
-            self.run.hears(self.rank, fields, data)
+            if "copy" in fields:
+                self._copy(fields["copy"], fields["range"])
+            else:
+                self.run.hears(self.rank, fields, data)
+
+    def _copy(self, what, index):
+        """The displacement first takes x, and then x minus the parameters."""
+        length = self.slots.shape[1]
+        where = slice(index * length, (index + 1) * length)
+        slot = self.slots[index % 2][: len(self.displacement[where])]
+        if what == "read":
+            slot[:] = self.run.x[where]
+        if what == "write":
+            self.displacement[where] -= slot
+        elif self.trains:
+            self.displacement[where] = slot
+        self.send({})
 
     def end(self, kill=False):
         """Hangs up, and returns the exit code."""
@@ -97,8 +117,11 @@ class Run:
         answers = self._ask({worker: {"do": "begin", **self.begin, "vectors": worker.file} for worker in new})
         self.begun.update(answers)
         for worker in new if not self.errors else ():
-            worker.x, worker.displacement = np.split(np.memmap(worker.file, np.float32, "r+"), 2)
-            self.x = np.array(worker.x) if self.x is None else self.x
+            worker.slots = np.memmap(worker.file, np.float32, "r+").reshape(2, -1)
+            worker.displacement = np.zeros(answers[worker.rank]["dimension"], np.float32)
+            if self.x is None:
+                self._ask({worker: {"do": "start"}})
+                self.x = -worker.displacement
         return self
 
     def train(self, rounds=200, without=(), **fields):
@@ -178,9 +201,7 @@ class Run:
 
     def _ask(self, questions, data=b""):
         for worker, question in questions.items():
-            if question["do"] != "begin":
-                worker.x[:] = self.x
-            worker.asked = True
+            worker.asked, worker.trains = True, question["do"] == "steps"
             worker.send(question, data)
         while any(worker.asked for worker in questions):
             for worker in [each for each in questions if each.asked and not each.request]:

@@ -173,6 +173,6 @@ def test_nothing_asks_a_device_for_float64(tmp_path):
     asked = Asked(lambda: module(net(nn.BatchNorm1d(8)), **loaders), tmp_path)
     (tmp_path / "plain").mkdir()
     plain = Asked(lambda: module(net(nn.BatchNorm1d(8))), tmp_path / "plain")
-    assert asked.begun == plain.begun
+    assert {**asked.begun, "memory": 0} == {**plain.begun, "memory": 0}
     for question in ({"do": "gradient", "worker": 0, "round": 1}, {"do": "look", "part": "test", "rows": 20}):
         assert asked.ask(**question) == plain.ask(**question)

@@ -26,9 +26,12 @@ def moments(round, rank):
     return [each["moment"] for each in round[rank] if "moment" in each]
 
 
-@pytest.mark.parametrize("saved, whose", [(False, "that worker's"), (True, "its own")])
-def test_a_returning_worker_takes_its_own_recent_moments_or_a_peers(new_run, saved, whose):
-    run = new_run(script(MOMENTS, epochs=3)).start().train(1)
+@pytest.mark.parametrize(
+    "saved, whose, chunk", [(False, "that worker's", 1 << 20), (False, "that worker's", 100), (True, "its own", 1 << 20)]
+)
+def test_a_returning_worker_takes_its_own_recent_moments_or_a_peers(new_run, saved, whose, chunk):
+    chunks = f"    import laconic.peers\n    laconic.peers.CHUNK_BYTES = {chunk}\n"
+    run = new_run(script(MOMENTS + chunks, epochs=3)).start().train(1)
     if saved:
         run.ask("keep")
     run.train(1).kill(1)

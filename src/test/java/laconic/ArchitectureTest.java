@@ -102,7 +102,7 @@ class ArchitectureTest {
                 .whereLayer("data")
                 .mayOnlyAccessLayers("objective", "math")
                 .whereLayer("experiment")
-                .mayOnlyAccessLayers(with(CORE, "data", "process"))
+                .mayOnlyAccessLayers(with(CORE, "data", "process", "store"))
                 .whereLayer("metrics")
                 .mayOnlyAccessLayers(with(CORE, "experiment"))
                 .whereLayer("frame")
@@ -110,7 +110,7 @@ class ArchitectureTest {
                 .whereLayer("store")
                 .mayOnlyAccessLayers(CORE)
                 .whereLayer("process")
-                .mayOnlyAccessLayers(CORE)
+                .mayOnlyAccessLayers(with(CORE, "store"))
                 .whereLayer("check")
                 .mayOnlyAccessLayers(with(CORE, "experiment"))
                 .whereLayer("sim")
@@ -321,8 +321,7 @@ class ArchitectureTest {
     private static boolean isMethod(JavaClass topLevel) {
         return topLevel.getPackageName().startsWith("laconic.method")
                 && !topLevel.isInterface()
-                && topLevel.getAllRawInterfaces().stream()
-                        .anyMatch(contract -> contract.getPackageName().startsWith("laconic.method"));
+                && topLevel.isAssignableTo(laconic.method.Method.class);
     }
 
     private static boolean isMessage(JavaClass candidate) {

@@ -47,6 +47,7 @@ final class ClusterProgram implements Program.Assembler {
     private final AtomicReference<Waiting> waiting = new AtomicReference<>();
     private volatile WeakReference<Trial> hosted = new WeakReference<>(null);
     private Optional<Report.ModelFile> interrupted;
+    private volatile boolean besideServer;
 
     /**
      * @param hosts whether it hosts workers or peers
@@ -57,6 +58,11 @@ final class ClusterProgram implements Program.Assembler {
         this.hosts = hosts;
         this.keeps = keeps;
         this.scripts = scripts;
+    }
+
+    /** The server is in this JVM, too, and shares its memory. */
+    void besideServer() {
+        besideServer = true;
     }
 
     /** What is wrong is told without a line: that would be one of the completed text, which its author does not know. */
@@ -144,6 +150,12 @@ final class ClusterProgram implements Program.Assembler {
     @Override
     public Program assemble(String text, List<Integer> nodes) {
         Trial stateless = trialFor(text, nodes);
+        try {
+            stateless.planMemory(nodes.isEmpty() || besideServer, nodes.size());
+        } catch (BadInputException e) {
+            stateless.close();
+            throw e;
+        }
         Trial trial = keeps ? stateless.keepingLog() : stateless;
         hosted = new WeakReference<>(trial);
         SortedMap<String, String> contract = new TreeMap<>();

@@ -112,6 +112,7 @@ final class JoinCommand extends Subcommand {
             } catch (BindException e) {
                 return stay(member(MemberConfig.Role.WORKER, ClientSystem.localHost(door), 0, seed, scripts));
             }
+            workers.besideServer();
             ClusterMember hub = member(MemberConfig.Role.SERVER, address, door.getPort(), seed, null);
             try {
                 ClusterMember own = member(MemberConfig.Role.WORKER, address, 0, seed, scripts);

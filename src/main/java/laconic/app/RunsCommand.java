@@ -37,7 +37,10 @@ final class RunsCommand extends Subcommand {
     @Option(names = "--cluster", required = true, paramLabel = "HOST:PORT", description = "Any member of the cluster.")
     private String cluster;
 
-    @Option(names = "--cancel", description = "Cancels the run. Its rows can still be fetched, but not its model.")
+    @Option(
+            names = "--cancel",
+            description =
+                    "Cancels the run. Its rows can still be fetched, and a script's model if its round ends within a minute.")
     private boolean cancel;
 
     @Mixin

@@ -36,6 +36,9 @@ final class Training {
     /** For a training loop to end its round and write the model. */
     private static final int MODEL_SECONDS = 10;
 
+    /** A large model gets more time: its round is longer, and so is its file. */
+    private static final int PARAMETERS_A_SECOND = 1_000_000;
+
     private final Experiment experiment;
     private final RunFolder folder;
     private final ShowOptions options;
@@ -145,7 +148,7 @@ final class Training {
             // A run that has come to its end has a model; a server that cannot go on with one has none to show.
             if (end != null
                     && end.outcome() == Report.Outcome.FAILED
-                    && end.model().length == 0
+                    && !end.hasModel()
                     && !end.cancelled()
                     && recorder.scriptExitCode() == 0) {
                 sayHowToGoOn("the server keeps the run's state; once the cause is fixed, laconic resume "
@@ -323,7 +326,7 @@ final class Training {
     /** The newest model of a training loop on this machine; null if there is none in time. */
     static Report.ModelFile newestModel(Trial trial) {
         return trial.newestModel(0)
-                .completeOnTimeout(null, MODEL_SECONDS, TimeUnit.SECONDS)
+                .completeOnTimeout(null, MODEL_SECONDS + trial.dimension() / PARAMETERS_A_SECOND, TimeUnit.SECONDS)
                 .exceptionally(e -> null)
                 .join();
     }

@@ -91,7 +91,7 @@ final class Copies {
     private void check(SlicedNode worker, int i) {
         for (int slice = 0; slice < trial.slices().count(); slice++) {
             SlicedNode host = (SlicedNode) nodes[trial.slices().host(slice)];
-            for (int s = 0; s < streams; s++) {
+            for (int s = 0; s < trial.slices().methods().get(slice).streams().size(); s++) {
                 compare("worker " + i + " in slice " + slice, host.shared(s, i), worker.replica(slice, s));
             }
         }

@@ -204,6 +204,8 @@ public final class PlainServer {
 
         /** The step counts: both ends move. */
         void count() throws DecodeException {
+            streams.locals()
+                    .forEach(local -> local.settle(true)); // A range repeats its step for them, so they come first.
             for (int s = 0; s < streams.ends().size(); s++) {
                 if (streams.ends().get(s) instanceof Proposal proposal) {
                     Replica copy = server.shared(s, number);
@@ -211,7 +213,6 @@ public final class PlainServer {
                     proposal.settle(true);
                 }
             }
-            streams.locals().forEach(local -> local.settle(true));
             gradients.settle(true);
         }
     }

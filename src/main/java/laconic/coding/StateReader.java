@@ -2,9 +2,10 @@ package laconic.coding;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Iterator;
+import java.util.Deque;
 import java.util.List;
 
 /**
@@ -15,14 +16,14 @@ public final class StateReader {
 
     private final int format;
     private final long length;
-    private final Iterator<byte[]> parts;
+    private final Deque<Chunks.Chunk> parts;
     private ByteBuffer part = ByteBuffer.allocate(0);
     private long behind;
 
     public StateReader(Saved state) {
         format = state.format();
         length = state.length();
-        parts = state.parts().iterator();
+        parts = new ArrayDeque<>(state.chunks().all());
         behind = length;
     }
 
@@ -42,7 +43,7 @@ public final class StateReader {
                     + " bytes are due at byte " + (length - left()));
         }
         while (!part.hasRemaining()) {
-            part = ByteBuffer.wrap(parts.next()).order(ByteOrder.LITTLE_ENDIAN);
+            part = ByteBuffer.wrap(parts.remove().bytes()).order(ByteOrder.LITTLE_ENDIAN);
             behind -= part.limit();
         }
         return part;
@@ -134,13 +135,27 @@ public final class StateReader {
     }
 
     public byte[] blob() throws DecodeException {
-        byte[] value = new byte[length(1)];
+        return bytes(length(1));
+    }
+
+    private byte[] bytes(int length) throws DecodeException {
+        byte[] value = new byte[length];
         for (int at = 0; at < value.length; ) {
             int there = Math.min(need(1).remaining(), value.length - at);
             part.get(value, at, there);
             at += there;
         }
         return value;
+    }
+
+    /** The same bytes, which stay where they are if they are a part of their own. */
+    public Chunks.Chunk chunk() throws DecodeException {
+        int length = length(1);
+        if (part.hasRemaining() || parts.isEmpty() || parts.element().length() != length) {
+            return Chunks.Chunk.of(bytes(length));
+        }
+        behind -= length;
+        return parts.remove();
     }
 
     /** A vector of any length. */
@@ -152,10 +167,14 @@ public final class StateReader {
 
     /** A vector of the shape of {@code into}, which it overwrites. */
     public void vector(double[] into) throws DecodeException {
-        if (length(Double.BYTES) != into.length) {
+        int length = length(Double.BYTES);
+        if (length == into.length) {
+            fill(into);
+        } else if (length == 0 && !isBefore(4)) {
+            Arrays.fill(into, 0);
+        } else {
             throw new DecodeException("a vector of another length than " + into.length);
         }
-        fill(into);
     }
 
     private void fill(double[] into) throws DecodeException {
@@ -186,14 +205,15 @@ public final class StateReader {
         if (isBefore(3)) {
             length(1); // It was written behind its length.
         }
-        List<byte[]> rest = new ArrayList<>();
+        List<Chunks.Chunk> rest = new ArrayList<>();
         if (part.hasRemaining()) {
-            rest.add(Arrays.copyOfRange(part.array(), part.position(), part.limit()));
+            rest.add(Chunks.Chunk.of(Arrays.copyOfRange(part.array(), part.position(), part.limit())));
         }
-        parts.forEachRemaining(rest::add);
+        rest.addAll(parts);
+        parts.clear();
         part = ByteBuffer.allocate(0);
         behind = 0;
-        return new Saved(rest, format);
+        return new Saved(new Chunks(rest), format, false);
     }
 
     /** Checks that nothing is left. */

@@ -5,6 +5,8 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Supplier;
+import laconic.math.Start;
 
 /**
  * The bytes of a kept state while they are being written; {@link StateReader} reads them. Little-endian. Each part is twice as
@@ -17,8 +19,21 @@ public final class StateWriter {
     /** The most bytes of a part; tests set fewer. */
     private static final int PART_BYTES_MAX = Integer.getInteger("laconic.state.part", 64 << 20);
 
-    private final List<byte[]> parts = new ArrayList<>();
+    /** Numbers in a part that is borrowed. */
+    private static final int BORROWED_NUMBERS = 1 << 17;
+
+    /** Bytes from which an array is a part of its own, and is not copied. */
+    private static final int LARGE = 1 << 15;
+
+    private final List<Chunks.Chunk> parts = new ArrayList<>();
+    private boolean borrows;
     private ByteBuffer part = buffer(FIRST_BYTES);
+
+    /** From now on vectors are not copied, so the state is {@link Saved#borrowed}. A vector of zeros takes one byte. */
+    public StateWriter borrowing(boolean whether) {
+        borrows |= whether;
+        return this;
+    }
 
     private static ByteBuffer buffer(long length) {
         return ByteBuffer.allocate((int) Math.min(PART_BYTES_MAX, length)).order(ByteOrder.LITTLE_ENDIAN);
@@ -27,7 +42,7 @@ public final class StateWriter {
     /** A part with room for a byte at least. */
     private ByteBuffer room() {
         if (!part.hasRemaining()) {
-            parts.add(part.array());
+            parts.add(Chunks.Chunk.of(part.array()));
             part = buffer(2L * part.capacity());
         }
         return part;
@@ -71,8 +86,18 @@ public final class StateWriter {
         return this;
     }
 
-    /** A count and that many bytes. */
+    /** A count and that many bytes, which are read when the state is. */
+    public StateWriter blob(Chunks.Chunk value) {
+        count(value.length()).endPart();
+        parts.add(value);
+        return this;
+    }
+
+    /** A count and that many bytes, to which nobody writes any more. */
     public StateWriter blob(byte[] value) {
+        if (borrows && value.length >= LARGE) {
+            return blob(Chunks.Chunk.of(value));
+        }
         count(value.length);
         for (int at = 0; at < value.length; ) {
             int room = Math.min(room().remaining(), value.length - at);
@@ -84,6 +109,9 @@ public final class StateWriter {
 
     /** A count and that many numbers, all their bits. */
     public StateWriter vector(double[] value) {
+        if (borrows) {
+            return Start.isZero(value) ? count(0) : borrow(value);
+        }
         count(value.length);
         for (int at = 0; at < value.length; ) {
             int whole = Math.min(room().remaining() / Double.BYTES, value.length - at);
@@ -96,6 +124,31 @@ public final class StateWriter {
             }
         }
         return this;
+    }
+
+    private StateWriter borrow(double[] value) {
+        count(value.length).endPart();
+        for (long at = 0; at < value.length; at += BORROWED_NUMBERS) {
+            int from = (int) at;
+            int count = Math.min(BORROWED_NUMBERS, value.length - from);
+            parts.add(new Chunks.Chunk(Double.BYTES * count, () -> bytes(value, from, count)));
+        }
+        return this;
+    }
+
+    /** The same for a vector that has to be computed. A borrowed state computes it when it is stored. */
+    public StateWriter vector(int length, Supplier<double[]> value) {
+        return borrows
+                ? count(length)
+                        .rest(new Chunks.Chunk(
+                                Math.multiplyExact(Double.BYTES, length), () -> bytes(value.get(), 0, length)))
+                : vector(value.get());
+    }
+
+    private static byte[] bytes(double[] value, int from, int count) {
+        ByteBuffer bytes = ByteBuffer.allocate(Double.BYTES * count).order(ByteOrder.LITTLE_ENDIAN);
+        bytes.asDoubleBuffer().put(value, from, count);
+        return bytes.array();
     }
 
     /** A count and that many signed numbers. */
@@ -118,20 +171,25 @@ public final class StateWriter {
 
     /** All that was saved elsewhere, which is not copied; {@link StateReader#rest} gives it back. */
     public StateWriter rest(Saved other) {
+        other.chunks().all().forEach(this::rest);
+        return borrowing(other.borrowed());
+    }
+
+    private StateWriter rest(Chunks.Chunk chunk) {
         endPart();
-        parts.addAll(other.parts());
+        parts.add(chunk);
         return this;
     }
 
     /** What was written so far. */
     public Saved saved() {
         endPart();
-        return new Saved(List.copyOf(parts));
+        return new Saved(new Chunks(List.copyOf(parts)), Saved.FORMAT, borrows);
     }
 
     private void endPart() {
         if (part.position() > 0) {
-            parts.add(Arrays.copyOf(part.array(), part.position()));
+            parts.add(Chunks.Chunk.of(Arrays.copyOf(part.array(), part.position())));
             part = buffer(FIRST_BYTES);
         }
     }

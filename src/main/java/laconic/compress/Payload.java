@@ -141,6 +141,13 @@ public final class Payload {
         ranged = null;
     }
 
+    /** The same for its decoded entries, too. They are decoded again if somebody needs them. */
+    public void shrink() {
+        rest();
+        entries = null;
+        looked = false;
+    }
+
     /** Bits of the encoded form. */
     public long bits() {
         return 8L * bytes.length;

@@ -1,6 +1,7 @@
 package laconic.experiment;
 
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicBoolean;
 import laconic.math.Randomness;
 import laconic.math.SeededRandomness;
 import laconic.method.GossipMethod;
@@ -13,6 +14,7 @@ import laconic.node.Retry;
 import laconic.node.gossip.CoordinatorNode;
 import laconic.objective.Problem;
 import laconic.process.Scripts;
+import laconic.process.Setup;
 import laconic.topology.Mixing;
 import laconic.topology.MixingMatrix;
 
@@ -32,7 +34,8 @@ final class Assembly {
 
     private Assembly() {}
 
-    static Trial of(Experiment experiment, Path cache, Scripts scripts) {
+    static Trial of(Experiment read, Path cache, Scripts scripts) {
+        Experiment experiment = ProcessProblem.evaluating(read, scripts);
         int n = experiment.workers();
         Randomness randomness = new SeededRandomness(experiment.seed(), n);
         Part<Problems.Builder> part = experiment.problem();
@@ -48,10 +51,16 @@ final class Assembly {
                 new SeededRandomness(experiment.dataSeed(), n),
                 experiment.gossips(),
                 experiment.localSteps(),
-                scripts);
+                scripts,
+                experiment.range() == 0 ? Setup.RANGE : Math.min(experiment.range(), Setup.RANGE),
+                experiment.sendsModel());
         Problems.Made made = part.entry().builder().make(part.settings(), given);
         try {
-            return of(experiment, cache, made, randomness);
+            Trial trial = of(Ranging.suited(experiment, made.problem().dimension()), cache, made, randomness);
+            if (made.elsewhere() != null && made.elsewhere().isAlone()) {
+                trial.planMemory(true, n);
+            }
+            return trial;
         } catch (RuntimeException e) {
             if (made.elsewhere() != null) {
                 made.elsewhere().close();
@@ -62,6 +71,8 @@ final class Assembly {
 
     private static Trial of(Experiment experiment, Path cache, Problems.Made made, Randomness randomness) {
         Problem problem = made.problem();
+        Ranging.check(experiment, problem.dimension());
+        boolean ranged = Ranging.applies(experiment, problem.dimension());
         Mixing mixing = experiment.gossips()
                 ? Topologies.mixing(
                         experiment.topology(),
@@ -71,12 +82,16 @@ final class Assembly {
         Recipe recipe = new Recipe(
                 how.name(),
                 how.settings(),
-                problem,
+                // A script's model has no constants, and may be too large for one more vector.
+                ranged && experiment.hasScript() ? problem.part(0, experiment.range()) : problem,
                 mixing,
                 experiment.participation().fraction(),
                 experiment.asynchronous(),
                 experiment.settings().get(ExperimentKeys.LOCAL));
         Method method = how.entry().builder().maker().apply(recipe);
+        if (ranged) {
+            method = Ranging.method(experiment, recipe, problem, 0, problem.dimension());
+        }
         if (method instanceof ServerMethod server) {
             check(experiment, server);
         } else {
@@ -122,8 +137,10 @@ final class Assembly {
                 mixing,
                 randomness,
                 note,
+                experiment.hasScript() ? MemoryPlan.of(experiment, recipe, problem, method, mixing) : null,
                 retry(problem, experiment.faults()),
-                Durable.Policy.NONE);
+                Durable.Policy.NONE,
+                new AtomicBoolean());
     }
 
     private static Place place(Experiment experiment, Key<?> key) {

@@ -98,6 +98,11 @@ public final class Experiment {
 
     private void checkParts() {
         LocalConfig.check(settings);
+        Settings evaluate = settings.get(ExperimentKeys.EVALUATE);
+        if (!hasScript() && evaluate.get(ExperimentKeys.SEND_MODEL) != null) {
+            throw evaluate.place(ExperimentKeys.SEND_MODEL)
+                    .refuse("is for problem.type = process; the server evaluates other models itself");
+        }
         boolean gossip = gossips();
         if (gossip && settings.given(ExperimentKeys.PARTICIPATION)) {
             throw settings.place(ExperimentKeys.PARTICIPATION)
@@ -230,6 +235,17 @@ public final class Experiment {
     public int slices() {
         Long slices = settings.get(ExperimentKeys.SLICES);
         return slices == null ? 0 : slices.intValue();
+    }
+
+    /** Coordinates that are compressed at a time; 0 for all. */
+    public int range() {
+        Long range = settings.get(ExperimentKeys.RANGE);
+        return range == null ? 0 : range.intValue();
+    }
+
+    /** Whether each evaluation sends a script's model to a worker, and its file back. Known once the experiment is assembled. */
+    boolean sendsModel() {
+        return !Boolean.FALSE.equals(settings.get(ExperimentKeys.EVALUATE).get(ExperimentKeys.SEND_MODEL));
     }
 
     public String methodName() {

@@ -9,6 +9,7 @@ import laconic.method.GossipMethod;
 import laconic.node.Durable;
 import laconic.node.gossip.CoordinatorNode.Divided;
 import laconic.node.server.Participation;
+import laconic.process.Setup;
 
 /** The keys of the experiment file outside its typed parts. */
 final class ExperimentKeys {
@@ -65,6 +66,11 @@ final class ExperimentKeys {
             "slices",
             Kind.whole(2, 4_000),
             "number of servers that share the coordinates, each beside a worker, to spread the traffic; best one per member");
+    static final Key<Long> RANGE = Key.optional(
+            "range",
+            Kind.whole(1, Integer.MAX_VALUE),
+            "coordinates that are compressed at a time, to save memory; by default " + Setup.RANGE
+                    + " for a script's model of more than ten million parameters, else all");
     static final Key<Settings> NETWORK =
             Settings.section("network", NetworkConfig.KEYS, "the simulated network; other hosts use the real one");
     static final Key<Settings> FAULTS =
@@ -88,8 +94,12 @@ final class ExperimentKeys {
     static final Key<Settings> PRECISION = Settings.section("precision", List.of(WIRE), "precision of numbers");
 
     static final Key<Long> EVERY = Key.of("every", Kind.whole(1, Long.MAX_VALUE), 1L, "rounds between evaluations");
+    static final Key<Boolean> SEND_MODEL = Key.optional(
+            "send-model",
+            Kind.flag(),
+            "true: each evaluation sends a script's model to a worker, and its file back, as earlier releases need it");
     static final Key<Settings> EVALUATE =
-            Settings.section("evaluate", List.of(EVERY), "when loss and gap are computed");
+            Settings.section("evaluate", List.of(EVERY, SEND_MODEL), "when loss and gap are computed");
 
     private static final Key<Durability> DURABILITY_MODE = Key.optional(
             "mode",
@@ -122,6 +132,7 @@ final class ExperimentKeys {
             PARTICIPATION,
             MODE,
             SLICES,
+            RANGE,
             TOPOLOGY,
             MEMBERSHIP,
             NETWORK,

@@ -37,6 +37,8 @@ final class Problems {
      * @param peers whether there is no server, so that each node has a model of its own
      * @param localSteps in the place of each gradient; 0 for gradients
      * @param scripts that may be run here; null for none
+     * @param range coordinates that are copied, stored or sent at a time
+     * @param sendsModel whether evaluations take a script's model there and back
      */
     record Given(
             int workers,
@@ -46,7 +48,9 @@ final class Problems {
             Randomness randomness,
             boolean peers,
             int localSteps,
-            Scripts scripts) {}
+            Scripts scripts,
+            int range,
+            boolean sendsModel) {}
 
     /**
      * A problem, and its settings with what was found out on the way.

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import laconic.compress.Compressor;
 import laconic.math.SeededRandomness;
-import laconic.math.Vectors;
+import laconic.math.Start;
 import laconic.node.Node;
 import laconic.node.Plan;
 import laconic.node.Report;
@@ -25,7 +25,9 @@ import laconic.process.ModelProcess;
 import laconic.process.ModelProcesses;
 import laconic.process.ProcessException;
 import laconic.process.Script;
+import laconic.process.Scripts;
 import laconic.process.Setup;
+import laconic.process.StoredVector;
 import laconic.process.WorkerModel;
 
 /** A model that a user's script brings, on a machine that runs the script. */
@@ -90,13 +92,14 @@ final class ProcessProblem implements AutoCloseable {
             "script = train.py",
             ProcessProblem::make);
 
-    /** A look costs as much as many steps, and the model travels for it. */
+    /** An evaluation costs as much as many steps. */
     private static final long EVALUATE_EVERY = 50;
 
     private final ModelProcesses processes;
     private final ModelLooks looks;
     private final int localSteps;
     private final double weightDecay;
+    private final boolean alone;
 
     private ProcessProblem(ModelProcesses processes, Problems.Given given, Settings s) {
         this.processes = processes;
@@ -104,7 +107,8 @@ final class ProcessProblem implements AutoCloseable {
         weightDecay = s.get(WEIGHT_DECAY);
         int rows =
                 s.get(LOOK_ROWS) == null ? Integer.MAX_VALUE : s.get(LOOK_ROWS).intValue();
-        looks = new ModelLooks(processes, rows, given.peers());
+        looks = new ModelLooks(processes, rows, given.peers(), given.sendsModel());
+        alone = !given.scripts().closed();
     }
 
     private static Problems.Made make(Settings s, Problems.Given given) {
@@ -164,7 +168,12 @@ final class ProcessProblem implements AutoCloseable {
 
     private static ModelProcesses started(Script script, Settings s, Problems.Given given) {
         Setup setup = new Setup(
-                given.seed(), given.workers(), s.get(SPLIT), s.get(SampleKeys.DIRICHLET_ALPHA), given.localSteps() > 0);
+                given.seed(),
+                given.workers(),
+                s.get(SPLIT),
+                s.get(SampleKeys.DIRICHLET_ALPHA),
+                given.localSteps() > 0,
+                given.range());
         Long most = s.get(PROCESSES);
         try {
             return new ModelProcesses(
@@ -205,17 +214,9 @@ final class ProcessProblem implements AutoCloseable {
     }
 
     /** Equal where members have the same model with the same start, and the same data. */
-    private static String digest(Model model, float[] x) {
-        long start = Vectors.digest(doubles(x));
-        return HexFormat.of().toHexDigits(SeededRandomness.mix(start) + HexFormat.fromHexDigitsToLong(model.digest()));
-    }
-
-    private static double[] doubles(float[] start) {
-        double[] doubles = new double[start.length];
-        for (int j = 0; j < start.length; j++) {
-            doubles[j] = start[j];
-        }
-        return doubles;
+    private static String digest(Model model, StoredVector start) {
+        return HexFormat.of()
+                .toHexDigits(SeededRandomness.mix(start.digest()) + HexFormat.fromHexDigitsToLong(model.digest()));
     }
 
     private static String about(Model model) {
@@ -238,7 +239,7 @@ final class ProcessProblem implements AutoCloseable {
     /** Trained is the way from the model's start, which is zero at first. */
     private static Problem problem(List<Layer> layers, Problems.Given given) {
         RemoteObjective local = new RemoteObjective(layers);
-        return Problem.of(NAME, Collections.nCopies(given.workers(), local), new double[local.dimension()]);
+        return Problem.from(NAME, Collections.nCopies(given.workers(), local), new Start(local.dimension()));
     }
 
     /** The experiment's settings with what suits such a model where the file does not say it. */
@@ -275,6 +276,31 @@ final class ProcessProblem implements AutoCloseable {
         return experiment
                 .with(ExperimentKeys.EVALUATE, evaluate, null)
                 .with(ExperimentKeys.METHOD, method.with(how), null);
+    }
+
+    /**
+     * The experiment with its way to evaluate a script's model. A cluster's run that has its layers and does not say it was begun by an
+     * earlier release, whose members may still take part.
+     */
+    static Experiment evaluating(Experiment experiment, Scripts scripts) {
+        Settings evaluate = experiment.settings().get(ExperimentKeys.EVALUATE);
+        boolean earlier = !experiment.needsScript() && experiment.range() == 0 && (scripts == null || scripts.closed());
+        return !experiment.hasScript() || earlier || evaluate.get(ExperimentKeys.SEND_MODEL) != null
+                ? experiment
+                : experiment.with(experiment
+                        .settings()
+                        .with(ExperimentKeys.EVALUATE, evaluate.with(ExperimentKeys.SEND_MODEL, false, null), null));
+    }
+
+    /** Whether the whole run is in this JVM. */
+    boolean isAlone() {
+        return alone;
+    }
+
+    /** What the scripts of so many workers have taken before they train. */
+    MemoryPlan.Scripts scripts(int workers) {
+        return new MemoryPlan.Scripts(
+                processes.count(workers), processes.begun().join().memory());
     }
 
     WorkerModel worker(int number) {

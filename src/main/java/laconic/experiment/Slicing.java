@@ -1,7 +1,6 @@
 package laconic.experiment;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
@@ -20,9 +19,7 @@ import laconic.method.Mcm;
 import laconic.method.Method;
 import laconic.method.ServerMethod;
 import laconic.node.server.Slices;
-import laconic.objective.Layer;
 import laconic.objective.Problem;
-import laconic.objective.RemoteObjective;
 
 /**
  * Checks whether an experiment's server can be cut in slices, and makes them. The method must treat all coordinates alike and take one
@@ -54,15 +51,7 @@ final class Slicing {
             return;
         }
         Place place = experiment.place(ExperimentKeys.SLICES);
-        Part<MethodMaker> method = experiment.get(ExperimentKeys.METHOD);
-        if (!METHODS.contains(method.entry().builder().type())) {
-            String fit = Methods.ENTRIES.stream()
-                    .filter(entry -> METHODS.contains(entry.builder().type()))
-                    .map(Entry::name)
-                    .collect(Collectors.joining(", "));
-            throw place.refuse("= " + slices + " contradicts method.type = " + method.name()
-                    + ", which does not work coordinate by coordinate on one gradient a round; take one of " + fit);
-        }
+        checkMethod(experiment, ExperimentKeys.SLICES);
         if (slices > experiment.get(ExperimentKeys.WORKERS)) {
             throw place.refuse("= " + slices + " is more than workers = " + experiment.get(ExperimentKeys.WORKERS));
         }
@@ -74,31 +63,60 @@ final class Slicing {
                     .place(ExperimentKeys.PARTICIPATION)
                     .refuse("contradicts slices = " + slices + ": every worker counts in every round");
         }
+        checkCompressors(experiment, "slices");
+    }
+
+    /**
+     * Refuses a method or compressor that needs the whole vector.
+     *
+     * @param key that cuts it
+     * @param parts what the key's parts are called
+     */
+    static void checkCoordinatewise(Settings experiment, Key<Long> key, String parts) {
+        checkMethod(experiment, key);
+        checkCompressors(experiment, parts);
+    }
+
+    private static void checkMethod(Settings experiment, Key<Long> key) {
+        Part<MethodMaker> method = experiment.get(ExperimentKeys.METHOD);
+        if (!METHODS.contains(method.entry().builder().type())) {
+            String fit = Methods.ENTRIES.stream()
+                    .filter(entry -> METHODS.contains(entry.builder().type()))
+                    .map(Entry::name)
+                    .collect(Collectors.joining(", "));
+            Long value = experiment.get(key);
+            throw experiment
+                    .place(key)
+                    .refuse((value == null ? "" : "= " + value + " ") + "contradicts method.type = " + method.name()
+                            + ", which does not work coordinate by coordinate on one gradient a round; take one of "
+                            + fit);
+        }
+    }
+
+    private static void checkCompressors(Settings experiment, String parts) {
+        Settings method = experiment.get(ExperimentKeys.METHOD).settings();
         for (Key<Part<Function<Settings, Compressor>>> key : List.of(MethodKeys.UP, MethodKeys.DOWN)) {
-            if (method.settings().has(key)) {
-                check(method.settings().get(key), method.settings().place(key));
+            if (method.has(key)) {
+                check(method.get(key), method.place(key), "the whole vector, which " + parts + " do not have; take ");
             }
         }
     }
 
-    private static void check(Part<Function<Settings, Compressor>> compressor, Place place) {
+    private static void check(Part<Function<Settings, Compressor>> compressor, Place place, String whole) {
         Settings settings = compressor.settings();
         if (WHOLE.contains(compressor.name())) {
-            throw place.refuse("type = " + compressor.name() + " needs the whole vector, which slices do not have; take"
-                    + " top-k, rand-k, qsgd or scaled-sign");
+            throw place.refuse(
+                    "type = " + compressor.name() + " needs " + whole + "top-k, rand-k, qsgd or scaled-sign");
         }
         if (settings.has(CompressorKeys.K) && settings.get(CompressorKeys.K) != null) {
-            throw settings.place(CompressorKeys.K)
-                    .refuse("counts coordinates of the whole vector, which slices do not have; take ratio");
+            throw settings.place(CompressorKeys.K).refuse("counts coordinates of " + whole + "ratio");
         }
         List<Long> blocks = settings.has(CompressorKeys.BLOCKS) ? settings.get(CompressorKeys.BLOCKS) : null;
         if (blocks != null && blocks.size() > 1) {
-            throw settings.place(CompressorKeys.BLOCKS)
-                    .refuse(
-                            "has sizes that cover the whole vector, which slices do not have; take one size, or layers");
+            throw settings.place(CompressorKeys.BLOCKS).refuse("has sizes that cover " + whole + "one size, or layers");
         }
         if (settings.has(CompressorKeys.THEN) && settings.get(CompressorKeys.THEN) != null) {
-            check(settings.get(CompressorKeys.THEN), settings.place(CompressorKeys.THEN));
+            check(settings.get(CompressorKeys.THEN), settings.place(CompressorKeys.THEN), whole);
         }
     }
 
@@ -129,26 +147,8 @@ final class Slicing {
         int[] bounds = Slices.bounds(problem.dimension(), experiment.slices());
         List<ServerMethod> methods = new ArrayList<>();
         for (int s = 0; s < experiment.slices(); s++) {
-            Recipe own = recipe.of(part(problem, bounds[s], bounds[s + 1]));
-            methods.add(
-                    (ServerMethod) experiment.method().entry().builder().maker().apply(own));
+            methods.add(Ranging.method(experiment, recipe, problem, bounds[s], bounds[s + 1]));
         }
         return new Slices(List.copyOf(methods), bounds, problem.n());
-    }
-
-    /** The shape of a problem with some of the coordinates. It has no constants: the recipe's numbers are known. */
-    private static Problem part(Problem problem, int from, int to) {
-        List<Layer> layers = new ArrayList<>();
-        for (Layer layer : problem.layers()) {
-            int begin = Math.max(from, layer.offset());
-            int end = Math.min(to, layer.offset() + layer.size());
-            if (begin < end) {
-                layers.add(new Layer(layer.name(), begin - from, 1, end - begin));
-            }
-        }
-        double[] start = new double[to - from];
-        System.arraycopy(problem.start(), from, start, 0, start.length);
-        RemoteObjective local = new RemoteObjective(layers);
-        return Problem.of(problem.type(), Collections.nCopies(problem.n(), local), start);
     }
 }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.OptionalDouble;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -15,14 +16,17 @@ import laconic.math.Vectors;
 import laconic.method.GossipMethod;
 import laconic.method.Method;
 import laconic.method.ServerMethod;
+import laconic.node.CountingHub;
 import laconic.node.Durable;
 import laconic.node.Epoch;
 import laconic.node.Evaluator;
 import laconic.node.Gradients;
+import laconic.node.Keep;
 import laconic.node.Looks;
 import laconic.node.Node;
 import laconic.node.Plan;
 import laconic.node.Processes;
+import laconic.node.RemoteEvaluation;
 import laconic.node.Report;
 import laconic.node.Retry;
 import laconic.node.Schedule;
@@ -44,7 +48,9 @@ import laconic.objective.Layer;
 import laconic.objective.Problem;
 import laconic.process.LoopHub;
 import laconic.process.LoopNode;
+import laconic.process.Machine;
 import laconic.process.Scripts;
+import laconic.store.OpenFile;
 import laconic.topology.Mixing;
 import laconic.topology.MixingMatrix;
 
@@ -63,6 +69,10 @@ public final class Trial implements Processes {
     private final Mixing mixing;
     private final Randomness randomness;
     private final String optimumNote;
+    /** Null for a built-in problem. */
+    private final MemoryPlan memory;
+
+    private final AtomicBoolean cancelled;
     private final Retry retry;
     private final Durable.Policy durability;
 
@@ -76,8 +86,12 @@ public final class Trial implements Processes {
             Mixing mixing,
             Randomness randomness,
             String optimumNote,
+            MemoryPlan memory,
             Retry retry,
-            Durable.Policy durability) {
+            Durable.Policy durability,
+            AtomicBoolean cancelled) {
+        this.memory = memory;
+        this.cancelled = cancelled;
         this.experiment = experiment;
         this.problem = problem;
         this.elsewhere = elsewhere;
@@ -150,7 +164,19 @@ public final class Trial implements Processes {
 
     private Trial with(Retry again, Durable.Policy policy) {
         return new Trial(
-                experiment, problem, elsewhere, rows, method, slices, mixing, randomness, optimumNote, again, policy);
+                experiment,
+                problem,
+                elsewhere,
+                rows,
+                method,
+                slices,
+                mixing,
+                randomness,
+                optimumNote,
+                memory,
+                again,
+                policy,
+                cancelled);
     }
 
     /** Whether the state at the run's end is to be kept, if the host can do so. */
@@ -267,7 +293,30 @@ public final class Trial implements Processes {
 
     /** The numbers that were computed, one sentence each, such as {@code step = 0.21 (theory: 1/L with L = 4.7, n = 20)}. */
     public List<String> notes() {
-        return TrialNotes.computed(experiment, problem, elsewhere, optimumNote);
+        return TrialNotes.computed(experiment, problem, elsewhere, memory, optimumNote);
+    }
+
+    /**
+     * Refuses a script's model if this machine has no room for its nodes. For a large one it sets the heap's policy.
+     *
+     * @param hub whether the hub is in this JVM
+     * @param workers how many are
+     * @throws BadInputException that says what would fit
+     */
+    public void planMemory(boolean hub, int workers) {
+        if (memory != null) {
+            MemoryPlan.Scripts scripts =
+                    elsewhere == null || workers == 0 ? MemoryPlan.Scripts.NONE : elsewhere.scripts(workers);
+            memory.check(hub, workers, isAlone(), scripts, Runtime.getRuntime().maxMemory(), Machine.MEMORY);
+            if (memory.ranged() && dimension() > Ranging.LARGE) {
+                Machine.keepHeapSmall(memory.transientShare(hub, workers, isAlone()));
+            }
+        }
+    }
+
+    /** Whether a script's model has all its nodes in this JVM. */
+    private boolean isAlone() {
+        return elsewhere != null && elsewhere.isAlone();
     }
 
     /** The settings that all nodes of a run share. */
@@ -325,18 +374,22 @@ public final class Trial implements Processes {
     @Override
     public Node start(int number, long process, boolean returning, UnaryOperator<Gradients> watch) {
         Node node = node(number, process, returning, watch);
+        if (number == n()) {
+            Node hub = experiment.hasLoop()
+                    ? new LoopHub(node, plan(), process, isAlone() || experiment.sendsModel())
+                    : node;
+            return isAlone() || experiment.sendsModel() ? hub : new CountingHub(hub);
+        }
         if (!experiment.hasLoop()) {
             return node;
         }
         int firstRound = method instanceof ServerMethod server ? server.firstRound() : 0;
         boolean sampled = experiment.participation().fraction() < 1;
-        return number == n()
-                ? new LoopHub(node, plan(), process)
-                : elsewhere.loop(
-                        node,
-                        number,
-                        plan(),
-                        new LoopNode.Terms(process, returning, sampled, firstRound, durability.keeps() && keepsEnd()));
+        return elsewhere.loop(
+                node,
+                number,
+                plan(),
+                new LoopNode.Terms(process, returning, sampled, firstRound, durability.keeps() && keepsEnd()));
     }
 
     private Node node(int number, long process, boolean returning, UnaryOperator<Gradients> watch) {
@@ -352,7 +405,7 @@ public final class Trial implements Processes {
         }
         Plan plan = plan();
         if (slices != null) {
-            return new SlicedHubNode(slices, plan, schedule(), problem.start());
+            return new SlicedHubNode(slices, plan, schedule(), slicesSendModel() ? problem.start() : new double[0]);
         }
         if (method instanceof ServerMethod server) {
             return server(server, plan, returning ? Math.toIntExact(process) : 0);
@@ -382,7 +435,12 @@ public final class Trial implements Processes {
                 data,
                 returning,
                 experiment.evaluateEvery(),
-                experiment.stop().rounds());
+                experiment.stop().rounds(),
+                slicesSendModel());
+    }
+
+    private boolean slicesSendModel() {
+        return experiment.sendsModel() || slices.methods().get(0).modelStreams().isEmpty();
     }
 
     private Node server(ServerMethod method, Plan plan, int term) {
@@ -394,7 +452,35 @@ public final class Trial implements Processes {
 
     private Schedule schedule() {
         return new Schedule(
-                evaluator(), experiment.evaluateEvery(), optimum(), experiment.stop(), durability, experiment.keep());
+                evaluator(),
+                experiment.evaluateEvery(),
+                optimum(),
+                experiment.stop(),
+                durability,
+                experiment.keep(),
+                remote());
+    }
+
+    private RemoteEvaluation remote() {
+        return experiment.sendsModel()
+                ? RemoteEvaluation.SENDING
+                : new RemoteEvaluation(
+                        false,
+                        isAlone() ? RemoteEvaluation.Files.ALL : RemoteEvaluation.Files.KEPT,
+                        experiment.gossips()
+                                && dimension() <= Ranging.LARGE, // The report compares it with the peers' distance.
+                        OpenFile::temporary,
+                        cancelled::get);
+    }
+
+    @Override
+    public Keep keep() {
+        return experiment.keep();
+    }
+
+    @Override
+    public boolean cancelSoon() {
+        return !experiment.sendsModel() && !cancelled.getAndSet(true);
     }
 
     /** Null where the nodes measure their model themselves. */

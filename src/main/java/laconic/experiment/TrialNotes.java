@@ -19,7 +19,8 @@ final class TrialNotes {
     private TrialNotes() {}
 
     /** As {@link Trial#notes}. */
-    static List<String> computed(Experiment experiment, Problem problem, ProcessProblem elsewhere, String optimumNote) {
+    static List<String> computed(
+            Experiment experiment, Problem problem, ProcessProblem elsewhere, MemoryPlan memory, String optimumNote) {
         List<String> notes = new ArrayList<>();
         for (Settings settings :
                 List.of(experiment.problem().settings(), experiment.method().settings())) {
@@ -31,6 +32,13 @@ final class TrialNotes {
         }
         if (elsewhere != null) {
             notes.add("script = " + elsewhere.about());
+        }
+        if (Ranging.applies(experiment, problem.dimension())) {
+            notes.add("range = " + experiment.range() + " (coordinates that are compressed at a time)");
+        }
+        if (memory != null) {
+            notes.add(
+                    "memory = " + (elsewhere != null && elsewhere.isAlone() ? memory.inOneJvm() : memory.onCluster()));
         }
         IntSummaryStatistics rows = IntStream.range(0, problem.n())
                 .map(i -> problem.local(i).rows())

@@ -1,6 +1,8 @@
 package laconic.experiment;
 
+import laconic.math.Ranges;
 import laconic.math.Vectors;
+import laconic.method.Oracle;
 import laconic.node.Gradients;
 import laconic.node.WatchedGradients;
 
@@ -18,5 +20,16 @@ record WeighedGradients(double weight, Gradients source) implements WatchedGradi
             Vectors.scale(weight, into);
         }
         return there;
+    }
+
+    @Override
+    public Oracle.Gradient gradient(Ranges x) {
+        Oracle.Gradient own = source.gradient(x);
+        return own == null
+                ? null
+                : (from, into) -> {
+                    own.read(from, into);
+                    Vectors.scale(weight, into);
+                };
     }
 }

@@ -1,6 +1,9 @@
 package laconic.frame;
 
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntToLongFunction;
+import laconic.coding.Chunks;
 import laconic.coding.DecodeException;
 import laconic.node.Message;
 import laconic.node.Report;
@@ -19,6 +22,7 @@ public final class FrameCodec {
     /** The most nodes that a run on a cluster may have: one control message names them all. */
     public static final int NODES_MAX = 4_000;
 
+    private static final int NOBODY = -1;
     private static final int KEYED = 2;
     private static final int KIND_BITS = 5;
     private static final Kind[] KINDS = Kind.values();
@@ -49,7 +53,12 @@ public final class FrameCodec {
         PART,
         CALL,
         REPLY,
-        SCRIPT
+        SCRIPT,
+        UPDATE,
+        UPDATED,
+        FETCH,
+        FILE_CHUNK,
+        SEGMENT
     }
 
     /** A decoded frame: a message or a report, the other is null. */
@@ -58,6 +67,7 @@ public final class FrameCodec {
     private final long session;
     private final int hub;
     private final long[] keys;
+    private final AtomicLong segmented = new AtomicLong();
     private volatile int version = FrameVersions.OURS.newest();
 
     /**
@@ -95,7 +105,36 @@ public final class FrameCodec {
         return encode(from, hub, message);
     }
 
+    /** A message that fits into one frame. */
     public Rope encode(int from, int to, Message message) {
+        return content(from, message).sealed(seal(from, to));
+    }
+
+    /** A message of any length: one frame, or its {@link Segments}. */
+    public List<Rope> frames(int from, int to, Message message, int frameBytesMax) {
+        return frames(from, to, content(from, message), frameBytesMax);
+    }
+
+    /** The same for a report. */
+    public List<Rope> frames(int from, Report report, int frameBytesMax) {
+        return frames(from, hub, content(from, report), frameBytesMax);
+    }
+
+    private List<Rope> frames(int from, int to, FrameWriter content, int frameBytesMax) {
+        if (content.length() + FrameWriter.CHECKSUM_BYTES <= frameBytesMax) {
+            return List.of(content.sealed(seal(from, to)));
+        }
+        return Segments.cut(
+                        content,
+                        segmented.incrementAndGet(),
+                        frameBytesMax,
+                        () -> start(new FrameWriter(), Kind.SEGMENT, from))
+                .stream()
+                .map(segment -> segment.sealed(seal(from, to)))
+                .toList();
+    }
+
+    private FrameWriter content(int from, Message message) {
         FrameWriter out = new FrameWriter();
         if (message instanceof Message.Downlink downlink) {
             ServerFrames.downlink(downlink, start(out, Kind.DOWNLINK, from));
@@ -131,8 +170,19 @@ public final class FrameCodec {
         } else if (message instanceof Message.Sight sight) {
             ReportFrames.sight(sight, start(out, Kind.SIGHT, from));
         } else if (message instanceof Message.Part part) {
-            start(out, Kind.PART, from).varint(part.round()).vector(part.x());
-            ReportFrames.row(part.counts(), out);
+            ReportFrames.part(part, start(out, Kind.PART, from));
+        } else if (message instanceof Message.Update update) {
+            ServerFrames.downlink(update.downlink(), start(out, Kind.UPDATE, from));
+        } else if (message instanceof Message.Updated updated) {
+            start(out, Kind.UPDATED, from).varint(updated.incarnation()).zigzag(updated.round());
+        } else if (message instanceof Message.Fetch fetch) {
+            start(out, Kind.FETCH, from).zigzag(fetch.round()).varint(fetch.index());
+        } else if (message instanceof Message.FileChunk chunk) {
+            start(out, Kind.FILE_CHUNK, from)
+                    .zigzag(chunk.round())
+                    .varint(chunk.index())
+                    .varint(chunk.count());
+            out.blob(new Chunks(List.of(chunk.chunk())));
         } else if (message instanceof Message.Unseen unseen) {
             start(out, Kind.UNSEEN, from).varint(unseen.round()).text(unseen.why());
         } else if (message instanceof Message.Call call) {
@@ -146,11 +196,15 @@ public final class FrameCodec {
         } else {
             throw new IllegalArgumentException("no frame for " + message);
         }
-        return out.sealed(seal(from, to));
+        return out;
     }
 
     /** A report, on its way to the hub, or from the hub to the client. */
     public Rope encode(int from, Report report) {
+        return content(from, report).sealed(seal(from, hub));
+    }
+
+    private FrameWriter content(int from, Report report) {
         FrameWriter out = new FrameWriter();
         if (report instanceof Report.RoundClosed closed) {
             ReportFrames.closed(closed, start(out, Kind.ROUND_CLOSED, from));
@@ -159,7 +213,7 @@ public final class FrameCodec {
         } else if (report instanceof Report.Incident incident) {
             ReportFrames.incident(incident, start(out, Kind.INCIDENT, from));
         } else if (report instanceof Report.ModelFile model) {
-            start(out, Kind.MODEL_FILE, from).varint(model.round()).blob(model.file());
+            start(out, Kind.MODEL_FILE, from).varint(model.round()).blob(model.content());
         } else if (report instanceof Report.Finished finished) {
             ReportFrames.finished(finished, start(out, Kind.FINISHED, from));
         } else if (report instanceof Report.Script script) {
@@ -168,7 +222,7 @@ public final class FrameCodec {
         } else {
             throw new IllegalArgumentException("no frame for " + report);
         }
-        return out.sealed(seal(from, hub));
+        return out;
     }
 
     private FrameWriter start(FrameWriter out, Kind kind, int from) {
@@ -182,7 +236,21 @@ public final class FrameCodec {
 
     /** The content of a frame to node {@code to}; any bytes give a letter or the exception. */
     public Letter decode(int to, Rope frame) throws DecodeException {
-        FrameReader in = new FrameReader(seal(announcedSender(frame), to), frame);
+        return decode(to, frame, null);
+    }
+
+    /**
+     * The same where the frame may be a segment.
+     *
+     * @param segments that this receiver has got before
+     * @return null if more segments are due
+     */
+    public Letter decode(int to, Rope frame, Segments segments) throws DecodeException {
+        return decode(new FrameReader(seal(announcedSender(frame), to), frame), segments, NOBODY);
+    }
+
+    /** @param sender of the segments that are read; {@link #NOBODY} for a frame */
+    private Letter decode(FrameReader in, Segments segments, int sender) throws DecodeException {
         int first = in.u8();
         if (first >>> KIND_BITS != version) {
             throw new DecodeException("a frame of version " + (first >>> KIND_BITS) + ", not " + version);
@@ -192,8 +260,12 @@ public final class FrameCodec {
             throw new DecodeException("there is no kind " + kind + " of frame");
         }
         int distance = in.number();
-        if (distance > hub) {
+        if (distance > hub || sender != NOBODY && sender != hub - distance) {
             throw new DecodeException("node " + (hub - distance) + " has sent a frame");
+        }
+        if (KINDS[kind] == Kind.SEGMENT && segments != null) {
+            FrameReader whole = segments.add(hub - distance, in);
+            return whole == null ? null : decode(whole, null, hub - distance);
         }
         Letter letter = content(KINDS[kind], hub - distance, in);
         in.end();
@@ -232,7 +304,13 @@ public final class FrameCodec {
             case LOOK -> message(from, new Message.Look(in.varint(), in.floats()));
             case SIGHT -> message(from, ReportFrames.sight(in));
             case UNSEEN -> message(from, new Message.Unseen(in.varint(), in.text()));
-            case PART -> message(from, new Message.Part(in.varint(), in.vector(), ReportFrames.row(in)));
+            case PART -> message(from, ReportFrames.part(in));
+            case UPDATE -> message(from, new Message.Update(ServerFrames.downlink(in)));
+            case UPDATED -> message(from, new Message.Updated(in.number(), in.zigzag()));
+            case FETCH -> message(from, new Message.Fetch(in.zigzag(), in.number()));
+            case FILE_CHUNK ->
+                message(from, new Message.FileChunk(in.zigzag(), in.number(), in.number(), Chunks.Chunk.of(in.blob())));
+            case SEGMENT -> throw new DecodeException("a segment where a whole message is due");
             case CALL -> message(from, new Message.Call(in.fixed64(), in.number(), in.text(), in.blob(), in.number()));
             case REPLY ->
                 message(

@@ -4,6 +4,8 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import laconic.coding.DecodeException;
 
 /**
@@ -13,21 +15,41 @@ import laconic.coding.DecodeException;
 final class FrameReader {
 
     private final ByteBuffer[] parts;
-    private final int end;
+    private final long end;
     private int part;
-    private int position;
+    private long position;
 
     /** @throws DecodeException if the checksum does not fit the frame and the session */
     FrameReader(long session, Rope frame) throws DecodeException {
         parts = frame.read();
-        end = frame.length() - FrameWriter.CHECKSUM_BYTES;
-        if (end < 1 || frame.checksum(session, end) != announced(frame)) {
+        int length = frame.length() - FrameWriter.CHECKSUM_BYTES;
+        end = length;
+        if (length < 1 || frame.checksum(session, length) != announced(frame)) {
             throw new DecodeException("a frame of " + frame.length() + " bytes with a wrong checksum");
         }
     }
 
-    private int announced(Rope frame) {
-        return ByteBuffer.wrap(frame.toBytes(end, frame.length()))
+    /** Reads the content of segments, whose checksums were right. */
+    FrameReader(List<ByteBuffer> content) {
+        parts = content.toArray(ByteBuffer[]::new);
+        end = content.stream().mapToLong(ByteBuffer::remaining).sum();
+    }
+
+    /** All that is left, without a copy. */
+    List<ByteBuffer> rest() {
+        List<ByteBuffer> rest = new ArrayList<>();
+        while (hasMore()) {
+            ByteBuffer next = some();
+            int length = (int) Math.min(next.remaining(), end - position);
+            rest.add(next.duplicate().limit(next.position() + length).order(ByteOrder.LITTLE_ENDIAN));
+            next.position(next.position() + length);
+            position += length;
+        }
+        return rest;
+    }
+
+    private static int announced(Rope frame) {
+        return ByteBuffer.wrap(frame.toBytes(frame.length() - FrameWriter.CHECKSUM_BYTES, frame.length()))
                 .order(ByteOrder.LITTLE_ENDIAN)
                 .getInt();
     }
@@ -54,7 +76,7 @@ final class FrameReader {
     /** The first part of which something is left. */
     private ByteBuffer some() {
         while (!parts[part].hasRemaining()) {
-            part++;
+            parts[part++] = null;
         }
         return parts[part];
     }
@@ -159,7 +181,7 @@ final class FrameReader {
             some = Math.min(count - at, bytes.remaining() / size);
             into.take(bytes, at, some);
             bytes.position(bytes.position() + size * some);
-            position += size * (some - 1);
+            position += (long) size * (some - 1);
         }
     }
 

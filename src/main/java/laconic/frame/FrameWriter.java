@@ -5,6 +5,8 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import laconic.coding.Chunks;
+import laconic.math.Ranges;
 
 /**
  * The bytes of a frame while they are being written; {@link FrameReader} reads them. Little-endian. What is large is not copied, and
@@ -15,6 +17,9 @@ final class FrameWriter {
     private static final int FIRST_BYTES = 256;
     private static final int LARGE = 1 << 15;
     static final int CHECKSUM_BYTES = 4;
+
+    /** Numbers in one part, whose length in bytes is an int. */
+    private static final int PART_NUMBERS = 1 << 27;
 
     /** What comes before {@link #bytes}. */
     private final List<Rope.Part> parts = new ArrayList<>();
@@ -75,31 +80,55 @@ final class FrameWriter {
         return this;
     }
 
+    /** A count and that many bytes, which are read when they are sent. */
+    FrameWriter blob(Chunks value) {
+        varint(value.length());
+        value.all().forEach(chunk -> part(new Rope.Deferred(chunk)));
+        return this;
+    }
+
     /** A count and that many numbers. */
     FrameWriter vector(double[] value) {
+        return varint(value.length).doubles(value);
+    }
+
+    /** The same for a vector in ranges. */
+    FrameWriter vector(Ranges value) {
+        varint(value.length());
+        value.each(0, value.length(), (array, from, count, at) -> doubles(array));
+        return this;
+    }
+
+    private FrameWriter doubles(double[] value) {
         return numbers(value, value.length, 8, (from, count, into) -> into.asDoubleBuffer()
                 .put(value, from, count));
     }
 
     /** A count and that many numbers of half the width. */
     FrameWriter floats(float[] value) {
-        return numbers(value, value.length, 4, (from, count, into) -> into.asFloatBuffer()
+        return varint(value.length).numbers(value, value.length, 4, (from, count, into) -> into.asFloatBuffer()
                 .put(value, from, count));
     }
 
     private FrameWriter numbers(Object origin, int count, int width, Rope.Numbers numbers) {
-        varint(count);
-        int length = Math.multiplyExact(width, count);
-        if (length < LARGE) {
-            numbers.put(0, count, room(length));
-            bytes.position(bytes.position() + length);
-        } else {
-            part(new Rope.Encoded(origin, length, width, numbers));
+        if (count < LARGE / width) {
+            numbers.put(0, count, room(width * count));
+            bytes.position(bytes.position() + width * count);
+            return this;
+        }
+        for (long at = 0; at < count; at += PART_NUMBERS) {
+            int first = (int) at;
+            int length = width * Math.min(PART_NUMBERS, count - first);
+            part(new Rope.Encoded(
+                    first == 0 ? origin : null,
+                    length,
+                    width,
+                    (from, some, into) -> numbers.put(first + from, some, into)));
         }
         return this;
     }
 
-    private void part(Rope.Part part) {
+    void part(Rope.Part part) {
         parts.add(new Rope.Bytes(bytes.flip()));
         parts.add(part);
         bytes = buffer(FIRST_BYTES);
@@ -107,6 +136,21 @@ final class FrameWriter {
 
     FrameWriter text(String value) {
         return blob(value.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Bytes so far. */
+    long length() {
+        long length = bytes.position();
+        for (Rope.Part part : parts) {
+            length += part.length();
+        }
+        return length;
+    }
+
+    /** The bytes so far, for another writer to take. */
+    List<Rope.Part> parts() {
+        parts.add(new Rope.Bytes(bytes.flip()));
+        return parts;
     }
 
     /** The bytes so far, followed by their checksum. */

@@ -2,9 +2,11 @@ package laconic.frame;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import laconic.coding.DecodeException;
+import laconic.math.Ranges;
 import laconic.node.Column;
 import laconic.node.Evaluator;
 import laconic.node.Message;
@@ -14,7 +16,27 @@ import laconic.node.Row;
 /** Reports in frames. */
 final class ReportFrames {
 
+    /** Added to the outcome of a run whose end has the model's digest in place of the model. */
+    private static final int DIGEST = 8;
+
     private ReportFrames() {}
+
+    static void part(Message.Part part, FrameWriter out) {
+        out.varint(part.round());
+        if (part.digest().isPresent()) {
+            out.varint(0).fixed64(part.digest().getAsLong());
+        } else {
+            out.vector(part.x());
+        }
+        row(part.counts(), out);
+    }
+
+    static Message.Part part(FrameReader in) throws DecodeException {
+        long round = in.varint();
+        double[] x = in.vector();
+        OptionalLong digest = x.length == 0 ? OptionalLong.of(in.fixed64()) : OptionalLong.empty();
+        return new Message.Part(round, Ranges.of(x), row(in), digest);
+    }
 
     static void closed(Report.RoundClosed closed, FrameWriter out) {
         out.zigzag(closed.round()).varint(closed.participants()).varint(closed.responders().length);
@@ -62,7 +84,14 @@ final class ReportFrames {
     }
 
     static void finished(Report.Finished finished, FrameWriter out) {
-        out.varint(finished.outcome().ordinal()).text(finished.reason()).vector(finished.model());
+        OptionalLong digest = finished.knownDigest();
+        out.varint(finished.outcome().ordinal() + (digest.isPresent() ? DIGEST : 0))
+                .text(finished.reason());
+        if (digest.isPresent()) {
+            out.fixed64(digest.getAsLong());
+        } else {
+            out.vector(finished.ranges());
+        }
         finished.absent().forEach(each -> out.varint(each.node()).varint(each.since()));
     }
 
@@ -129,13 +158,18 @@ final class ReportFrames {
     }
 
     static Report.Finished finished(FrameReader in) throws DecodeException {
-        Report.Outcome outcome = in.choice(Report.Outcome.values());
+        int kind = in.number();
+        if ((kind & ~DIGEST) >= Report.Outcome.values().length) {
+            throw new DecodeException("there is no outcome " + kind);
+        }
+        Report.Outcome outcome = Report.Outcome.values()[kind & ~DIGEST];
         String reason = in.text();
-        double[] model = in.vector();
+        OptionalLong digest = kind >= DIGEST ? OptionalLong.of(in.fixed64()) : OptionalLong.empty();
+        Ranges model = digest.isPresent() ? Ranges.NONE : Ranges.of(in.vector());
         List<Report.Absent> absent = new ArrayList<>();
         while (in.hasMore()) {
             absent.add(new Report.Absent(in.number(), in.varint()));
         }
-        return new Report.Finished(outcome, reason, model, absent);
+        return new Report.Finished(outcome, reason, model, absent, digest);
     }
 }

@@ -5,6 +5,7 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.List;
 import java.util.zip.CRC32C;
+import laconic.coding.Chunks;
 
 /**
  * The bytes of a frame in parts, which are not copied together where they are large. What they are made of must stay as it is.
@@ -107,6 +108,36 @@ public final class Rope {
             numbers.put(first, end - first, whole);
             int start = from - width * first;
             return whole.limit(start + count).position(start);
+        }
+    }
+
+    /** A chunk that is read when its first bytes are sent. */
+    static final class Deferred implements Part {
+
+        private final Chunks.Chunk chunk;
+        private byte[] bytes;
+
+        Deferred(Chunks.Chunk chunk) {
+            this.chunk = chunk;
+        }
+
+        @Override
+        public int length() {
+            return chunk.length();
+        }
+
+        @Override
+        public ByteBuffer bytes(int from, int count) {
+            bytes = bytes == null ? chunk.bytes() : bytes;
+            return ByteBuffer.wrap(bytes, from, count);
+        }
+    }
+
+    /** Some of another part's bytes. */
+    record Section(Part of, int offset, int length) implements Part {
+        @Override
+        public ByteBuffer bytes(int from, int count) {
+            return of.bytes(offset + from, count);
         }
     }
 

@@ -1,5 +1,7 @@
 package laconic.math;
 
+import java.util.Arrays;
+
 /** A vector that is the same for everybody and for ever, as where a run begins; one of zeros takes no room. */
 public final class Start {
 
@@ -10,16 +12,27 @@ public final class Start {
     /** @param entries to be copied */
     public Start(double[] entries) {
         length = entries.length;
-        this.entries = zero(entries) ? null : entries.clone();
+        this.entries = isZero(entries) ? null : entries.clone();
     }
 
-    private static boolean zero(double[] entries) {
+    /** So many zeros. */
+    public Start(int length) {
+        this.length = length;
+        entries = null;
+    }
+
+    /** Whether all bits are zero. */
+    public static boolean isZero(double[] entries) {
         for (double entry : entries) {
             if (Double.doubleToRawLongBits(entry) != 0) {
                 return false;
             }
         }
         return true;
+    }
+
+    public boolean isZero() {
+        return entries == null;
     }
 
     /** How many numbers it has. */
@@ -30,5 +43,10 @@ public final class Start {
     /** A copy, to be written to. */
     public double[] vector() {
         return entries == null ? new double[length] : entries.clone();
+    }
+
+    /** The coordinates {@code from} … {@code to} − 1. */
+    public Start part(int from, int to) {
+        return entries == null ? new Start(to - from) : new Start(Arrays.copyOfRange(entries, from, to));
     }
 }

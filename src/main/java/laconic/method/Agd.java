@@ -44,8 +44,8 @@ public record Agd(double smoothness, double ratio, Stream y, Stream g) implement
     public ServerHalf server(ServerEnds ends) {
         Model y = new Model(ends, this.y);
         double[] x = ends.vector(this.y.start());
-        double[] previous = new double[x.length];
-        double[] gradient = new double[x.length];
+        double[] previous = ends.scratch("previous", x.length);
+        double[] gradient = ends.scratch("gradient", x.length);
         Messages messages = new Messages(ends, g);
         return ServerHalf.of(() -> x, y::open, (t, responders) -> {
             messages.mean(responders).copyTo(gradient);

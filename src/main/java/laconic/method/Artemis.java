@@ -63,6 +63,11 @@ public record Artemis(Correction correction, Stream x, Stream h) implements Serv
     }
 
     @Override
+    public List<Stream> modelStreams() {
+        return List.of(x);
+    }
+
+    @Override
     public WorkerHalf worker(int worker, WorkerEnds ends) {
         return Memory.worker(ends, x, h);
     }

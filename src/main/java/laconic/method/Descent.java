@@ -1,5 +1,6 @@
 package laconic.method;
 
+import java.util.List;
 import java.util.function.LongConsumer;
 import laconic.math.Vectors;
 import laconic.replica.Stream;
@@ -24,7 +25,7 @@ public final class Descent {
         for (int k = 0; k < memories.length; k++) {
             memories[k] = ends.vector(new double[x.length]);
         }
-        direction = memories.length == 0 ? null : new double[x.length];
+        direction = memories.length == 0 ? null : ends.scratch("direction", x.length);
     }
 
     /**
@@ -58,6 +59,11 @@ public final class Descent {
                     }
                 },
                 (t, responders) -> memories.mean(responders));
+    }
+
+    /** The {@link ServerMethod#modelStreams} of such a server: a worker that was not sampled gets the model only after the next step. */
+    public static List<Stream> modelStreams(Stream x) {
+        return x.copies() == 1 ? List.of(x) : List.of();
     }
 
     /** The step of round t ≥ 0 down an estimate. */

@@ -42,6 +42,11 @@ public record Diana(Optimiser optimiser, Stream x, Stream h) implements ServerMe
     }
 
     @Override
+    public List<Stream> modelStreams() {
+        return List.of(x);
+    }
+
+    @Override
     public WorkerHalf worker(int worker, WorkerEnds ends) {
         return Memory.worker(ends, x, h);
     }
@@ -52,7 +57,7 @@ public record Diana(Optimiser optimiser, Stream x, Stream h) implements ServerMe
         Descent descent = new Descent(ends, model.x(), optimiser);
         double[] gHat = new double[x.width()];
         Memories memories = new Memories(ends, h, gHat);
-        return ServerHalf.of(model::x, model::open, (t, responders) -> {
+        return ServerHalf.sending(model, (t, responders) -> {
             memories.estimate(responders);
             if (t >= 0) {
                 descent.step(t, gHat);

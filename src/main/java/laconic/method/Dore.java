@@ -52,6 +52,11 @@ public record Dore(StepSize gamma, double eta, Stream xHat, Stream h) implements
     }
 
     @Override
+    public List<Stream> modelStreams() {
+        return List.of(xHat);
+    }
+
+    @Override
     public WorkerHalf worker(int worker, WorkerEnds ends) {
         return Memory.worker(ends, xHat, h);
     }

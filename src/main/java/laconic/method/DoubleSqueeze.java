@@ -47,6 +47,11 @@ public record DoubleSqueeze(Optimiser.Sgd optimiser, Stream x, Stream c) impleme
     }
 
     @Override
+    public List<Stream> modelStreams() {
+        return List.of(x);
+    }
+
+    @Override
     public WorkerHalf worker(int worker, WorkerEnds ends) {
         Reader x = ends.down(this.x);
         Writer c = ends.up(this.c);

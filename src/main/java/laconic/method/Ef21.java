@@ -36,6 +36,11 @@ public record Ef21(Optimiser optimiser, Stream x, Stream g) implements ServerMet
     }
 
     @Override
+    public List<Stream> modelStreams() {
+        return Descent.modelStreams(x);
+    }
+
+    @Override
     public WorkerHalf worker(int worker, WorkerEnds ends) {
         return Memory.worker(ends, x, g);
     }

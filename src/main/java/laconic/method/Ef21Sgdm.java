@@ -44,6 +44,11 @@ public record Ef21Sgdm(Optimiser optimiser, double momentumRate, int startBatche
     }
 
     @Override
+    public List<Stream> modelStreams() {
+        return Descent.modelStreams(x);
+    }
+
+    @Override
     public WorkerHalf worker(int worker, WorkerEnds ends) {
         Reader x = ends.down(this.x);
         MomentumMemory g =

@@ -38,6 +38,11 @@ public record EfSgd(Optimiser.Sgd optimiser, double residualDecay, Stream x, Str
     }
 
     @Override
+    public List<Stream> modelStreams() {
+        return List.of(x);
+    }
+
+    @Override
     public WorkerHalf worker(int worker, WorkerEnds ends) {
         Reader x = ends.down(this.x);
         Writer c = ends.up(this.c);
@@ -62,6 +67,6 @@ public record EfSgd(Optimiser.Sgd optimiser, double residualDecay, Stream x, Str
         Optimiser whole = new Optimiser.Sgd(StepSize.constant(1), optimiser.momentum(), optimiser.nesterov());
         Descent descent = new Descent(ends, model.x(), whole);
         Messages messages = new Messages(ends, c);
-        return ServerHalf.of(model::x, model::open, (t, responders) -> descent.step(t, messages.plainMean(responders)));
+        return ServerHalf.sending(model, (t, responders) -> descent.step(t, messages.plainMean(responders)));
     }
 }

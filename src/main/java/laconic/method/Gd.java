@@ -33,6 +33,11 @@ public record Gd(Optimiser optimiser, Stream x, Stream g) implements ServerMetho
     }
 
     @Override
+    public List<Stream> modelStreams() {
+        return List.of(x);
+    }
+
+    @Override
     public WorkerHalf worker(int worker, WorkerEnds ends) {
         return Messages.worker(ends, x, g);
     }
@@ -42,6 +47,6 @@ public record Gd(Optimiser optimiser, Stream x, Stream g) implements ServerMetho
         Model model = new Model(ends, x);
         Descent descent = new Descent(ends, model.x(), optimiser);
         Messages messages = new Messages(ends, g);
-        return ServerHalf.of(model::x, model::open, (t, responders) -> descent.step(t, messages.mean(responders)));
+        return ServerHalf.sending(model, (t, responders) -> descent.step(t, messages.mean(responders)));
     }
 }

@@ -42,6 +42,11 @@ public record Marina(Optimiser optimiser, double syncProbability, Stream x, Stre
     }
 
     @Override
+    public List<Stream> modelStreams() {
+        return Descent.modelStreams(x);
+    }
+
+    @Override
     public WorkerHalf worker(int worker, WorkerEnds ends) {
         Reader x = ends.down(this.x);
         Differences g = new Differences(ends.up(this.g), ends.local(this.x.start()));

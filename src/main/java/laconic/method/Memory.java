@@ -26,7 +26,7 @@ public final class Memory {
     public Memory(ServerMethod.WorkerEnds ends, Stream h) {
         this.h = ends.up(h);
         startsWhole = h.fold().startsWhole();
-        delta = new double[h.width()];
+        delta = ends.scratch("gradient", h.width());
     }
 
     /**

@@ -37,7 +37,7 @@ public final class Messages {
     public static ServerMethod.WorkerHalf worker(ServerMethod.WorkerEnds ends, Stream x, Stream up) {
         Reader at = ends.down(x);
         Writer messages = ends.up(up);
-        double[] gradient = new double[at.now().length];
+        double[] gradient = ends.scratch("gradient", at.now().length);
         return (t, oracle) -> {
             oracle.gradient(at.now(), gradient);
             messages.write(t, gradient);
@@ -93,7 +93,7 @@ public final class Messages {
     /** The same for short or sparse messages: the work grows with their entries, not with d. */
     private void addWhole(List<Payload> messages, double[] weights, int n, double rate, double[] v) {
         if (sum == null) {
-            sum = new double[v.length];
+            sum = ends.scratch("sum of messages", v.length);
         }
         for (int r = 0; r < weights.length; r++) {
             messages.get(r).addTo(sum, weights[r]);

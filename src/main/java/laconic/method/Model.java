@@ -54,7 +54,10 @@ public final class Model {
      */
     public void open(long round, int[] workers) {
         // In a checkpoint of the first format the last round has sent the model already.
-        copies(workers).filter(c -> ends.down(xHat, c).version() < round).forEach(c -> show(c, round));
+        copies(workers)
+                .filter(c -> ends.down(xHat, c).version() < round
+                        && !ends.down(xHat, c).hasWritten(round))
+                .forEach(c -> show(c, round));
     }
 
     /**

@@ -1,5 +1,7 @@
 package laconic.method;
 
+import laconic.math.Ranges;
+
 /**
  * Gradients of a node's local function f_i, over all of its data or over mini-batches. Round and number determine a mini-batch, so the
  * same question gets the same answer.
@@ -9,6 +11,17 @@ package laconic.method;
  */
 @FunctionalInterface
 public interface Oracle {
+
+    /** A finite gradient that is read range by range. It stays valid until its step is settled. */
+    @FunctionalInterface
+    interface Gradient {
+        /** Fills {@code into} with the coordinates from {@code from} on. */
+        void read(int from, double[] into);
+
+        static Gradient of(double[] whole) {
+            return (from, into) -> System.arraycopy(whole, from, into, 0, into.length);
+        }
+    }
 
     /**
      * Writes the gradient at x over the step's h-th mini-batch to {@code into}; both of shape (d), not the same array.
@@ -20,5 +33,12 @@ public interface Oracle {
     /** The same over the step's first mini-batch, 0 (MARINA and 2Direction ask it twice). */
     default void gradient(double[] x, double[] into) {
         gradient(x, 0, into);
+    }
+
+    /** The same at a point in ranges, which stays as it is until the step is settled. */
+    default Gradient gradient(Ranges x) {
+        double[] whole = new double[x.length()];
+        gradient(x.whole(), whole);
+        return Gradient.of(whole);
     }
 }

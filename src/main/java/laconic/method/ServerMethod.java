@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import laconic.math.Draw;
 import laconic.math.Purpose;
+import laconic.math.Ranges;
 import laconic.replica.Local;
 import laconic.replica.Reader;
 import laconic.replica.Stream;
@@ -61,6 +62,14 @@ public non-sealed interface ServerMethod extends Method {
         return 1;
     }
 
+    /**
+     * The streams whose replicas are the model, one after the other, once the server has {@linkplain ServerHalf#publish published} it.
+     * Workers can then evaluate the model without getting it. Empty where they hold another point, as in MCM.
+     */
+    default List<Stream> modelStreams() {
+        return List.of();
+    }
+
     /** Makes the server's half. This call takes all ends and vectors that the half needs, always in the same order. */
     ServerHalf server(ServerEnds ends);
 
@@ -112,6 +121,31 @@ public non-sealed interface ServerMethod extends Method {
             };
         }
 
+        /** A half whose rounds open by sending this model. */
+        static ServerHalf sending(Model model, Closing closing) {
+            return new ServerHalf() {
+                @Override
+                public void publish(long round, int[] participants) {
+                    model.open(round, participants);
+                }
+
+                @Override
+                public void open(long round, int[] participants) {
+                    model.open(round, participants);
+                }
+
+                @Override
+                public void close(long round, Responders responders) {
+                    closing.close(round, responders);
+                }
+
+                @Override
+                public double[] model() {
+                    return model.x();
+                }
+            };
+        }
+
         /** The same with nothing to do before the workers are asked. */
         static ServerHalf of(Supplier<double[]> model, Closing closing) {
             return of(model, (round, participants) -> {}, closing);
@@ -133,6 +167,9 @@ public non-sealed interface ServerMethod extends Method {
          */
         default void open(long round, int[] participants) {}
 
+        /** Writes to the {@link #modelStreams} now what {@link #open} would write; that then writes nothing. */
+        default void publish(long round, int[] participants) {}
+
         /** Whether this round may close only with every participant's uplink (PP-MARINA's full rounds). */
         default boolean needsEveryone(long round) {
             return false;
@@ -143,6 +180,11 @@ public non-sealed interface ServerMethod extends Method {
 
         /** The model at which loss, gap and digest are taken, shape (d). */
         double[] model();
+
+        /** The same without copying it together. */
+        default Ranges ranges() {
+            return Ranges.of(model());
+        }
     }
 
     /** One worker's half of the algorithm. */
@@ -152,8 +194,16 @@ public non-sealed interface ServerMethod extends Method {
         void step(long round, Oracle oracle);
     }
 
+    /** Gives a half the arrays that it needs only while it computes. */
+    interface Scratch {
+        /** The ranges of a model share the array of one purpose: a half finds in it what another one has left. */
+        default double[] scratch(String purpose, int length) {
+            return new double[length];
+        }
+    }
+
     /** The server's ends of the streams, and what it alone holds. */
-    interface ServerEnds {
+    interface ServerEnds extends Scratch {
 
         /** The writer of a broadcast. */
         default Writer down(Stream stream) {
@@ -174,7 +224,7 @@ public non-sealed interface ServerMethod extends Method {
     }
 
     /** One worker's ends of the streams, and what it alone holds. */
-    interface WorkerEnds {
+    interface WorkerEnds extends Scratch {
 
         /** The reader of a downlink stream: of the broadcast, or of this worker's own copy. */
         Reader down(Stream stream);

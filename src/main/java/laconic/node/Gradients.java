@@ -4,6 +4,7 @@ import laconic.coding.DecodeException;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 import laconic.compress.NonFiniteException;
+import laconic.math.Ranges;
 import laconic.math.Vectors;
 import laconic.method.Oracle;
 
@@ -34,6 +35,21 @@ public interface Gradients extends News {
      * @throws DeclinedException if this round will have none
      */
     boolean gradient(double[] x, double[] into);
+
+    /**
+     * The same at a point in ranges, which stays as it is until {@link #settle}. A source with a large model keeps no copy of it.
+     *
+     * @return null if it is not there yet
+     * @throws NonFiniteException if it holds an infinity or NaN
+     */
+    default Oracle.Gradient gradient(Ranges x) {
+        double[] whole = new double[x.length()];
+        if (!gradient(x.whole(), whole)) {
+            return null;
+        }
+        check(whole);
+        return Oracle.Gradient.of(whole);
+    }
 
     /**
      * The step that began last is over: it counts, or it never happened. Where none has begun since, there is nothing to settle.

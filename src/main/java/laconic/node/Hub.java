@@ -2,9 +2,12 @@ package laconic.node;
 
 import java.util.BitSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import laconic.coding.Chunks;
 import laconic.coding.DecodeException;
 import laconic.coding.Saved;
 import laconic.coding.StateReader;
@@ -19,8 +22,15 @@ public final class Hub {
 
     private final Plan plan;
     private final Schedule schedule;
+    private final HubModel model;
     private final Supplier<List<Report.Absent>> absent;
     private long evaluated = -1;
+    /** The round of the newest model file with whose very bits all scripts can end. */
+    private long fetched = -1;
+
+    /** Whether the run was known to end when the inquiry began. */
+    private boolean last;
+
     /** In the round that was looked at last; NaN where it is not known. */
     private double gap = Double.NaN;
 
@@ -37,9 +47,10 @@ public final class Hub {
     private Inquiry inquiry;
 
     /** @param absent who has not counted to this moment, for the run's end */
-    public Hub(Plan plan, Schedule schedule, Supplier<List<Report.Absent>> absent) {
+    public Hub(Plan plan, Schedule schedule, HubModel model, Supplier<List<Report.Absent>> absent) {
         this.plan = plan;
         this.schedule = schedule;
+        this.model = model;
         this.absent = absent;
         stopping = Best.by(schedule.stop().measure());
         keeping = Best.by(schedule.keep().best());
@@ -147,19 +158,20 @@ public final class Hub {
      * Looks at a run whose nodes do not stand at the moment: reports a row, or nothing where a criterion seems met, so that they
      * have to be looked at when they do. A loss that nodes measure is not known yet: {@link #lookBeside} asks for it.
      */
-    public boolean seemsMet(long rounds, double[] model, Row counts, Outbox out) {
+    public boolean seemsMet(long rounds, Row counts, Outbox out) {
         recallUntil(rounds);
-        if (!Vectors.finite(model)) {
+        double[] x = model.ranges().whole();
+        if (!Vectors.finite(x)) {
             return true;
         }
         if (schedule.evaluator() == null) {
             return met(rounds, Double.NaN, counts, out) != null;
         }
-        Evaluator.Evaluation at = schedule.evaluator().at(model);
+        Evaluator.Evaluation at = schedule.evaluator().at(x);
         Row row = row(at, stamped(rounds, counts, out));
         boolean met = seemsMet(at, row, out);
         if (!met) {
-            report(row, model, out);
+            report(row, x, out);
         }
         return met;
     }
@@ -176,19 +188,23 @@ public final class Hub {
      * Has a node look at the model while the others go on, if it is nodes that measure it and none is at it. The question's number is
      * below 0, so that no late answer is taken for one about the same round when all stand.
      */
-    public void lookBeside(long rounds, double[] model, Row counts, BitSet there, Outbox out) {
+    public void lookBeside(long rounds, Row counts, BitSet there, Outbox out) {
         if (schedule.evaluator() == null && inquiry == null) {
-            inquire(~rounds, model, stamped(rounds, counts, out), there, out);
+            inquire(~rounds, stamped(rounds, counts, out), there, out);
         }
     }
 
-    private void inquire(long number, double[] model, Row counts, BitSet there, Outbox out) {
-        float[] x = new float[model.length];
-        for (int j = 0; j < x.length; j++) {
-            x[j] = (float) model[j];
+    private void inquire(long number, Row counts, BitSet there, Outbox out) {
+        inquiry = new Inquiry(number, counts, model, plan.patienceNanos());
+        last = met(counts.round(), gap, counts, out) != null;
+        share(out);
+        onPeers(there, out);
+    }
+
+    private void share(Outbox out) {
+        if (!schedule.remote().sendsModel()) {
+            model.share(last, out);
         }
-        inquiry = new Inquiry(counts, new Message.Look(number, x), plan.patienceNanos());
-        onPeers(there, model, out);
     }
 
     /** The run goes on no more: {@link #goesOn} ends it, after a last look at the model if somebody can take it. */
@@ -215,29 +231,41 @@ public final class Hub {
      *
      * @param there the nodes that can be asked what the model is like; while one of them is, see {@link #looks}, the run does not go on
      */
-    public boolean goesOn(long rounds, double[] model, Row counts, BitSet there, Outbox out) {
+    public boolean goesOn(long rounds, Row counts, BitSet there, Outbox out) {
         recallUntil(rounds);
         gap = evaluated == rounds ? gap : Double.NaN;
-        if (schedule.evaluator() == null
-                && evaluated != rounds
-                && (rounds % schedule.evaluateEvery() == 0 || met(rounds, gap, counts, out) != null)) {
-            inquire(rounds, model, stamped(rounds, counts, out), there, out);
+        if (over == null && schedule.remote().cancelled().getAsBoolean()) {
+            over = Report.Finished.CANCELLED;
+        }
+        String met = met(rounds, gap, counts, out);
+        boolean lacksFile = fetched != rounds && schedule.remote().files() != RemoteEvaluation.Files.ATTACHED;
+        boolean due =
+                evaluated != rounds ? rounds % schedule.evaluateEvery() == 0 || met != null : met != null && lacksFile;
+        if (schedule.evaluator() == null && due) {
+            inquire(rounds, stamped(rounds, counts, out), there, out);
             return false;
         }
         if (rounds % schedule.evaluateEvery() == 0 && evaluated != rounds) {
-            evaluate(rounds, model, counts, out);
+            evaluate(rounds, counts, out);
             if (finished) {
                 return false;
             }
+            met = met(rounds, gap, counts, out);
         }
-        String met = met(rounds, gap, counts, out);
         if (met == null) {
             return true;
         }
         if (evaluated != rounds) {
-            evaluate(rounds, model, counts, out);
+            evaluate(rounds, counts, out);
         }
-        return !finished && finish(Report.Outcome.STOPPED, met, model, out);
+        return !finished && finish(Report.Outcome.STOPPED, met, out);
+    }
+
+    /** Whether a message is for {@link #hears}. */
+    public static boolean isAnswer(Message message) {
+        return message instanceof Message.Sight
+                || message instanceof Message.FileChunk
+                || message instanceof Message.Unseen;
     }
 
     /**
@@ -245,28 +273,64 @@ public final class Hub {
      *
      * @return whether to ask again what {@link #goesOn} says; of a look beside the run, whether a criterion {@link #seemsMet}
      */
-    public boolean hears(int node, Message answer, double[] model, BitSet there, Outbox out) {
+    public boolean hears(int node, Message answer, BitSet there, Outbox out) {
         if (answer instanceof Message.Unseen unseen && inquiry != null && inquiry.isOf(unseen.round())) {
             long round = inquiry.counts().round();
             out.report(new Report.Incident(Report.Incident.Kind.DECLINED, node, round, unseen.why()));
             if (!inquiry.refused(node, there, out)) {
                 String why = over == null ? unseen.why() : over;
-                finish(over == null ? Report.Outcome.FAILED : Report.Outcome.STOPPED, why, model, out);
+                finish(over == null ? Report.Outcome.FAILED : Report.Outcome.STOPPED, why, out);
             }
         } else if (answer instanceof Message.Sight sight && inquiry != null && inquiry.isOf(sight.round())) {
-            Row row = row(sight.at(), inquiry.counts());
-            inquiry = null;
-            boolean beside = sight.round() < 0;
-            if (beside && seemsMet(sight.at(), row, out)) {
-                return true;
+            return inquiry.sight() == null && sees(node, sight, out);
+        } else if (answer instanceof Message.FileChunk chunk && inquiry != null && inquiry.isOf(chunk.round())) {
+            Chunks file = inquiry.take(node, chunk, schedule.remote().spools(), out);
+            if (file != null) {
+                boolean common = last
+                        || !model.isHeldBy(node)
+                        || IntStream.range(0, plan.n()).allMatch(model::isHeldBy);
+                fetched = common ? inquiry.counts().round() : fetched;
+                return conclude(inquiry.sight(), file, out);
             }
-            if (sight.file().length > 0) {
-                out.report(new Report.ModelFile(row.round(), sight.file()));
-            }
-            report(row, null, out);
-            return isUsable(sight.at(), row, model, out) && !beside;
         }
         return false;
+    }
+
+    private boolean sees(int node, Message.Sight sight, Outbox out) {
+        Row row = row(sight.at(), inquiry.counts());
+        boolean met = seemsMet(sight.at(), row, out);
+        if (sight.round() < 0 && met) {
+            inquiry = null;
+            return true;
+        }
+        boolean wanted =
+                switch (schedule.remote().files()) {
+                    case ATTACHED -> false;
+                    case KEPT ->
+                        met
+                                || row.round() == evaluated
+                                || schedule.keep().takes(row.round())
+                                || keeping.after(row).isNewest();
+                    case ALL -> true;
+                };
+        if (wanted) {
+            inquiry.fetch(node, sight, out);
+            return false;
+        }
+        return conclude(sight, Chunks.of(List.of(sight.file())), out);
+    }
+
+    /** Reports an evaluation. A round that is evaluated again, for its file alone, gets no second row. */
+    private boolean conclude(Message.Sight sight, Chunks file, Outbox out) {
+        Row row = inquiry.counts();
+        inquiry = null;
+        if (file.length() > 0) {
+            out.report(new Report.ModelFile(row.round(), file));
+        }
+        if (row.round() != evaluated) {
+            report(row, null, out);
+        }
+        return isUsable(sight.at(), row, out) && sight.round() >= 0;
     }
 
     /** A node is at work on something that takes long: on a look, if it was asked for one. */
@@ -277,12 +341,12 @@ public final class Hub {
     }
 
     /** Other nodes are there than before: who was to look at the model may be gone. */
-    public void onPeers(BitSet there, double[] model, Outbox out) {
+    public void onPeers(BitSet there, Outbox out) {
         if (inquiry == null || inquiry.asked() >= 0 && there.get(inquiry.asked())) {
             return;
         }
         if (over != null && there.isEmpty()) {
-            finish(Report.Outcome.STOPPED, over, model, out);
+            finish(Report.Outcome.STOPPED, over, out);
         } else {
             inquiry.ask(there, out);
         }
@@ -298,17 +362,18 @@ public final class Hub {
     /** Nobody has said for long what the model is like. */
     public void onTimer(Timer timer, BitSet there, Outbox out) {
         if (inquiry != null && inquiry.isOf(timer.number())) {
+            share(out);
             inquiry.onTimer(there, out);
         }
     }
 
     /** True, unless the loss is lost or the experiment looks for a column that rows do not have: then the run ends. */
-    private boolean isUsable(Evaluator.Evaluation at, Row row, double[] model, Outbox out) {
+    private boolean isUsable(Evaluator.Evaluation at, Row row, Outbox out) {
         if (at.isLost()) {
             String when = row.round() == 0
                     ? " before any training: look at the data and at the model's start"
                     : " after round " + row.round();
-            return finish(Report.Outcome.DIVERGED, "the loss is " + row.loss() + when, model, out);
+            return finish(Report.Outcome.DIVERGED, "the loss is " + row.loss() + when, out);
         }
         for (Best each : List.of(stopping, keeping)) {
             if (each.isInVain()) {
@@ -317,7 +382,7 @@ public final class Hub {
                         .map(Column::key);
                 String why = "the experiment names the column " + each.measure().column() + "; evaluations have "
                         + Stream.concat(known, row.further().keySet().stream()).collect(Collectors.joining(", "));
-                return finish(Report.Outcome.FAILED, why, model, out);
+                return finish(Report.Outcome.FAILED, why, out);
             }
         }
         return true;
@@ -327,11 +392,12 @@ public final class Hub {
         return counts.set(Column.ROUND, rounds).set(Column.TIME_S, out.nanos() / 1e9);
     }
 
-    private void evaluate(long rounds, double[] model, Row counts, Outbox out) {
-        Evaluator.Evaluation at = schedule.evaluator().at(model);
+    private void evaluate(long rounds, Row counts, Outbox out) {
+        double[] x = model.ranges().whole();
+        Evaluator.Evaluation at = schedule.evaluator().at(x);
         Row row = row(at, stamped(rounds, counts, out));
-        report(row, model, out);
-        isUsable(at, row, model, out);
+        report(row, x, out);
+        isUsable(at, row, out);
     }
 
     private Row row(Evaluator.Evaluation at, Row counts) {
@@ -339,23 +405,28 @@ public final class Hub {
         return counts.set(Column.GAP, at.loss() - schedule.optimum());
     }
 
-    /** @param model null where its file has been reported */
-    private void report(Row row, double[] model, Outbox out) {
+    /** @param x the model; null where its file has been reported */
+    private void report(Row row, double[] x, Outbox out) {
         evaluated = row.round();
         gap = row.gap();
         count(row);
-        if (model != null && (schedule.keep().takes(evaluated) || keeping.isNewest())) {
-            out.report(Report.ModelFile.of(evaluated, model));
+        if (x != null && (schedule.keep().takes(evaluated) || keeping.isNewest())) {
+            out.report(Report.ModelFile.of(evaluated, x));
         }
         out.report(new Report.Evaluated(row));
     }
 
     /** Ends the run, after which nobody writes to its model; always false, for use in a return. */
-    public boolean finish(Report.Outcome outcome, String reason, double[] model, Outbox out) {
+    public boolean finish(Report.Outcome outcome, String reason, Outbox out) {
         if (!finished) {
             finished = true;
             inquiry = null;
-            out.report(new Report.Finished(outcome, reason, model, absent.get()));
+            out.report(new Report.Finished(
+                    reason.equals(Report.Finished.CANCELLED) ? Report.Outcome.FAILED : outcome,
+                    reason,
+                    model.ranges(),
+                    absent.get(),
+                    schedule.remote().reportsModel() ? OptionalLong.empty() : OptionalLong.of(model.digest())));
         }
         return false;
     }

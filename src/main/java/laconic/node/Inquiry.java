@@ -1,28 +1,59 @@
 package laconic.node;
 
 import java.util.BitSet;
+import java.util.List;
+import java.util.function.Supplier;
+import laconic.coding.Chunks;
+import laconic.math.Ranges;
 
-/** An evaluation that nodes make for the hub: it asks one of them at a time, until one has answered. */
+/**
+ * An evaluation that nodes make for the hub: it asks one of them at a time, until one has answered. If the hub needs the model's file, it
+ * then fetches that from the same node, chunk by chunk.
+ */
 final class Inquiry {
 
     private static final int NOBODY = -1;
+    private static final float[] HELD = {};
 
+    private final long number;
     private final Row counts;
-    private final Message.Look look;
+    private final HubModel model;
     private final long patienceNanos;
     private final BitSet refused = new BitSet();
+    /** The model for nodes that do not hold it; null until one is asked. */
+    private float[] x;
+
     private int asked = NOBODY;
     private long until;
     private boolean armed;
 
+    /** The answer whose file is being fetched; null before that. */
+    private Message.Sight sight;
+
+    private Chunks.Spool spool;
+    private int fetched;
+
     /**
+     * @param number of the {@link Message.Look}
      * @param counts of the round, to which the answer's numbers come
      * @param patienceNanos after which somebody else is asked, where the one that was asked is not heard of
      */
-    Inquiry(Row counts, Message.Look look, long patienceNanos) {
+    Inquiry(long number, Row counts, HubModel model, long patienceNanos) {
+        this.number = number;
         this.counts = counts;
-        this.look = look;
+        this.model = model;
         this.patienceNanos = patienceNanos;
+        if (number < 0) { // The run goes on, and the model changes.
+            x();
+        }
+    }
+
+    private float[] x() {
+        if (x == null) {
+            Ranges ranges = model.ranges();
+            x = ranges.floats(0, ranges.length());
+        }
+        return x;
     }
 
     Row counts() {
@@ -30,7 +61,7 @@ final class Inquiry {
     }
 
     boolean isOf(long round) {
-        return look.round() == round;
+        return number == round;
     }
 
     /** Who is to answer; below 0 for nobody. */
@@ -38,15 +69,22 @@ final class Inquiry {
         return asked;
     }
 
-    /** Asks the next of those that are there, if any is. */
+    /** Asks the next of those that are there, if any is. It begins with one that holds the model. */
     void ask(BitSet there, Outbox out) {
         BitSet left = (BitSet) there.clone();
         left.andNot(refused);
-        int next = left.nextSetBit(asked + 1);
+        int next = asked == NOBODY
+                ? left.stream().filter(model::isHeldBy).findFirst().orElse(NOBODY)
+                : left.nextSetBit(asked + 1);
         asked = next < 0 ? left.nextSetBit(0) : next;
+        sight = null;
         if (asked != NOBODY) {
-            out.send(asked, look);
+            out.send(asked, new Message.Look(number, model.isHeldBy(asked) ? HELD : x()));
         }
+        await(out);
+    }
+
+    private void await(Outbox out) {
         until = out.nanos() + patienceNanos;
         wakeAfter(patienceNanos, out);
     }
@@ -54,8 +92,43 @@ final class Inquiry {
     private void wakeAfter(long nanos, Outbox out) {
         if (!armed) {
             armed = true;
-            out.wakeAfter(nanos, new Timer(Timer.Cause.LOOK, look.round()));
+            out.wakeAfter(nanos, new Timer(Timer.Cause.LOOK, number));
         }
+    }
+
+    /** Begins to fetch the file from a node that has answered. */
+    void fetch(int node, Message.Sight answer, Outbox out) {
+        asked = node;
+        sight = answer;
+        fetched = 0;
+        fetchNext(out);
+    }
+
+    private void fetchNext(Outbox out) {
+        out.send(asked, new Message.Fetch(number, fetched));
+        await(out);
+    }
+
+    /** The answer whose file is being fetched; null before that. */
+    Message.Sight sight() {
+        return sight;
+    }
+
+    /** Returns the file that this chunk completes; else null. */
+    Chunks take(int node, Message.FileChunk chunk, Supplier<Chunks.Spool> spools, Outbox out) {
+        if (sight == null || node != asked || chunk.index() != fetched) {
+            return null;
+        }
+        if (chunk.count() == 1) {
+            return new Chunks(List.of(chunk.chunk()));
+        }
+        spool = fetched == 0 ? spools.get() : spool;
+        spool.append(chunk.chunk().bytes());
+        if (++fetched == chunk.count()) {
+            return spool.chunks();
+        }
+        fetchNext(out);
+        return null;
     }
 
     /** A node is at work on its answer, and will say so again. */
@@ -65,12 +138,14 @@ final class Inquiry {
         }
     }
 
-    /** Asks somebody else where an answer is overdue. */
+    /** Where an answer is overdue, asks somebody else; for a chunk, the same node again. */
     void onTimer(BitSet there, Outbox out) {
         armed = false;
         long left = until - out.nanos();
         if (left > 0) {
             wakeAfter(left, out);
+        } else if (sight != null && there.get(asked)) {
+            fetchNext(out);
         } else {
             ask(there, out);
         }

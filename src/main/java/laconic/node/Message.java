@@ -3,6 +3,9 @@ package laconic.node;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.OptionalLong;
+import laconic.coding.Chunks;
+import laconic.math.Ranges;
 import laconic.math.SeededRandomness;
 import laconic.replica.CatchUp;
 import laconic.replica.Increment;
@@ -12,6 +15,11 @@ public sealed interface Message {
 
     /** Bits of the payloads and states that it carries, headers excluded; models for evaluation are not counted. */
     default long payloadBits() {
+        return 0;
+    }
+
+    /** Bytes of what it carries besides training: models for evaluation, model files, a training loop's buffers and state. */
+    default long otherBytes() {
         return 0;
     }
 
@@ -81,6 +89,20 @@ public sealed interface Message {
             return 31 * Long.hashCode(round) + increments.hashCode();
         }
     }
+
+    /**
+     * Server to worker, before an evaluation: the next downlink's increments, without a step. The worker then holds the model. The downlink
+     * itself follows the evaluation, and lacks these increments.
+     */
+    record Update(Downlink downlink) implements Message {
+        @Override
+        public long payloadBits() {
+            return downlink.payloadBits();
+        }
+    }
+
+    /** Worker to server: I have the {@link Update} for this round. */
+    record Updated(int incarnation, long round) implements Message {}
 
     /**
      * Worker to server, peer to coordinator: I hold no state, or one that does not match; I want to take part from here on.
@@ -203,6 +225,11 @@ public sealed interface Message {
             implements Message {
 
         @Override
+        public long otherBytes() {
+            return 8L * model.length;
+        }
+
+        @Override
         public boolean equals(Object other) {
             return other instanceof Standing that
                     && tick == that.tick
@@ -232,6 +259,11 @@ public sealed interface Message {
      *     2^32 on
      */
     record Progress(Standing standing, long heard, boolean rests, int lagMax, long[] exchanges) implements Message {
+
+        @Override
+        public long otherBytes() {
+            return standing.otherBytes();
+        }
 
         /** Whether it was said after another word of the same peer. */
         public boolean after(Progress other) {
@@ -275,9 +307,13 @@ public sealed interface Message {
      * Hub to node: what do you measure at x? For models that the hub cannot evaluate itself.
      *
      * @param round after which, or ~round where the others go on meanwhile; the answer has the same
-     * @param x shape (d)
+     * @param x shape (d); empty where the node holds the model itself
      */
     record Look(long round, float[] x) implements Message {
+        @Override
+        public long otherBytes() {
+            return 4L * x.length;
+        }
 
         @Override
         public boolean equals(Object other) {
@@ -294,9 +330,13 @@ public sealed interface Message {
      * Node to hub: the answer to a look.
      *
      * @param at what was measured
-     * @param file the model at x as a file for its users
+     * @param file the model at x as a file for its users; empty where the hub asks for that by {@link Fetch}
      */
     record Sight(long round, Evaluator.Evaluation at, byte[] file) implements Message {
+        @Override
+        public long otherBytes() {
+            return file.length;
+        }
 
         @Override
         public boolean equals(Object other) {
@@ -317,20 +357,27 @@ public sealed interface Message {
      *
      * @param x of the slice, shape (its width)
      * @param counts of its messages
+     * @param digest what x adds to the model's digest. If it is given, x does not cross the network
      */
-    record Part(long round, double[] x, Row counts) implements Message {
-
+    record Part(long round, Ranges x, Row counts, OptionalLong digest) implements Message {
         @Override
-        public boolean equals(Object other) {
-            return other instanceof Part that
-                    && round == that.round
-                    && Arrays.equals(x, that.x)
-                    && counts.equals(that.counts);
+        public long otherBytes() {
+            return digest.isPresent() ? 0 : 8L * x.length();
         }
+    }
 
+    /** Hub to the node that has answered a {@link Look}: send this chunk of the model's file. */
+    record Fetch(long round, int index) implements Message {}
+
+    /**
+     * One chunk of the file of the model after a round.
+     *
+     * @param count of the file's chunks
+     */
+    record FileChunk(long round, int index, int count, Chunks.Chunk chunk) implements Message {
         @Override
-        public int hashCode() {
-            return 31 * Long.hashCode(round) + Arrays.hashCode(x);
+        public long otherBytes() {
+            return chunk.length();
         }
     }
 
@@ -345,6 +392,10 @@ public sealed interface Message {
      * @param offset from which the result is wanted
      */
     record Call(long id, int peer, String topic, byte[] argument, int offset) implements Message {
+        @Override
+        public long otherBytes() {
+            return argument.length;
+        }
 
         @Override
         public boolean equals(Object other) {
@@ -375,6 +426,11 @@ public sealed interface Message {
 
         /** The callee is still computing it. */
         public static final int PENDING = -2;
+
+        @Override
+        public long otherBytes() {
+            return piece.length;
+        }
 
         @Override
         public boolean equals(Object other) {

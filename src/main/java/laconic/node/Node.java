@@ -4,6 +4,7 @@ import java.util.BitSet;
 import java.util.List;
 import laconic.coding.DecodeException;
 import laconic.coding.Saved;
+import laconic.math.Ranges;
 
 /**
  * A participant of a run, as a state machine. The host owns the thread, the clock and the network. It calls one method at a time, and
@@ -48,6 +49,11 @@ public interface Node {
     /** For a hub that continues a run: the nodes that were lost when its state was stored. */
     default BitSet lost() {
         return new BitSet();
+    }
+
+    /** For a worker: the model after so many rounds, if its replicas are that at this moment; else null. */
+    default Ranges heldModel(long rounds) {
+        return null;
     }
 
     /** A timer that this node started has expired. */

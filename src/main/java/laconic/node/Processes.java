@@ -21,6 +21,16 @@ public interface Processes extends AutoCloseable {
         // Most have nothing of the kind.
     }
 
+    /** The models that are kept besides the last one. */
+    default Keep keep() {
+        return Keep.NOTHING;
+    }
+
+    /** Asks the hub to cancel the run after the round under way, with a last model file. Returns false if it has no need of that. */
+    default boolean cancelSoon() {
+        return false;
+    }
+
     /** Ends what the nodes had in common outside this program; they are not stepped any more. */
     @Override
     default void close() {

@@ -2,7 +2,11 @@ package laconic.node;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.OptionalLong;
+import laconic.coding.Chunks;
+import laconic.math.Ranges;
 
 /** What a node tells its host about the run. */
 public sealed interface Report {
@@ -45,9 +49,13 @@ public sealed interface Report {
     /**
      * The model of an evaluated round.
      *
-     * @param file for its users, where it is not the hub that knows how to write one; else its numbers, of eight bytes each
+     * @param content a file for its users, where it is not the hub that knows how to write one; else its numbers, of eight bytes each
      */
-    record ModelFile(long round, byte[] file) implements Report {
+    record ModelFile(long round, Chunks content) implements Report {
+
+        public ModelFile(long round, byte[] file) {
+            this(round, Chunks.of(List.of(file)));
+        }
 
         /** A model that the hub has. */
         static ModelFile of(long round, double[] model) {
@@ -56,8 +64,14 @@ public sealed interface Report {
             return new ModelFile(round, bytes);
         }
 
+        /** The content in one array, which holds 2 GB at most. */
+        public byte[] file() {
+            return content.toBytes();
+        }
+
         /** The model, of a file that is its numbers. */
         public double[] numbers() {
+            byte[] file = file();
             double[] model = new double[file.length / Double.BYTES];
             ByteBuffer.wrap(file).asDoubleBuffer().get(model);
             return model;
@@ -65,12 +79,12 @@ public sealed interface Report {
 
         @Override
         public boolean equals(Object other) {
-            return other instanceof ModelFile that && round == that.round && Arrays.equals(file, that.file);
+            return other instanceof ModelFile that && round == that.round && Arrays.equals(file(), that.file());
         }
 
         @Override
         public int hashCode() {
-            return 31 * Long.hashCode(round) + Arrays.hashCode(file);
+            return 31 * Long.hashCode(round) + Long.hashCode(content.length());
         }
     }
 
@@ -150,10 +164,12 @@ public sealed interface Report {
     /**
      * The run ended.
      *
-     * @param model the method's final model, shape (d)
+     * @param ranges the method's final model, shape (d)
      * @param absent the nodes that have not counted to the end, ascending
+     * @param knownDigest of a script's model. If it is given, the model does not cross the network: it has come as a {@link ModelFile}
      */
-    record Finished(Outcome outcome, String reason, double[] model, List<Absent> absent) implements Report {
+    record Finished(Outcome outcome, String reason, Ranges ranges, List<Absent> absent, OptionalLong knownDigest)
+            implements Report {
 
         /** The reason of a run that somebody ended, for which the outcome is {@link Outcome#FAILED}. */
         public static final String CANCELLED = "it was cancelled";
@@ -161,9 +177,33 @@ public sealed interface Report {
         /** Between who has left and why, in the reason of a run that cannot go on without them. */
         public static final String LEFT = " left: ";
 
+        public Finished(Outcome outcome, String reason, double[] model, List<Absent> absent) {
+            this(outcome, reason, Ranges.of(model), absent, OptionalLong.empty());
+        }
+
         /** An end to which nobody was absent, as far as is known. */
         public Finished(Outcome outcome, String reason, double[] model) {
             this(outcome, reason, model, List.of());
+        }
+
+        /** The final model in one array. Empty where the run did not get that far, and for a script's model on a cluster. */
+        public double[] model() {
+            return ranges.whole();
+        }
+
+        /** Whether the run has come to a final model. */
+        public boolean hasModel() {
+            return knownDigest.isPresent() || ranges.length() > 0;
+        }
+
+        /** Of the final model, as 16 hexadecimal digits; empty without one. */
+        public String digest() {
+            return hasModel() ? HexFormat.of().toHexDigits(knownDigest.orElseGet(() -> ranges.digest(0))) : "";
+        }
+
+        /** The same end as a failure. */
+        public Finished failed(String why) {
+            return new Finished(Outcome.FAILED, why, ranges, absent, knownDigest);
         }
 
         /** Whether nodes have left without which the run cannot go on. The others may be in the middle of a round. */
@@ -174,20 +214,6 @@ public sealed interface Report {
         /** Whether somebody wanted this end. */
         public boolean cancelled() {
             return outcome == Outcome.FAILED && reason.equals(CANCELLED);
-        }
-
-        @Override
-        public boolean equals(Object other) {
-            return other instanceof Finished that
-                    && outcome == that.outcome
-                    && reason.equals(that.reason)
-                    && Arrays.equals(model, that.model)
-                    && absent.equals(that.absent);
-        }
-
-        @Override
-        public int hashCode() {
-            return reason.hashCode();
         }
     }
 

@@ -6,10 +6,23 @@ package laconic.node;
  * @param evaluator null where the nodes measure their model themselves
  * @param evaluateEvery rounds between evaluations, ≥ 1
  * @param optimum f*, NaN where unknown
- * @param keep models that the hub reports; those of nodes that measure them come anyway
+ * @param keep models that the hub reports
+ * @param remote how nodes measure the model, where they do
  */
 public record Schedule(
-        Evaluator evaluator, long evaluateEvery, double optimum, Stop stop, Durable.Policy durability, Keep keep) {
+        Evaluator evaluator,
+        long evaluateEvery,
+        double optimum,
+        Stop stop,
+        Durable.Policy durability,
+        Keep keep,
+        RemoteEvaluation remote) {
+
+    /** The same where the hub sends the model for each evaluation. */
+    public Schedule(
+            Evaluator evaluator, long evaluateEvery, double optimum, Stop stop, Durable.Policy durability, Keep keep) {
+        this(evaluator, evaluateEvery, optimum, stop, durability, keep, RemoteEvaluation.SENDING);
+    }
 
     /** The same for a new run that keeps no models. */
     public Schedule(Evaluator evaluator, long evaluateEvery, double optimum, Stop stop, Durable.Policy durability) {

@@ -6,6 +6,7 @@ import laconic.coding.Saved;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 import laconic.compress.NonFiniteException;
+import laconic.math.Ranges;
 import laconic.method.Oracle;
 
 /**
@@ -30,7 +31,26 @@ public final class StepGradients {
     private final Gradients source;
     private final LongWork longWork;
     private final Saved start;
-    private final Oracle oracle = this::gradient;
+    private final Oracle oracle = new Oracle() {
+        @Override
+        public void gradient(double[] x, int h, double[] into) {
+            ask(h);
+            if (!source.gradient(x, into)) {
+                throw NotYet.SIGNAL;
+            }
+            latest = into;
+        }
+
+        @Override
+        public Gradient gradient(Ranges x) {
+            ask(0);
+            Gradient gradient = source.gradient(x);
+            if (gradient == null) {
+                throw NotYet.SIGNAL;
+            }
+            return gradient;
+        }
+    };
     /** To blame where the step's vectors turn out not to be finite, which their compressors tell at no cost. */
     private double[] latest;
 
@@ -92,7 +112,7 @@ public final class StepGradients {
     }
 
     /** A round's mini-batch and time begin with the first gradient that is asked for. */
-    private void gradient(double[] x, int h, double[] into) {
+    private void ask(int h) {
         if (begun != asking) {
             if (begun != NONE) {
                 source.settle(false);
@@ -102,10 +122,6 @@ public final class StepGradients {
         }
         source.batch(h);
         latest = null; // What the source refuses itself, it explains better.
-        if (!source.gradient(x, into)) {
-            throw NotYet.SIGNAL;
-        }
-        latest = into;
     }
 
     /** Whether a step is to be taken again when there is news. */

@@ -1,6 +1,8 @@
 package laconic.objective;
 
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -57,7 +59,25 @@ public final class Problem {
      * @param start x^0, copied
      */
     public static Problem of(String type, List<? extends Objective> locals, double[] start) {
-        return new Problem(type, List.copyOf(locals), null, new Start[] {new Start(start)}, null, Data.NONE);
+        return from(type, locals, new Start(start));
+    }
+
+    /** The same with a start that need not be an array. */
+    public static Problem from(String type, List<? extends Objective> locals, Start start) {
+        return new Problem(type, List.copyOf(locals), null, new Start[] {start}, null, Data.NONE);
+    }
+
+    /** The shape and start of the coordinates {@code from} … {@code to} − 1, as a problem without data or constants. */
+    public Problem part(int from, int to) {
+        List<Layer> layers = new ArrayList<>();
+        for (Layer layer : layers()) {
+            int begin = Math.max(from, layer.offset());
+            int end = Math.min(to, layer.offset() + layer.size());
+            if (begin < end) {
+                layers.add(new Layer(layer.name(), begin - from, 1, end - begin));
+            }
+        }
+        return from(type, Collections.nCopies(n(), new RemoteObjective(layers)), starts[0].part(from, to));
     }
 
     /** This problem with a starting point of its own for each of the n nodes (gossip); the server's is their mean. */
@@ -151,6 +171,9 @@ public final class Problem {
     /** A copy of the server's x^0: the common starting point, or the mean of the nodes' own. */
     public double[] start() {
         double[] mean = new double[dimension()];
+        if (starts.length == 1 && starts[0].isZero()) {
+            return mean;
+        }
         for (Start start : starts) {
             Vectors.add(start.vector(), mean);
         }

@@ -1,9 +1,7 @@
 package laconic.process;
 
-import com.sun.management.OperatingSystemMXBean;
 import java.io.File;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import laconic.store.TemporaryFolder;
 
 /**
  * Starts the processes of one script, each in its place.
@@ -20,18 +19,14 @@ import java.util.UUID;
  */
 record Crew(Script script, Setup setup, Duration patience, List<Integer> workers, Path states) {
 
-    /** Of this machine, or of the container. What is free at the moment would make runs differ. */
-    static final long MEMORY =
-            ((OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean()).getTotalMemorySize();
-
-    Crew(Script script, Setup setup, Duration patience, List<Integer> workers) {
+    Crew(Script script, Setup setup, Duration patience, List<Integer> workers) throws IOException {
         this(
                 script,
                 setup,
                 patience,
                 workers,
                 script.output() == null
-                        ? Path.of(System.getProperty("java.io.tmpdir"), "laconic-" + UUID.randomUUID())
+                        ? TemporaryFolder.onDisk().resolve("states-" + UUID.randomUUID())
                         : script.output().getParent());
     }
 
@@ -69,6 +64,7 @@ record Crew(Script script, Setup setup, Duration patience, List<Integer> workers
         Map<String, String> variables = new HashMap<>(place.loopEnvironment());
         variables.put(Script.RANK, Integer.toString(worker));
         variables.put("LACONIC_WORKERS", Integer.toString(setup.workers()));
+        variables.put("LACONIC_RANGE", Integer.toString(setup.range()));
         variables.put("LACONIC_SEED", Long.toString(setup.seed()));
         variables.put(
                 "LACONIC_LOOP_STATE",
@@ -94,7 +90,7 @@ record Crew(Script script, Setup setup, Duration patience, List<Integer> workers
         if (asked > 0) {
             return Math.min(asked, workers);
         }
-        long fit = model.memory() == 0 ? workers : MEMORY / 2 / model.memory();
+        long fit = model.memory() == 0 ? workers : Machine.MEMORY / 2 / model.memory();
         return (int)
                 Math.max(1, Math.min(fit, Math.min(workers, Runtime.getRuntime().availableProcessors())));
     }

@@ -1,29 +1,22 @@
 package laconic.process;
 
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 
-/** A vector as float32 in the bytes of a call. */
+/** A range of a vector as float32 in bytes, little-endian. */
 final class Floats {
 
     private Floats() {}
 
-    static byte[] bytes(float[] vector) {
-        ByteBuffer bytes = ByteBuffer.allocate(Math.multiplyExact(Float.BYTES, vector.length));
-        bytes.asFloatBuffer().put(vector);
-        return bytes.array();
-    }
-
-    static byte[] bytes(double[] vector) {
-        ByteBuffer bytes = ByteBuffer.allocate(Math.multiplyExact(Float.BYTES, vector.length));
-        for (double number : vector) {
-            bytes.putFloat((float) number);
-        }
+    static byte[] bytes(float[] vector, int count) {
+        ByteBuffer bytes = ByteBuffer.allocate(Float.BYTES * count).order(ByteOrder.LITTLE_ENDIAN);
+        bytes.asFloatBuffer().put(vector, 0, count);
         return bytes.array();
     }
 
     static float[] of(byte[] bytes) {
         float[] vector = new float[bytes.length / Float.BYTES];
-        ByteBuffer.wrap(bytes).asFloatBuffer().get(vector);
+        ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).asFloatBuffer().get(vector);
         return vector;
     }
 }

@@ -9,6 +9,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -27,32 +29,38 @@ final class Loop {
     /** Of a worker's output on a cluster. A server stores all that it passes on. */
     private static final long FORWARDED_MAX = 16 << 20;
 
-    /** The model of a round, whose array the worker reuses. */
-    private record Newest(long round, float[] x) {}
+    /** For a worker that is between two rounds. */
+    private static final long NEXT_ROUND_SECONDS = 30;
+
+    /** The model of a round, which the worker may overwrite; and when it begins the next round. */
+    private record Newest(long round, Point x, CompletableFuture<Void> replaced) {}
 
     private final int worker;
     private final int workers;
     private final ModelProcess process;
     private final Board board;
-    private final Model model;
+    private final int dimension;
+    private final int range;
     private final IntFunction<Loop> here;
     private final Map<String, CompletableFuture<byte[]>> gathered = new HashMap<>();
     private final TreeMap<Long, CompletableFuture<byte[]>> trainingMeans = new TreeMap<>();
     private final TreeMap<Long, CompletableFuture<byte[]>> evaluationMeans = new TreeMap<>();
     private volatile Calls calls;
     private volatile Newest newest;
-    private volatile boolean hasStart;
+    /** Null until this JVM has the run's. */
+    private volatile StoredVector start;
+
     private long forwarded;
 
     /**
-     * @param model of the first process of this JVM, whose start all its workers share
      * @param here the loops of this JVM; null for a worker elsewhere
      */
-    Loop(int worker, int workers, ModelProcess process, Model model, IntFunction<Loop> here) {
+    Loop(int worker, Setup setup, ModelProcess process, int dimension, IntFunction<Loop> here) {
         this.worker = worker;
-        this.workers = workers;
+        workers = setup.workers();
+        range = setup.range();
         this.process = process;
-        this.model = model;
+        this.dimension = dimension;
         this.here = here;
         board = process.board();
         process.onRequest(this::request);
@@ -73,9 +81,13 @@ final class Loop {
     }
 
     /** As {@link ModelProcess#ask}. */
-    CompletableFuture<Map<String, Double>> ask(Question question, float[] x, float[] state, float[] into) {
+    CompletableFuture<Map<String, Double>> ask(Question question, Point x, float[] state, float[] into) {
         if (question instanceof Question.Steps steps) {
-            newest = new Newest(steps.round(), x);
+            Newest before = newest;
+            newest = new Newest(steps.round(), x, new CompletableFuture<>());
+            if (before != null) {
+                before.replaced.complete(null);
+            }
         }
         return process.ask(question, x, state, into);
     }
@@ -101,13 +113,44 @@ final class Loop {
     }
 
     /** The start of the first worker that has the run's; null if none has. */
-    CompletableFuture<byte[]> start() {
-        return first("start", 0);
+    CompletableFuture<StoredVector> start() {
+        return fetch(which -> first("start " + which, 0));
+    }
+
+    /**
+     * Fetches a vector of the model's length, range by range.
+     *
+     * @param call gets a range's first coordinate and its length, as two words
+     * @return null if a range does not arrive
+     */
+    CompletableFuture<StoredVector> fetch(Function<String, CompletableFuture<byte[]>> call) {
+        CompletableFuture<StoredVector> fetched = CompletableFuture.completedFuture(new StoredVector(dimension, range));
+        for (long from = 0; from < dimension; from += range) {
+            int count = (int) Math.min(range, dimension - from);
+            String which = from + " " + count;
+            fetched = fetched.thenCompose(vector -> vector == null
+                    ? CompletableFuture.completedFuture(null)
+                    : call.apply(which)
+                            .thenApply(bytes -> bytes == null || bytes.length != Float.BYTES * count
+                                    ? null
+                                    : vector.append(Floats.of(bytes), count)));
+        }
+        return fetched;
+    }
+
+    private byte[] startRange(int from, int count) {
+        StoredVector known = start;
+        if (known == null) {
+            return null;
+        }
+        float[] numbers = new float[count];
+        known.read(from, count, numbers, 0);
+        return Floats.bytes(numbers, count);
     }
 
     /** The model of this JVM has the run's start. */
-    void hasStart() {
-        hasStart = true;
+    void hasStart(StoredVector known) {
+        start = known;
     }
 
     private CompletableFuture<byte[]> first(String topic, int from) {
@@ -135,7 +178,8 @@ final class Loop {
             case "mean" -> average(Long.parseLong(words[1]), Boolean.parseBoolean(words[2]));
             case "buffers" -> board.buffers(Long.parseLong(words[1]), Boolean.parseBoolean(words[2]));
             case "state" -> process.state(argument);
-            case "start" -> CompletableFuture.completedFuture(hasStart ? Floats.bytes(model.start()) : null);
+            case "start" ->
+                CompletableFuture.completedFuture(startRange(Integer.parseInt(words[1]), Integer.parseInt(words[2])));
             default -> CompletableFuture.completedFuture(null);
         };
     }
@@ -171,29 +215,51 @@ final class Loop {
         if (last == null || last.round <= after) {
             return CompletableFuture.completedFuture(null);
         }
-        float[] x;
-        synchronized (last.x) {
-            x = last.x.clone();
+        Point x = last.x.copy(dimension);
+        if (x == null) {
+            return last.replaced
+                    .copy()
+                    .orTimeout(NEXT_ROUND_SECONDS, TimeUnit.SECONDS)
+                    .thenComposeAsync(next -> newestModel(after))
+                    .exceptionally(e -> null);
         }
-        return mean(last.round, false)
-                .thenCompose(buffers -> ModelLooks.exported(export ->
-                        process.ask(new Question.WithBuffers(export, buffers), x, new float[0], new float[0])))
-                .handle((file, e) -> file == null ? null : new Report.ModelFile(last.round, file));
+        return export(last.round, x);
+    }
+
+    /** A file of the model after so many rounds; null if the script cannot write it. */
+    CompletableFuture<Report.ModelFile> export(long round, Point x) {
+        return mean(round, false)
+                .thenCompose(buffers -> ModelLooks.exported(
+                        range,
+                        export ->
+                                process.ask(new Question.WithBuffers(export, buffers), x, new float[0], new float[0])))
+                .handle((file, e) -> file == null ? null : new Report.ModelFile(round, file));
     }
 
     /**
      * Gives the script the run's model, and waits until it has exited.
      *
-     * @param z the model minus its start
      * @param keeps whether the loop saves its state first
      */
-    CompletableFuture<Ending> end(float[] z, long round, boolean keeps) {
+    CompletableFuture<Ending> end(Point x, long round, boolean keeps) {
         if (keeps) {
             process.keep();
         }
         return mean(round, false)
-                .thenCompose(buffers -> process.release(model.at(z), buffers))
+                .thenCompose(buffers -> process.release(x, buffers))
                 .handleAsync((done, e) -> ended(e == null ? "" : cause(e)), LoopProcesses.THREADS);
+    }
+
+    /**
+     * Ends the script of a run whose hub ends none.
+     *
+     * @param x the run's model; null for the one of the last round
+     */
+    CompletableFuture<Void> release(Point x) {
+        Newest last = newest;
+        return x == null && last == null
+                ? CompletableFuture.completedFuture(null)
+                : process.release(x == null ? last.x : x, Lines.NO_BYTES);
     }
 
     private static String cause(Throwable e) {
@@ -258,7 +324,7 @@ final class Loop {
         }
     }
 
-    private void forwardOutput(String lines) {
+    private void forwardOutput(String lines) throws IOException {
         boolean stored = process.storesOutput();
         if (lines.isEmpty() || stored && worker > 0 || forwarded > FORWARDED_MAX) {
             return;

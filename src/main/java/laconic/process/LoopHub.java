@@ -1,5 +1,6 @@
 package laconic.process;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -7,17 +8,18 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import laconic.coding.Chunks;
 import laconic.coding.DecodeException;
 import laconic.coding.Saved;
-import laconic.node.Durable;
+import laconic.node.ForwardingOutbox;
 import laconic.node.Message;
-import laconic.node.News;
 import laconic.node.Node;
 import laconic.node.Outbox;
 import laconic.node.Plan;
 import laconic.node.Report;
 import laconic.node.Row;
 import laconic.node.Timer;
+import laconic.store.OpenFile;
 
 /**
  * The hub of a run with training loops, around a server or coordinator. It passes the workers' {@link Calls} on, and it ends their scripts:
@@ -25,16 +27,19 @@ import laconic.node.Timer;
  */
 public final class LoopHub implements Node {
 
-    /** A call to the hub, for the final model as float32. */
+    /** A call to the hub, for a range of the final model as float32: its first coordinate, and its length. */
     static final String MODEL = "model";
 
     /** A call to the hub: the scripts cannot be trained, for the reason in the argument. */
     static final String REFUSE = "refuse";
 
-    /** A call to a worker, for a file of its newest model. */
+    /** A call to a worker, with the round of the last model file and the number of rounds: it is to write a file of its newest model. The result has the model's round, and the file's number of chunks. */
     static final String EXPORT = "export";
 
-    /** A call to a worker, with the number of rounds: its script is to finish. The result is an {@link Ending}. */
+    /** A call to that worker, for the chunk with this number. */
+    static final String CHUNK = "chunk";
+
+    /** A call to a worker, with the number of rounds and whether its replica is the final model: its script is to finish. The result is an {@link Ending}. */
     static final String END = "end";
 
     /** Likewise for a run without a result: the script is to exit at once. */
@@ -43,16 +48,23 @@ public final class LoopHub implements Node {
     private final Node hub;
     private final Plan plan;
     private final Calls calls;
+    private final boolean everyModel;
     private long rounds;
     private long modelRound;
     private long thinRounds;
     private Report.RoundClosed firstThin;
     private Report.Finished end;
-    private byte[] model;
+    /** Whether the newest evaluation was of a worker's replica. */
+    private boolean held;
+
     private Outbox host;
 
-    /** @param process a number that no other hub of this run has */
-    public LoopHub(Node hub, Plan plan, long process) {
+    /**
+     * @param process a number that no other hub of this run has
+     * @param everyModel whether each evaluation has left a model file
+     */
+    public LoopHub(Node hub, Plan plan, long process, boolean everyModel) {
+        this.everyModel = everyModel;
         this.hub = hub;
         this.plan = plan;
         calls = new Calls(plan, plan.hub(), process, this::answer);
@@ -63,7 +75,13 @@ public final class LoopHub implements Node {
             finish(new Report.Finished(
                     Report.Outcome.FAILED, new String(argument, StandardCharsets.UTF_8), new double[0]));
         }
-        return CompletableFuture.completedFuture(topic.equals(MODEL) ? model : null);
+        String[] words = topic.split(" ");
+        if (!words[0].equals(MODEL) || end == null || end.ranges().length() == 0) {
+            return CompletableFuture.completedFuture(null);
+        }
+        int from = Integer.parseInt(words[1]);
+        int count = Integer.parseInt(words[2]);
+        return CompletableFuture.completedFuture(Floats.bytes(end.ranges().floats(from, from + count), count));
     }
 
     @Override
@@ -138,8 +156,7 @@ public final class LoopHub implements Node {
                             + " The others were lost or late, or had ended: by break, or because only they call run.average().");
         }
         if (end.outcome() == Report.Outcome.STOPPED) {
-            model = Floats.bytes(end.model());
-            endScripts(END + " " + modelRound);
+            endScripts(END + " " + modelRound + " " + held);
         } else if (end.outcome() == Report.Outcome.FAILED) {
             saveNewestModel(0);
         } else {
@@ -153,12 +170,29 @@ public final class LoopHub implements Node {
             endScripts(ABORT);
             return;
         }
-        calls.call(worker, EXPORT + " " + modelRound, Lines.NO_BYTES).thenAccept(bytes -> {
-            if (bytes == null) {
+        calls.call(worker, EXPORT + " " + modelRound + " " + rounds, Lines.NO_BYTES)
+                .thenAccept(bytes -> {
+                    if (bytes == null) {
+                        saveNewestModel(worker + 1);
+                    } else {
+                        ByteBuffer offer = ByteBuffer.wrap(bytes);
+                        fetch(worker, offer.getLong(), 0, offer.getInt(), OpenFile.temporary());
+                    }
+                });
+    }
+
+    private void fetch(int worker, long round, int index, int count, Chunks.Spool file) {
+        if (index == count) {
+            host.report(new Report.ModelFile(round, file.chunks()));
+            endScripts(ABORT);
+            return;
+        }
+        calls.call(worker, CHUNK + " " + index, Lines.NO_BYTES).thenAccept(chunk -> {
+            if (chunk == null) {
                 saveNewestModel(worker + 1);
             } else {
-                host.report(LoopNode.modelFile(bytes));
-                endScripts(ABORT);
+                file.append(chunk);
+                fetch(worker, round, index + 1, count, file);
             }
         });
     }
@@ -173,10 +207,7 @@ public final class LoopHub implements Node {
                 conclude(worker, endings.get(worker).join(), errors);
             }
             boolean failed = end.outcome() == Report.Outcome.STOPPED && !errors.isEmpty();
-            host.report(
-                    failed
-                            ? new Report.Finished(Report.Outcome.FAILED, errors.get(0), end.model(), end.absent())
-                            : end);
+            host.report(failed ? end.failed(errors.get(0)) : end);
         });
     }
 
@@ -213,7 +244,8 @@ public final class LoopHub implements Node {
 
     @Override
     public void recall(List<Row> rows) {
-        modelRound = rows.isEmpty() ? 0 : rows.get(rows.size() - 1).round();
+        rounds = rows.isEmpty() ? 0 : rows.get(rows.size() - 1).round();
+        modelRound = everyModel ? rounds : 0;
         hub.recall(rows);
     }
 
@@ -223,40 +255,21 @@ public final class LoopHub implements Node {
     }
 
     /** The host's outbox, whose reports this hub sees first. */
-    private final Outbox watched = new Outbox() {
+    private final Outbox watched = new ForwardingOutbox() {
+        @Override
+        protected Outbox host() {
+            return host;
+        }
+
         @Override
         public void send(int to, Message message) {
+            held = message instanceof Message.Look look ? look.x().length == 0 : held;
             host.send(to, message);
-        }
-
-        @Override
-        public void persist(Durable part) {
-            host.persist(part);
-        }
-
-        @Override
-        public void wakeAfter(long nanos, Timer timer) {
-            host.wakeAfter(nanos, timer);
-        }
-
-        @Override
-        public void wakeOnNews(News of, Timer timer) {
-            host.wakeOnNews(of, timer);
         }
 
         @Override
         public void report(Report report) {
             hears(report);
-        }
-
-        @Override
-        public long nanos() {
-            return host.nanos();
-        }
-
-        @Override
-        public long wireBytes() {
-            return host.wireBytes();
         }
     };
 }

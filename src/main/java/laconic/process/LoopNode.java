@@ -3,12 +3,13 @@ package laconic.process;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import laconic.coding.Chunks;
 import laconic.coding.DecodeException;
 import laconic.coding.Saved;
+import laconic.math.Ranges;
 import laconic.node.Message;
 import laconic.node.News;
 import laconic.node.Node;
@@ -42,6 +43,7 @@ public final class LoopNode implements Node {
 
     private Loop loop;
     private boolean refused;
+    private volatile Chunks exported;
 
     public LoopNode(Node node, ModelProcesses processes, int worker, Plan plan, Terms terms) {
         this.node = node;
@@ -56,17 +58,40 @@ public final class LoopNode implements Node {
         String[] words = topic.split(" ");
         return switch (words[0]) {
             case LoopHub.END ->
-                calls.call(plan.hub(), LoopHub.MODEL, Lines.NO_BYTES)
-                        .thenCompose(model -> awaited(
-                                model == null
+                finalModel(Long.parseLong(words[1]), Boolean.parseBoolean(words[2]))
+                        .thenCompose(x -> awaited(
+                                x == null
                                         ? loop.abort("the final model did not arrive")
-                                        : loop.end(Floats.of(model), Long.parseLong(words[1]), terms.keepsEnd)))
+                                        : loop.end(x, Long.parseLong(words[1]), terms.keepsEnd)))
                         .thenApply(Ending::bytes);
             case LoopHub.ABORT -> awaited(loop.abort("")).thenApply(Ending::bytes);
             case LoopHub.EXPORT ->
-                awaited(loop.newestModel(Long.parseLong(words[1]))).thenApply(LoopNode::bytes);
+                awaited(newestModel(Long.parseLong(words[1]), Long.parseLong(words[2])))
+                        .thenApply(this::offer);
+            case LoopHub.CHUNK ->
+                CompletableFuture.completedFuture(
+                        exported == null
+                                ? null
+                                : exported.all().get(Integer.parseInt(words[1])).bytes());
             default -> loop.answer(topic, argument);
         };
+    }
+
+    /**
+     * The run's model, from this worker's replica or from the hub; null if it does not arrive.
+     *
+     * @param held whether the model file was made from a replica
+     */
+    private CompletableFuture<Point> finalModel(long rounds, boolean held) {
+        Ranges replica = held ? node.heldModel(rounds) : null;
+        return processes
+                .start(worker)
+                .thenCompose(started -> replica != null
+                        ? CompletableFuture.completedFuture(processes.runStart().plus(replica))
+                        : loop.fetch(which -> calls.call(plan.hub(), LoopHub.MODEL + " " + which, Lines.NO_BYTES))
+                                .thenApply(z ->
+                                        z == null ? null : processes.runStart().plus(z)))
+                .exceptionally(e -> null);
     }
 
     private <T> CompletableFuture<T> awaited(CompletableFuture<T> result) {
@@ -74,19 +99,24 @@ public final class LoopNode implements Node {
         return result;
     }
 
-    private static byte[] bytes(Report.ModelFile model) {
-        return model == null
-                ? null
-                : ByteBuffer.allocate(Long.BYTES + model.file().length)
-                        .putLong(model.round())
-                        .put(model.file())
-                        .array();
+    /** A file of this worker's newest model, if that is later than a round. The replica has it if the hub's last round has arrived. */
+    private CompletableFuture<Report.ModelFile> newestModel(long after, long rounds) {
+        Ranges replica = rounds > after && loop.hasTrained() ? node.heldModel(rounds) : null;
+        return replica == null || replica.length() == 0
+                ? loop.newestModel(after)
+                : loop.export(rounds, processes.runStart().plus(replica));
     }
 
     /** The result of {@link LoopHub#EXPORT}. */
-    static Report.ModelFile modelFile(byte[] bytes) {
-        return new Report.ModelFile(
-                ByteBuffer.wrap(bytes).getLong(), Arrays.copyOfRange(bytes, Long.BYTES, bytes.length));
+    private byte[] offer(Report.ModelFile model) {
+        if (model == null) {
+            return null;
+        }
+        exported = model.content();
+        return ByteBuffer.allocate(Long.BYTES + Integer.BYTES)
+                .putLong(model.round())
+                .putInt(exported.all().size())
+                .array();
     }
 
     @Override

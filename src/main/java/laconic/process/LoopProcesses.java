@@ -44,7 +44,7 @@ final class LoopProcesses implements ModelProcesses.Kind {
         for (int worker : workers) {
             Place place = new Place(workers.headSet(worker).size(), workers.size());
             ModelProcess process = worker == firstWorker ? first : crew.loop(worker, place, model);
-            loops.put(worker, new Loop(worker, crew.setup().workers(), process, model, loops::get));
+            loops.put(worker, new Loop(worker, crew.setup(), process, model.dimension(), loops::get));
         }
         forwarder.scheduleWithFixedDelay(
                 () -> loops.values().forEach(Loop::forward), FORWARD_MILLIS, FORWARD_MILLIS, TimeUnit.MILLISECONDS);
@@ -66,7 +66,7 @@ final class LoopProcesses implements ModelProcesses.Kind {
 
     @Override
     public CompletableFuture<Map<String, Double>> ask(
-            int worker, Question question, float[] x, float[] state, float[] into) {
+            int worker, Question question, Point x, float[] state, float[] into) {
         return loop(worker).ask(question, x, state, into);
     }
 
@@ -87,12 +87,10 @@ final class LoopProcesses implements ModelProcesses.Kind {
 
     /** A script that the hub has not ended is interrupted. A hub of release 467f363 ends none, so there each gets the last model. */
     @Override
-    public void close(float[] last) {
+    public void close(Point last) {
         forwarder.shutdown();
         CompletableFuture<?>[] closed = loops.values().stream()
-                .map(loop -> (loop.hasNode() || last == null && !loop.hasTrained()
-                                ? CompletableFuture.<Void>completedFuture(null)
-                                : loop.process().release(last, Lines.NO_BYTES))
+                .map(loop -> (loop.hasNode() ? CompletableFuture.<Void>completedFuture(null) : loop.release(last))
                         .handleAsync((done, e) -> loop.abort("").join(), THREADS))
                 .toArray(CompletableFuture[]::new);
         CompletableFuture.allOf(closed).join();

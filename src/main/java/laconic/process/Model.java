@@ -3,8 +3,6 @@ package laconic.process;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
-import laconic.math.Kernels;
-import laconic.math.Pieces;
 import laconic.objective.Layer;
 
 /**
@@ -16,7 +14,7 @@ import laconic.objective.Layer;
  * @param state how many numbers besides x a worker's step needs from its last one
  * @param digest equal where members have the same layers, shares and, by a few rows, data
  * @param software what computes, with its version
- * @param start x^0
+ * @param start x⁰; null but for the first process of a JVM
  * @param loop whether the script has a training loop of its own: then its answers depend on its past, and it evaluates the model itself
  * @param ends whether that loop is over by itself, as after some epochs
  * @param memory that the process takes, in bytes; 0 where it does not say
@@ -28,10 +26,13 @@ public record Model(
         int state,
         String digest,
         String software,
-        float[] start,
+        StoredVector start,
         boolean loop,
         boolean ends,
         long memory) {
+
+    /** What an array can hold. */
+    static final int DIMENSION_MAX = Integer.MAX_VALUE - Transfer.BLOCK * 2;
 
     /** Whether another process may take this one's place. */
     boolean isLike(Model other) {
@@ -40,22 +41,8 @@ public record Model(
 
     /** The number of coordinates d of x. */
     public int dimension() {
-        return start.length;
-    }
-
-    /** Writes x⁰ + z to {@code x}, as the process gets it. */
-    float[] at(double[] z, float[] x) {
-        Pieces.each(x.length, (from, to) -> Kernels.of(x.length).narrow(start, z, x, from, to));
-        return x;
-    }
-
-    /** x⁰ + z. */
-    float[] at(float[] z) {
-        double[] wide = new double[z.length];
-        for (int j = 0; j < z.length; j++) {
-            wide[j] = z[j];
-        }
-        return at(wide, new float[z.length]);
+        Layer last = layers.get(layers.size() - 1);
+        return last.offset() + last.size();
     }
 
     /** The first layer in which another process's model differs, in words; null where all are the same. */
@@ -76,7 +63,7 @@ public record Model(
     }
 
     /** What a process answered to its first question. */
-    static Model of(JsonNode begun, SharedVectors vectors) {
+    static Model of(JsonNode begun, StoredVector start) {
         List<Layer> layers = new ArrayList<>();
         int offset = 0;
         for (JsonNode layer : begun.get("layers")) {
@@ -98,7 +85,7 @@ public record Model(
                 begun.get("state").intValue(),
                 begun.get("digest").textValue(),
                 begun.get("software").textValue(),
-                vectors.start(),
+                start,
                 begun.path("loop").asBoolean(),
                 begun.path("ends").asBoolean(),
                 begun.path("memory").asLong());

@@ -15,10 +15,14 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentSkipListMap;
+import laconic.coding.Chunks;
+import laconic.math.Ranges;
 import laconic.node.Column;
 import laconic.node.Evaluator;
 import laconic.node.Looks;
 import laconic.node.Message;
+import laconic.store.OpenFile;
+import laconic.store.TemporaryFolder;
 
 /** What the hub wants to know of a model in a process, and only that process can say. */
 public final class ModelLooks {
@@ -33,21 +37,24 @@ public final class ModelLooks {
     private final Model model;
     private final int rows;
     private final boolean peers;
+    private final boolean attaches;
     private final Map<Integer, Newest> newest = new ConcurrentSkipListMap<>();
 
     /** The last answer to a worker: where it was asked, what it left as state, and what was measured. */
-    private record Newest(float[] x, float[] state, Map<String, Double> measured) {}
+    private record Newest(Point x, float[] state, Map<String, Double> measured) {}
 
     /**
      * @param processes of which the first has begun
      * @param rows of the training and of the test set that a look takes at most
      * @param peers whether each of its workers has a model of its own, which is measured, too
+     * @param attaches whether each answer takes the model's file along
      */
-    public ModelLooks(ModelProcesses processes, int rows, boolean peers) {
+    public ModelLooks(ModelProcesses processes, int rows, boolean peers, boolean attaches) {
         this.processes = processes;
         model = processes.begun().join();
         this.rows = rows;
         this.peers = peers;
+        this.attaches = attaches;
     }
 
     /** Whether it keeps the points at which workers ask. */
@@ -56,47 +63,76 @@ public final class ModelLooks {
     }
 
     /** A worker has had an answer. */
-    void answered(int worker, float[] x, float[] state, Map<String, Double> measured) {
-        newest.put(worker, peers ? new Newest(x, state, measured) : new Newest(NONE, NONE, measured));
+    void answered(int worker, Point x, float[] state, Map<String, Double> measured) {
+        newest.put(worker, peers ? new Newest(x, state, measured) : new Newest(null, NONE, measured));
     }
 
     /** Begins with the answer to a look, which concerns x and the state of a worker's; its process answers. */
-    Looks.Pending at(int worker, Message.Look look, float[] state) {
+    Looks.Pending at(int worker, Message.Look look, Ranges held, float[] state) {
         long round = look.round() < 0 ? ~look.round() : look.round();
-        CompletableFuture<Message> answer = processes
+        CompletableFuture<Asker> asker = processes
                 .start(worker)
                 .thenCompose(started -> processes.buffers(worker, round))
-                .thenCompose(buffers -> sight(worker, look, state, buffers))
-                .exceptionally(e -> new Message.Unseen(look.round(), cause(e).getMessage()));
-        return new Looks.Pending() {
-            @Override
-            public Message answer() {
-                return answer.getNow(null);
-            }
+                .thenApply(buffers -> {
+                    StoredVector start = processes.runStart();
+                    Point x = held == null ? start.plus(Point.of(look.x())) : start.plus(held);
+                    processes.sees(x);
+                    return question ->
+                            processes.ask(worker, new Question.WithBuffers(question, buffers), x, state, NONE);
+                });
+        return new Answer(look.round(), asker.thenCompose(each -> sight(look.round(), each))) {
+            private CompletableFuture<Chunks> file;
 
             @Override
-            public void onNews(Runnable news) {
-                answer.thenRun(news);
-            }
-
-            @Override
-            public void await() {
-                answer.join();
+            public Looks.Pending chunk(int index) {
+                file = file == null ? asker.thenCompose(each -> exported(processes.range(), each)) : file;
+                return new Answer(
+                        look.round(),
+                        file.thenApply(chunks -> new Message.FileChunk(
+                                look.round(),
+                                index,
+                                chunks.all().size(),
+                                chunks.all().get(index))));
             }
         };
     }
 
-    private CompletableFuture<Message> sight(int worker, Message.Look look, float[] state, byte[] buffers) {
-        float[] x = model.at(look.x());
-        processes.sees(x);
-        Asker asker = question -> processes.ask(worker, new Question.WithBuffers(question, buffers), x, state, NONE);
+    /** A message for the hub, or why there is none. */
+    private static class Answer implements Looks.Pending {
+
+        private final CompletableFuture<Message> answer;
+
+        Answer(long round, CompletableFuture<Message> message) {
+            answer = message.exceptionally(e -> new Message.Unseen(round, cause(e).getMessage()));
+        }
+
+        @Override
+        public Message answer() {
+            return answer.getNow(null);
+        }
+
+        @Override
+        public void onNews(Runnable news) {
+            answer.thenRun(news);
+        }
+
+        @Override
+        public void await() {
+            answer.join();
+        }
+    }
+
+    private CompletableFuture<Message> sight(long round, Asker asker) {
         CompletableFuture<Map<String, Double>> train = asker.ask(look(Question.Look.Part.TRAIN));
         CompletableFuture<Map<String, Double>> test =
                 model.test() == 0 ? train : asker.ask(look(Question.Look.Part.TEST));
         CompletableFuture<Map<String, Double>> own = ofPeers();
+        CompletableFuture<byte[]> file = attaches
+                ? exported(processes.range(), asker).thenApply(Chunks::toBytes)
+                : CompletableFuture.completedFuture(Lines.NO_BYTES);
         return CompletableFuture.allOf(train, test, own)
                 .thenApply(done -> evaluation(train.join(), test.join(), own.join()))
-                .thenCombine(exported(asker), (at, file) -> new Message.Sight(look.round(), at, file));
+                .thenCombine(file, (at, bytes) -> new Message.Sight(round, at, bytes));
     }
 
     /** Asks a process about one model. */
@@ -188,16 +224,17 @@ public final class ModelLooks {
         return values.stream().reduce(0.0, Double::sum) / values.size();
     }
 
-    /** The model as a file for its users. */
-    static CompletableFuture<byte[]> exported(Asker asker) {
+    /** The model as a file for its users, in chunks as long as a range. */
+    static CompletableFuture<Chunks> exported(int range, Asker asker) {
         try {
-            Path file = Files.createTempFile("laconic-", ".safetensors");
+            Path file = Files.createTempFile(TemporaryFolder.onDisk(), "model-", ".safetensors");
             return asker.ask(new Question.Export(file)).handle((measured, e) -> {
                 try {
                     if (e != null) {
                         throw new CompletionException(cause(e));
                     }
-                    return Files.readAllBytes(file);
+                    Chunks chunks = OpenFile.of(file).chunks(Float.BYTES * range);
+                    return chunks.all().size() == 1 ? Chunks.of(chunks.arrays()) : chunks;
                 } catch (IOException disk) {
                     throw new UncheckedIOException("the model file cannot be read: " + disk, disk);
                 } finally {

@@ -2,6 +2,7 @@ package laconic.process;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -49,7 +50,7 @@ public final class ModelProcess implements AutoCloseable {
     private int threads;
     private volatile boolean returning;
     private volatile LoopNode.Terms terms;
-    private volatile boolean keepsOutput;
+
     private volatile CompletableFuture<Void> closed;
 
     /**
@@ -94,12 +95,11 @@ public final class ModelProcess implements AutoCloseable {
     /**
      * Asks about the model at x. None of the arrays may be touched until the answer is there.
      *
-     * @param x of length d
      * @param state what the worker's last answer left there, zeros at first; overwritten where there is an answer
      * @param into the answer, of length d; empty for questions that only measure, which leave the state as it is
      * @return what the process measured, by name: {@code loss}, {@code rows}, {@code accuracy}, …
      */
-    public CompletableFuture<Map<String, Double>> ask(Question question, float[] x, float[] state, float[] into) {
+    public CompletableFuture<Map<String, Double>> ask(Question question, Point x, float[] state, float[] into) {
         try {
             return CompletableFuture.supplyAsync(() -> answer(question, x, state, into), thread);
         } catch (RejectedExecutionException e) {
@@ -182,10 +182,10 @@ public final class ModelProcess implements AutoCloseable {
         return origin.storesOutput();
     }
 
-    /** The file of the output, which from now on is not deleted. */
-    Path keepOutput() {
-        keepsOutput = true;
-        return origin.outputFile();
+    /** Gives the output a second name outside this JVM's temporary folder, under which it stays. */
+    Path keepOutput() throws IOException {
+        Path file = origin.outputFile();
+        return Files.createLink(file.getParent().resolveSibling("laconic-" + file.getFileName()), file);
     }
 
     void closeOutput() {
@@ -211,9 +211,9 @@ public final class ModelProcess implements AutoCloseable {
     /**
      * Tells a loop that the run is over, and waits for the script to end.
      *
-     * @param x the run's model; null for the one that it was asked about last
+     * @param x the run's model
      */
-    CompletableFuture<Void> release(float[] x, byte[] buffers) {
+    CompletableFuture<Void> release(Point x, byte[] buffers) {
         return withSession(open -> {
             if (!errors.isFailing()) {
                 open.release(x, buffers);
@@ -232,7 +232,7 @@ public final class ModelProcess implements AutoCloseable {
 
     private Model begin(Model expected) {
         try {
-            Model model = open();
+            Model model = open(expected == null);
             String difference = expected == null ? null : expected.difference(model);
             if (difference != null) {
                 hangUp(false);
@@ -250,11 +250,13 @@ public final class ModelProcess implements AutoCloseable {
         }
     }
 
-    private Model open() {
+    private Model open(boolean first) {
         for (int attempt = 0; true; attempt++) {
             try {
-                session = Session.open(origin, setup, patience, requests);
+                session = Session.open(origin, setup, patience, requests, first);
                 return session.model();
+            } catch (UncheckedIOException e) {
+                throw new ProcessException(e.getCause().getMessage(), List.of());
             } catch (IOException | GoneException e) {
                 if (attempt == RESTARTS || !origin.killed()) {
                     throw new ProcessException(e.getMessage(), origin.output());
@@ -266,11 +268,11 @@ public final class ModelProcess implements AutoCloseable {
         }
     }
 
-    private Map<String, Double> answer(Question question, float[] x, float[] state, float[] into) {
+    private Map<String, Double> answer(Question question, Point x, float[] state, float[] into) {
         Model model = begun.join();
         int d = model.dimension();
-        if (x.length != d || state.length != model.state() || into.length != d && into.length > 0) {
-            throw new IllegalArgumentException("vectors of " + x.length + ", " + state.length + " and " + into.length
+        if (state.length != model.state() || into.length != d && into.length > 0) {
+            throw new IllegalArgumentException("vectors of " + state.length + " and " + into.length
                     + " numbers for a model of " + d + " with a state of " + model.state());
         }
         Question.Steps steps = model.loop() && question instanceof Question.Steps ofLoop ? ofLoop : null;
@@ -292,7 +294,7 @@ public final class ModelProcess implements AutoCloseable {
     }
 
     private Map<String, Double> retried(
-            Question question, boolean trains, Model model, float[] x, float[] state, float[] into) {
+            Question question, boolean trains, Model model, Point x, float[] state, float[] into) {
         String why = "";
         for (int attempt = 0; attempt <= RESTARTS; attempt++) {
             if (trains && errors.exitedEarly()) {
@@ -339,7 +341,7 @@ public final class ModelProcess implements AutoCloseable {
     }
 
     private Session reopen(Model before) throws IOException, GoneException {
-        Session again = Session.open(origin, setup, patience, requests);
+        Session again = Session.open(origin, setup, patience, requests, false);
         if (threads > 0) {
             again.share(threads);
         }
@@ -365,9 +367,7 @@ public final class ModelProcess implements AutoCloseable {
 
     private void discard() {
         patience.close();
-        if (!keepsOutput) {
-            origin.discard();
-        }
+        origin.discard();
     }
 
     /** Ends the process, and fails what waits for an answer. When this returns the process has ended. */

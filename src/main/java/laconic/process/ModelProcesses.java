@@ -20,8 +20,8 @@ public final class ModelProcesses implements AutoCloseable {
     interface Kind {
 
         /** As {@link ModelProcess#ask}, of the process that answers for a worker. */
-        CompletableFuture<Map<String, Double>> ask(
-                int worker, Question question, float[] x, float[] state, float[] into) throws IOException;
+        CompletableFuture<Map<String, Double>> ask(int worker, Question question, Point x, float[] state, float[] into)
+                throws IOException;
 
         /** The workers' {@link BufferMean} after so many rounds. A served model has none. */
         default CompletableFuture<byte[]> buffers(int worker, long round) {
@@ -37,7 +37,7 @@ public final class ModelProcesses implements AutoCloseable {
         void rest();
 
         /** @param last the run's model; null where this JVM has not seen it */
-        void close(float[] last);
+        void close(Point last);
     }
 
     private final Crew crew;
@@ -45,9 +45,11 @@ public final class ModelProcesses implements AutoCloseable {
     private final ModelProcess first;
     private final TreeSet<Integer> workers = new TreeSet<>();
     private volatile Kind kind;
-    private volatile float[] last;
+    private volatile Point last;
     /** Whether a vector is the run's start; null while the first process's is. */
-    private Predicate<float[]> isStart;
+    private Predicate<StoredVector> isStart;
+
+    private volatile StoredVector runStart;
 
     private CompletableFuture<Void> start;
     private boolean failedStart;
@@ -82,7 +84,7 @@ public final class ModelProcesses implements AutoCloseable {
 
     /** As {@link ModelProcess#ask}, of the process that answers for a worker. */
     synchronized CompletableFuture<Map<String, Double>> ask(
-            int worker, Question question, float[] x, float[] state, float[] into) {
+            int worker, Question question, Point x, float[] state, float[] into) {
         try {
             return kind().ask(worker, question, x, state, into);
         } catch (IOException e) {
@@ -110,7 +112,7 @@ public final class ModelProcesses implements AutoCloseable {
                     ? new LoopProcesses(crew, first, workers)
                     : new ServingProcesses(crew, first, crew.room(model, workers.size(), most));
             if (isStart == null) {
-                hasStart();
+                hasStart(model.start());
             }
         }
         return kind;
@@ -135,7 +137,7 @@ public final class ModelProcesses implements AutoCloseable {
     }
 
     /** The training loop of this machine has drawn another start than the run's, which is to be copied from another worker. */
-    public synchronized void lacksStart(Predicate<float[]> isRunsStart) {
+    public synchronized void lacksStart(Predicate<StoredVector> isRunsStart) {
         isStart = isRunsStart;
     }
 
@@ -151,21 +153,29 @@ public final class ModelProcesses implements AutoCloseable {
         return start;
     }
 
-    private void takeStart(byte[] bytes) {
-        float[] own = first.begun().join().start();
-        float[] copy = bytes == null ? null : Floats.of(bytes);
-        if (copy == null || copy.length != own.length || !isStart.test(copy)) {
+    private void takeStart(StoredVector copy) {
+        if (copy == null || !isStart.test(copy)) {
             throw new ProcessException(
                     "the script builds another model than the run began with, and no worker has that one: seed what draws it",
                     List.of());
         }
-        System.arraycopy(copy, 0, own, 0, own.length);
-        hasStart();
+        hasStart(copy);
     }
 
-    private void hasStart() {
+    /** The run's x⁰, once {@link #start} has completed. */
+    StoredVector runStart() {
+        return runStart == null ? first.begun().join().start() : runStart;
+    }
+
+    /** Coordinates that are copied, stored or sent at a time. */
+    int range() {
+        return crew.setup().range();
+    }
+
+    private void hasStart(StoredVector known) {
+        runStart = known;
         if (kind instanceof LoopProcesses all) {
-            all.loops().forEach(Loop::hasStart);
+            all.loops().forEach(loop -> loop.hasStart(known));
         }
     }
 
@@ -182,15 +192,20 @@ public final class ModelProcesses implements AutoCloseable {
     }
 
     /** The run's model is this one now. */
-    void sees(float[] x) {
+    void sees(Point x) {
         last = x;
+    }
+
+    /** How many processes answer for so many workers of this JVM, at most. */
+    public int count(int here) {
+        Model model = first.begun().join();
+        return model.loop() ? here : crew.room(model, here, most);
     }
 
     /** What they take of the machine where all workers are in this JVM, as a sentence for people. */
     public String about() {
         Model model = first.begun().join();
-        int all = crew.setup().workers();
-        int count = model.loop() ? all : crew.room(model, all, most);
+        int count = count(crew.setup().workers());
         return count + (count == 1 ? " process" : " processes")
                 + (model.memory() == 0 ? "" : " of " + (model.memory() >> 20) + " MB")
                 + (model.loop() ? ", one for each worker" : count == 1 ? "" : " at most")

@@ -9,7 +9,7 @@ import java.util.List;
 interface Origin {
 
     /** A folder in which this end and the process may share files. */
-    Path folder();
+    Path folder() throws IOException;
 
     /**
      * A channel to a new process.

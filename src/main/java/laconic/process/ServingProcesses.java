@@ -41,7 +41,7 @@ final class ServingProcesses implements ModelProcesses.Kind {
 
     @Override
     public synchronized CompletableFuture<Map<String, Double>> ask(
-            int worker, Question question, float[] x, float[] state, float[] into) throws IOException {
+            int worker, Question question, Point x, float[] state, float[] into) throws IOException {
         return leastBusy().ask(question, x, state, into);
     }
 
@@ -84,7 +84,7 @@ final class ServingProcesses implements ModelProcesses.Kind {
     }
 
     @Override
-    public synchronized void close(float[] last) {
+    public synchronized void close(Point last) {
         if (coming != null) {
             coming.close();
         }

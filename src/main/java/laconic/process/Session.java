@@ -3,6 +3,7 @@ package laconic.process;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -10,41 +11,46 @@ import java.util.Locale;
 import java.util.Map;
 
 /** What one process and this end have in common, from its first answer to the end of the channel. */
-record Session(Origin origin, Lines lines, SharedVectors vectors, Model model) {
+final class Session {
 
     /** The only measurement of a loop that takes no further part. No column can have this name. */
     static final String LEFT = "(left)";
 
     private static final int PROTOCOL = 1;
+    private static final float[] NONE = {};
 
-    /** Has a new process begin. Where that fails, none is left. */
-    static Session open(Origin origin, Setup setup, Patience patience, Lines.Listener listener)
+    private final Origin origin;
+    private final Lines lines;
+    private SharedMemory memory;
+    private Transfer transfer;
+    private Model model;
+
+    private Session(Origin origin, SocketChannel channel, Patience patience, Lines.Listener listener)
+            throws IOException {
+        this.origin = origin;
+        lines = new Lines(
+                channel,
+                origin,
+                patience,
+                (line, same) -> line.fields().has("copy") ? transfer.hears(line.fields()) : listener.hears(line, same));
+    }
+
+    /**
+     * Has a new process begin. Where that fails, none is left.
+     *
+     * @param first whether its model's start is needed
+     */
+    static Session open(Origin origin, Setup setup, Patience patience, Lines.Listener listener, boolean first)
             throws IOException, GoneException {
         Path own = Files.createTempDirectory(origin.folder(), "laconic-");
         Path file = own.resolve("vectors");
         try {
-            Lines lines = new Lines(origin.connect(own, patience), origin, patience, listener);
+            Session session = new Session(origin, origin.connect(own, patience), patience, listener);
             try {
-                Map<String, Object> begin = new LinkedHashMap<>();
-                begin.put("do", "begin");
-                begin.put("protocol", PROTOCOL);
-                begin.put("seed", setup.seed());
-                begin.put("workers", setup.workers());
-                begin.put("split", setup.split().name().toLowerCase(Locale.ROOT).replace('_', '-'));
-                begin.put("steps", setup.steps());
-                begin.put("vectors", file.toString());
-                if (setup.alpha()
-                        != null) { // An earlier package, in a process that was there already, does not know it.
-                    begin.put("alpha", setup.alpha());
-                }
-                JsonNode begun = lines.ask(begin, Lines.NO_BYTES).fields();
-                SharedVectors vectors = SharedVectors.open(
-                        file,
-                        begun.get("dimension").longValue(),
-                        begun.get("state").longValue());
-                return new Session(origin, lines, vectors, Model.of(begun, vectors));
+                session.begin(setup, file, first);
+                return session;
             } catch (IOException | GoneException | RuntimeException e) {
-                lines.close();
+                session.lines.close();
                 throw e;
             }
         } catch (IOException | GoneException | RuntimeException e) {
@@ -56,21 +62,57 @@ record Session(Origin origin, Lines lines, SharedVectors vectors, Model model) {
         }
     }
 
+    private void begin(Setup setup, Path file, boolean first) throws IOException, GoneException {
+        Map<String, Object> begin = new LinkedHashMap<>();
+        begin.put("do", "begin");
+        begin.put("protocol", PROTOCOL);
+        begin.put("seed", setup.seed());
+        begin.put("workers", setup.workers());
+        begin.put("split", setup.split().name().toLowerCase(Locale.ROOT).replace('_', '-'));
+        begin.put("steps", setup.steps());
+        begin.put("vectors", file.toString());
+        if (setup.alpha() != null) { // An earlier package, in a process that was there already, does not know it.
+            begin.put("alpha", setup.alpha());
+        }
+        JsonNode begun = ask(begin, Lines.NO_BYTES);
+        long dimension = begun.get("dimension").longValue();
+        long state = begun.get("state").longValue();
+        if (Math.max(dimension, state) > Model.DIMENSION_MAX) {
+            throw new IOException("the model has " + dimension + " parameters and a state of " + state
+                    + " numbers: at most " + Model.DIMENSION_MAX + " are possible");
+        }
+        int range = begun.path("range").intValue();
+        memory = new SharedMemory(file, range > 0 ? 2L * range : 2 * dimension + state);
+        transfer = range > 0
+                ? new Transfer.ByRanges(memory, (int) dimension, range)
+                : new Transfer.Whole(memory, (int) dimension, setup.range());
+        model = Model.of(begun, first ? transfer.start(this) : null);
+    }
+
+    Lines lines() {
+        return lines;
+    }
+
+    Model model() {
+        return model;
+    }
+
+    JsonNode ask(Map<String, Object> question, byte[] bytes) throws GoneException {
+        return lines.ask(question, bytes).fields();
+    }
+
     /**
      * As {@link ModelProcess#ask}.
      *
      * @param further fields of the question
      */
-    Map<String, Double> ask(Question question, Map<String, Object> further, float[] x, float[] state, float[] into)
+    Map<String, Double> ask(Question question, Map<String, Object> further, Point x, float[] state, float[] into)
             throws GoneException {
-        vectors.write(x, state);
+        transfer.offer(x, state, into);
         Map<String, Object> fields = new LinkedHashMap<>(question.fields());
         fields.putAll(further);
-        JsonNode answer = lines.ask(fields, question.bytes()).fields();
-        if (into.length > 0) {
-            vectors.readAnswer(into);
-            vectors.readState(state);
-        }
+        JsonNode answer = ask(fields, question.bytes());
+        transfer.collect(state, into);
         if (answer.path("left").isInt()) {
             return Map.of(LEFT, 1.0);
         }
@@ -82,33 +124,27 @@ record Session(Origin origin, Lines lines, SharedVectors vectors, Model model) {
 
     /** Has a loop save what it needs from its past, beside a checkpoint of the run. */
     void keep() throws GoneException {
-        lines.ask(Map.of("do", "keep"), Lines.NO_BYTES);
+        ask(Map.of("do", "keep"), Lines.NO_BYTES);
     }
 
     /** Has the process compute with so many threads at most. */
     void share(int threads) throws GoneException {
-        lines.ask(Map.of("do", "share", "threads", threads), Lines.NO_BYTES);
+        ask(Map.of("do", "share", "threads", threads), Lines.NO_BYTES);
     }
 
-    /**
-     * Tells a loop that the run is over, and waits until its script has ended.
-     *
-     * @param x the run's model; null where the process was asked about it last
-     */
-    void release(float[] x, byte[] buffers) throws GoneException {
-        if (x != null) {
-            vectors.write(x, new float[0]);
-        }
-        lines.ask(Map.of("do", "end"), buffers);
+    /** Tells a loop that the run is over with this model, and waits until its script has ended. */
+    void release(Point x, byte[] buffers) throws GoneException {
+        transfer.offer(x, NONE, NONE);
+        ask(Map.of("do", "end"), buffers);
         origin.awaitEnd();
     }
 
     /** Hangs up, and sees to it that the process ends. */
     void close(boolean atOnce) {
-        try (vectors) {
+        try (SharedMemory mapped = memory) {
             lines.close();
             if (origin.end(atOnce)) {
-                vectors.free();
+                mapped.free();
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -7,8 +7,16 @@ package laconic.process;
  * @param workers n, which share the training set
  * @param alpha the concentration of {@link Split#DIRICHLET}; null for other splits
  * @param steps whether {@link Question.Steps} will be asked, for which the script must have an optimiser
+ * @param range coordinates that are copied, stored or sent at a time
  */
-public record Setup(long seed, int workers, Split split, Double alpha, boolean steps) {
+public record Setup(long seed, int workers, Split split, Double alpha, boolean steps, int range) {
+
+    /** A little below 2^20: the arrays of a range then fill whole regions of the heap. */
+    public static final int RANGE = 1_048_000;
+
+    public Setup(long seed, int workers, Split split, Double alpha, boolean steps) {
+        this(seed, workers, split, alpha, steps, RANGE);
+    }
 
     public Setup(long seed, int workers, Split split, boolean steps) {
         this(seed, workers, split, null, steps);

@@ -13,14 +13,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import laconic.store.TemporaryFolder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Processes that run a script, one after the other. */
 final class Started implements Origin {
 
-    private static final Path MEMORY = Path.of("/dev/shm");
-    private static final long ROOM = 1L << 30;
     private static final int LINES = 10;
     private static final int LINES_BYTES = 1 << 13;
     private static final long FAREWELL_SECONDS = 10;
@@ -40,20 +39,14 @@ final class Started implements Origin {
 
     Started(Script script) throws IOException {
         this.script = script;
-        output = script.output() == null ? Files.createTempFile("laconic-", ".txt") : script.output();
+        output = script.output() == null
+                ? Files.createTempFile(TemporaryFolder.onDisk(), "output-", ".txt")
+                : script.output();
     }
 
-    /** In memory where there is room; a container often has 64 MB, which a model fills. */
     @Override
-    public Path folder() {
-        try {
-            if (Files.isWritable(MEMORY) && Files.getFileStore(MEMORY).getUsableSpace() >= ROOM) {
-                return MEMORY;
-            }
-        } catch (IOException e) {
-            // Then it is not for us.
-        }
-        return Path.of(System.getProperty("java.io.tmpdir"));
+    public Path folder() throws IOException {
+        return TemporaryFolder.inMemory();
     }
 
     @Override

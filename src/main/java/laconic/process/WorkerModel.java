@@ -1,16 +1,22 @@
 package laconic.process;
 
+import java.lang.invoke.VarHandle;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 import laconic.coding.DecodeException;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 import laconic.compress.NonFiniteException;
 import laconic.math.Kernels;
+import laconic.math.Pieces;
+import laconic.math.Ranges;
 import laconic.math.Seen;
+import laconic.method.Oracle;
 import laconic.node.DeclinedException;
 import laconic.node.Gradients;
 import laconic.node.Looks;
@@ -49,10 +55,37 @@ public final class WorkerModel implements Gradients, Looks {
     /** What was asked in this step, and the answer when it is there. */
     private record Answer(
             Question question,
-            float[] x,
+            Asked x,
             float[] gradient,
             float[] state,
             CompletableFuture<Map<String, Double>> there) {}
+
+    /** The point of a question. Another thread may {@link #copy} it while the worker overwrites it. */
+    private static final class Asked implements Point {
+
+        private final Point point;
+        /** The array that it reads; null where it reads the worker's replica. */
+        private final float[] array;
+
+        private volatile boolean overwritten;
+
+        Asked(Point point, float[] array) {
+            this.point = point;
+            this.array = array;
+        }
+
+        @Override
+        public void read(int from, int count, float[] into, int at) {
+            point.read(from, count, into, at);
+        }
+
+        @Override
+        public Point copy(int dimension) {
+            Point copy = overwritten ? null : point.copy(dimension);
+            VarHandle.acquireFence();
+            return overwritten ? null : copy;
+        }
+    }
 
     /**
      * @param processes of which the first has begun
@@ -82,41 +115,92 @@ public final class WorkerModel implements Gradients, Looks {
         for (Answer answer : answers) {
             spare = answer.there.isDone() && !looks.keeps() ? answer : spare;
             answer.there.cancel(false);
+            answer.x.overwritten |= answer.x.array == null;
         }
         answers.clear();
     }
 
     @Override
     public boolean gradient(double[] x, double[] into) {
-        if (left) {
-            throw new DeclinedException(Report.Outcome.STOPPED, "its training loop is over");
-        }
-        if (!asked && !hasStart()) {
+        Answer answer = answer(() -> {
+            Point point = processes.runStart().plus(Ranges.of(x));
+            return answers.stream()
+                    .filter(each -> isAt(point, each))
+                    .findFirst()
+                    .orElseGet(() -> ask(copied(point)));
+        });
+        if (answer == null) {
             return false;
         }
-        Answer answer = awaited && answers.size() == 1
-                ? answers.get(0)
-                : answers.stream().filter(each -> isAt(x, each)).findFirst().orElseGet(() -> ask(x));
-        awaited = true;
-        if (!answer.there.isDone()) {
-            newest = answer.there;
-            return false;
+        long seen = Kernels.over(
+                into.length, (kernels, from, count) -> kernels.widen(answer.gradient, into, from, from + count));
+        if (!new Seen(seen).finite()) {
+            throw notFinite(answer);
         }
-        awaited = false;
-        Map<String, Double> measured;
-        try {
-            measured = answer.there.join();
-        } catch (CompletionException e) {
-            throw new DeclinedException(e.getCause().getMessage());
-        }
-        if (measured.containsKey(Session.LEFT)) {
-            left = true;
-            return gradient(x, into);
-        }
-        take(answer, into);
-        state.next(answer.state);
-        looks.answered(worker, answer.x, answer.state, measured);
+        decay(answer, 0, into);
+        accept(answer);
         return true;
+    }
+
+    @Override
+    public Oracle.Gradient gradient(Ranges x) {
+        Answer answer = answer(
+                () -> answers.isEmpty() ? ask(new Asked(processes.runStart().plus(x), null)) : answers.get(0));
+        if (answer == null) {
+            return null;
+        }
+        float[] gradient = answer.gradient;
+        if (Pieces.sum(gradient.length, (from, to) -> isFinite(gradient, from, to) ? 0 : 1) > 0) {
+            throw notFinite(answer);
+        }
+        accept(answer);
+        return (first, into) -> {
+            Pieces.each(into.length, (from, to) -> widen(gradient, first, into, from, to));
+            decay(answer, first, into);
+        };
+    }
+
+    private static boolean isFinite(float[] vector, int from, int to) {
+        int carry = 0; // The largest exponent overflows into the sign.
+        for (int j = from; j < to; j++) {
+            carry |= (Float.floatToRawIntBits(vector[j]) & Integer.MAX_VALUE) + (1 << 23);
+        }
+        return carry >= 0;
+    }
+
+    private static void widen(float[] vector, int offset, double[] into, int from, int to) {
+        for (int j = from; j < to; j++) {
+            into[j] = vector[offset + j];
+        }
+    }
+
+    /** The process's answer; null while it is not there. */
+    private Answer answer(Supplier<Answer> findOrAsk) {
+        if (!left) {
+            if (!asked && !hasStart()) {
+                return null;
+            }
+            Answer answer = awaited && answers.size() == 1 ? answers.get(0) : findOrAsk.get();
+            awaited = !answer.there.isDone();
+            if (awaited) {
+                newest = answer.there;
+                return null;
+            }
+            try {
+                left = answer.there.join().containsKey(Session.LEFT);
+            } catch (CompletionException e) {
+                throw new DeclinedException(e.getCause().getMessage());
+            }
+            if (!left) {
+                return answer;
+            }
+        }
+        throw new DeclinedException(Report.Outcome.STOPPED, "its training loop is over");
+    }
+
+    private void accept(Answer answer) {
+        state.next(answer.state);
+        looks.answered(worker, answer.x, answer.state, answer.there.join());
     }
 
     private boolean hasStart() {
@@ -130,56 +214,64 @@ public final class WorkerModel implements Gradients, Looks {
         return start.isDone() && !start.isCompletedExceptionally();
     }
 
-    private boolean isAt(double[] x, Answer answer) {
-        float[] start = model.start();
-        for (int j = 0; j < x.length; j++) {
-            if ((float) (start[j] + x[j]) != answer.x[j]) {
+    private boolean isAt(Point x, Answer answer) {
+        float[] range = new float[Math.min(model.dimension(), Transfer.BLOCK)];
+        for (int from = 0; from < model.dimension(); from += range.length) {
+            int count = Math.min(range.length, model.dimension() - from);
+            x.read(from, count, range, 0);
+            if (!Arrays.equals(range, 0, count, answer.x.array, from, from + count)) {
                 return false;
             }
         }
         return true;
     }
 
-    private Answer ask(double[] x) {
-        asked = true;
-        float[] at = spare == null ? new float[x.length] : spare.x;
-        synchronized (at) { // An interruption copies the newest model from it.
-            model.at(x, at);
+    /** For a method that may change its point before the process has read it. */
+    private Asked copied(Point point) {
+        if (spare != null) {
+            spare.x.overwritten = true;
         }
-        float[] gradient = spare == null ? new float[x.length] : spare.gradient;
+        float[] x = spare == null || spare.x.array == null ? new float[model.dimension()] : spare.x.array;
+        point.read(0, x.length, x, 0);
+        return new Asked(Point.of(x), x);
+    }
+
+    private Answer ask(Asked x) {
+        asked = true;
+        float[] gradient = spare == null ? new float[model.dimension()] : spare.gradient;
         float[] moved = state.now(spare == null ? new float[model.state()] : spare.state);
         spare = null;
         Question question =
                 localSteps == 0 ? new Question.Gradient(worker, round) : new Question.Steps(worker, round, localSteps);
-        Answer answer = new Answer(question, at, gradient, moved, processes.ask(worker, question, at, moved, gradient));
+        Answer answer = new Answer(question, x, gradient, moved, processes.ask(worker, question, x, moved, gradient));
         answers.add(answer);
         return answer;
     }
 
-    private void take(Answer answer, double[] into) {
-        long seen = Kernels.over(
-                into.length, (kernels, from, count) -> kernels.widen(answer.gradient, into, from, from + count));
-        if (!new Seen(seen).finite()) {
-            throw new NonFiniteException(
-                    answer.question + " is not finite in " + notFinite(answer.gradient) + ": a smaller step may help");
-        }
-        for (int j = 0; weightDecay > 0 && j < into.length; j++) {
-            into[j] += weightDecay * answer.x[j];
+    /** Adds the weight decay to the gradient's coordinates from {@code first} on. */
+    private void decay(Answer answer, int first, double[] into) {
+        if (weightDecay > 0) {
+            float[] x = new float[into.length];
+            answer.x.read(first, x.length, x, 0);
+            for (int j = 0; j < x.length; j++) {
+                into[j] += weightDecay * x[j];
+            }
         }
     }
 
-    /** The first layer that holds an infinity or NaN. */
-    private String notFinite(float[] vector) {
+    /** Names the first layer that holds an infinity or NaN. */
+    private NonFiniteException notFinite(Answer answer) {
         int j = 0;
-        while (Float.isFinite(vector[j])) {
+        while (Float.isFinite(answer.gradient[j])) {
             j++;
         }
         int first = j;
-        return model.layers().stream()
-                .filter(layer -> first < layer.offset() + layer.size())
+        Layer layer = model.layers().stream()
+                .filter(each -> first < each.offset() + each.size())
                 .findFirst()
-                .map(Layer::name)
                 .orElseThrow();
+        return new NonFiniteException(
+                answer.question + " is not finite in " + layer.name() + ": a smaller step may help");
     }
 
     @Override
@@ -216,7 +308,7 @@ public final class WorkerModel implements Gradients, Looks {
     }
 
     @Override
-    public Pending at(Message.Look look) {
-        return looks.at(worker, look, state.now(new float[model.state()]));
+    public Pending at(Message.Look look, Ranges held) {
+        return looks.at(worker, look, held, state.now(new float[model.state()]));
     }
 }

@@ -8,7 +8,7 @@
  * <pre>
  * begin {protocol, seed, workers, split, steps, vectors, alpha}
  *                               → {dimension, layers: [{name, shape}], rows, test, state, digest, software, memory, loop,
- *                                  ends}
+ *                                  ends, range}
  * share {threads}               → {}; from now on the process computes with so many threads at most
  * gradient {worker, round}      → {loss, rows}; the answer is the gradient at x
  * steps {worker, round, count}  → {loss, rows, …}; the answer is x − x′, where count steps lead from x to x′
@@ -28,18 +28,24 @@
  * says whether its script ends the run. {@code steps} also tells it whether it is {@code returning}, whether workers are
  * {@code sampled}, and the run's {@code first} round. After its last step it answers {@code {left: 1}}. Its error has an exit {@code code}, and it then stays to write the
  * model. A line with the field {@code bytes} is followed by that many bytes: for {@code look}, {@code export} and {@code end} the mean of the
- * workers' buffers. It gets three more questions, and may say more before an answer:
+ * workers' buffers. It gets four more questions, and may say more before an answer:
  *
  * <pre>
  * keep {}                       → {}; it saves its state beside a checkpoint of the run
  * state {bytes}                 → {bytes}; what another worker has asked for
  * end {}                        → {}; the run is over, and x is its model
+ * start {}                      → {}; it writes its parameters before any training
  *
+ * {progress, copy: "read", range}, {progress, copy: "rounded", range}, {progress, copy: "write", range}
  * {progress, understood: a sentence}, {progress, warning: a sentence}
  * {progress, publish: key, bytes}, {progress, publish: "buffers", round, bytes}
  * {progress, ask: "gather", key, round}, {progress, ask: "mean", round}, {progress, ask: "state", worker, bytes}
  * </pre>
  *
- * The reply to {@code ask} is a line without {@code do}. Questions for its {@code state} may come before it.
+ * A loop that has said a {@code range} length maps two ranges in place of the vectors; range k has the place k mod 2. With {@code copy} it
+ * has a range of x put there, says to what its parameters have rounded that range, or gives its parameters after the steps. The reply to
+ * each is an empty object. A loop without {@code range}, as that of release 467f363, maps whole vectors.
+ *
+ * <p>The reply to {@code ask} is a line without {@code do}. Questions for its {@code state} may come before it.
  */
 package laconic.process;

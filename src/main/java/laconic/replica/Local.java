@@ -10,15 +10,37 @@ import laconic.coding.StateWriter;
  */
 public final class Local {
 
+    /** An array in which the ranges of a model take turns. */
+    public static final class Shared {
+        private double[] array;
+
+        public Shared(int length) {
+            array = new double[length];
+        }
+    }
+
     private double[] now;
+    /** Null until it is needed, and while it is {@link #shared}. */
     private double[] next;
+
     private boolean written;
     private boolean known;
+    private Shared shared;
+    private Runnable redo;
 
     /** @param start to be copied, shape (d) */
     public Local(double[] start) {
         now = start.clone();
-        next = start.clone();
+    }
+
+    /**
+     * Saves the second vector: steps write their value to an array that others overwrite.
+     *
+     * @param again makes the last step write it again, with the same bits
+     */
+    public void share(Shared array, Runnable again) {
+        shared = array;
+        redo = again;
     }
 
     /** The value that counts, shape (d); not to be written to. */
@@ -34,14 +56,27 @@ public final class Local {
     /** The value after this step, shape (d), to be overwritten whole. */
     public double[] next() {
         written = true;
+        if (shared != null) {
+            next = null;
+            return shared.array;
+        }
+        next = next == null ? now.clone() : next;
         return next;
+    }
+
+    private double[] value() {
+        if (next != null) {
+            return next;
+        }
+        redo.run();
+        return shared.array;
     }
 
     /** Writes it to a kept state, the open transaction included. */
     public void save(StateWriter out) {
         out.flag(known).vector(now).flag(written);
         if (written) {
-            out.vector(next);
+            out.vector(now.length, this::value);
         }
     }
 
@@ -51,6 +86,7 @@ public final class Local {
         in.vector(now);
         written = in.flag();
         if (written) {
+            next = new double[now.length];
             in.vector(next);
         }
     }
@@ -58,11 +94,16 @@ public final class Local {
     /** Ends the transaction: the step counted, or it never happened. */
     public void settle(boolean counts) {
         if (counts && written) {
-            double[] held = now;
-            now = next;
-            next = held;
+            double[] value = value();
+            if (shared == null) {
+                next = now;
+            } else if (next == null) {
+                shared.array = now;
+            }
+            now = value;
             known = true;
         }
+        next = shared == null ? next : null;
         written = false;
     }
 }

@@ -43,7 +43,20 @@ public final class Outlet extends WritingReplica {
 
     @Override
     Payload append(long round, Payload payload) {
-        Increment increment = new Increment(round, payload.bytes());
+        return append(new Increment(round, payload.bytes()), payload);
+    }
+
+    /** Repeats an increment that an earlier server has written. */
+    public void append(Increment increment) throws DecodeException {
+        append(increment, decode(increment));
+    }
+
+    @Override
+    public boolean hasWritten(long round) {
+        return !log.isEmpty() && log.getLast().increment().round() == round;
+    }
+
+    private Payload append(Increment increment, Payload payload) {
         fold(increment, payload);
         keep(increment, payload);
         while (log.size() > keepsAtLeast && logBits > snapshotBits()) {
@@ -62,6 +75,8 @@ public final class Outlet extends WritingReplica {
     public void forget(long version) {
         while (log.size() > version() - version) {
             logBits -= log.removeFirst().bits();
+            offered = null;
+            replayed = null;
         }
     }
 
@@ -88,10 +103,10 @@ public final class Outlet extends WritingReplica {
 
     private CatchUp offer(long have) {
         if (have < 0 || version() - have > log.size()) {
-            return snapshot();
+            return sharedSnapshot();
         }
         CatchUp.Replay replay = replay(have);
-        return replay.increments().size() > 1 && replay.bits() >= snapshotBits() ? snapshot() : replay;
+        return replay.increments().size() > 1 && replay.bits() >= snapshotBits() ? sharedSnapshot() : replay;
     }
 
     /**

@@ -32,6 +32,11 @@ public final class Proposal extends WritingReplica {
         return pending;
     }
 
+    /** The same, decoded. */
+    public Payload pendingPayload() {
+        return pendingPayload;
+    }
+
     /** Also what waits for its acknowledgement. */
     @Override
     public void save(StateWriter out) {

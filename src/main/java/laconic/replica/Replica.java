@@ -1,5 +1,6 @@
 package laconic.replica;
 
+import java.lang.ref.WeakReference;
 import java.util.function.Consumer;
 import laconic.coding.DecodeException;
 import laconic.coding.StateReader;
@@ -38,6 +39,9 @@ public class Replica implements Reader {
     private long version;
     private long digest;
     private boolean digestKnown;
+
+    /** For all readers that lack the state. */
+    private WeakReference<CatchUp.Snapshot> shared = new WeakReference<>(null);
 
     /**
      * A copy at version 0.
@@ -122,7 +126,8 @@ public class Replica implements Reader {
 
     /** The random choices of a round's increment. */
     final Draw draw(long round) {
-        return randomness.draw(stream.purpose(), address, round);
+        Draw draw = randomness.draw(stream.purpose(), address, round);
+        return stream.isRange() ? draw.part(stream.range()) : draw;
     }
 
     /** Applies the next increment. */
@@ -138,6 +143,19 @@ public class Replica implements Reader {
         }
         newest = payload;
         newestIncrement = increment;
+        if (stream.way() == Stream.Way.DOWN) {
+            release();
+        }
+    }
+
+    /** The method has taken the newest increment. A range drops it, unless it belongs to the state. */
+    public final void release() {
+        if (stream.isRange()
+                && !keepsBefore
+                && (stream.way() == Stream.Way.DOWN || stream.mode() == Stream.Mode.MESSAGE)) {
+            newest = null;
+            newestIncrement = null;
+        }
     }
 
     /** Saves the values that are about to change; null for all. */
@@ -197,6 +215,16 @@ public class Replica implements Reader {
         return new CatchUp.Snapshot(version, state, newestIncrement);
     }
 
+    /** The same for messages: while one of them has it, no further copy is made. */
+    public final CatchUp.Snapshot sharedSnapshot() {
+        CatchUp.Snapshot snapshot = shared.get();
+        if (snapshot == null || snapshot.version() != version) {
+            snapshot = snapshot();
+            shared = new WeakReference<>(snapshot);
+        }
+        return snapshot;
+    }
+
     /** Bits of {@link #snapshot}. */
     public final long snapshotBits() {
         long newestBits = keepsBefore && newestIncrement != null ? newestIncrement.bits() : 0;
@@ -229,16 +257,21 @@ public class Replica implements Reader {
 
     /** Writes the state into a checkpoint. */
     public void save(StateWriter out) {
-        CatchUp.Snapshot snapshot = snapshot();
-        out.count(snapshot.version()).vector(snapshot.state()).flag(snapshot.newest() != null);
-        if (snapshot.newest() != null) {
-            snapshot.newest().save(out);
+        out.count(version);
+        if (keepsBefore && newestIncrement != null) {
+            out.vector(now.length, () -> snapshot().state()).flag(true);
+            newestIncrement.save(out);
+        } else {
+            out.vector(now).flag(false);
         }
     }
 
     /** Reads what {@link #save} wrote. */
     public void load(StateReader in) throws DecodeException {
-        restore(new CatchUp.Snapshot(in.count(), in.vector(), in.flag() ? Increment.load(in) : null));
+        long saved = in.count();
+        double[] state = new double[now.length];
+        in.vector(state);
+        restore(new CatchUp.Snapshot(saved, state, in.flag() ? Increment.load(in) : null));
     }
 
     /** Checks that a vector can be a state of this stream. */
@@ -252,6 +285,7 @@ public class Replica implements Reader {
     /** Gives the state another version. All holders do this together, when a new epoch begins. */
     public void renumber(long version) {
         this.version = version;
+        shared.clear();
     }
 
     /** Replaces the state by one that has been {@link #check checked}, whatever version this copy had. */
@@ -274,6 +308,7 @@ public class Replica implements Reader {
 
     private void replace(double[] state) {
         Vectors.copy(state, now);
+        shared.clear();
         changed = new int[0];
         before = new double[0];
         newest = null;

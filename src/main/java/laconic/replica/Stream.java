@@ -18,6 +18,7 @@ import laconic.math.Start;
  * @param compressor what makes increments
  * @param purpose the address of its random choices; streams of one method differ in it
  * @param keepsBefore whether a reader may look at the state before the newest increment
+ * @param range which range of a model it is for; {@link #WHOLE} for a whole model
  */
 public record Stream(
         String name,
@@ -29,7 +30,26 @@ public record Stream(
         Fold fold,
         Compressor compressor,
         Purpose purpose,
-        boolean keepsBefore) {
+        boolean keepsBefore,
+        int range) {
+
+    /** In place of a range. */
+    public static final int WHOLE = -1;
+
+    /** A stream for a whole model. */
+    public Stream(
+            String name,
+            Way way,
+            int copies,
+            Mode mode,
+            Start origin,
+            int width,
+            Fold fold,
+            Compressor compressor,
+            Purpose purpose,
+            boolean keepsBefore) {
+        this(name, way, copies, mode, origin, width, fold, compressor, purpose, keepsBefore, WHOLE);
+    }
 
     /** From whom to whom increments go. */
     public enum Way {
@@ -83,17 +103,26 @@ public record Stream(
 
     /** The same stream, whose readers may look at the state before the newest increment (MCM's ŵ = H + Ω). */
     public Stream lookingBack() {
-        return new Stream(name, way, copies, mode, origin, width, fold, compressor, purpose, true);
+        return new Stream(name, way, copies, mode, origin, width, fold, compressor, purpose, true, range);
     }
 
     /** The same stream with its random choices at another address. */
     public Stream drawing(Purpose other) {
-        return new Stream(name, way, copies, mode, origin, width, fold, compressor, other, keepsBefore);
+        return new Stream(name, way, copies, mode, origin, width, fold, compressor, other, keepsBefore, range);
     }
 
     /** The same stream, whose increments have another number of coordinates than its state. */
     public Stream ofWidth(int other) {
-        return new Stream(name, way, copies, mode, origin, other, fold, compressor, purpose, keepsBefore);
+        return new Stream(name, way, copies, mode, origin, other, fold, compressor, purpose, keepsBefore, range);
+    }
+
+    /** The same stream for one range of a large model. It has random choices of its own, and its ends keep no buffers. */
+    public Stream inRange(int index) {
+        return new Stream(name, way, copies, mode, origin, width, fold, compressor, purpose, keepsBefore, index);
+    }
+
+    public boolean isRange() {
+        return range != WHOLE;
     }
 
     /** A copy of the state at version 0. */
@@ -119,6 +148,6 @@ public record Stream(
 
     @Override
     public String toString() {
-        return "stream " + name;
+        return "stream " + name + (isRange() ? " of range " + range : "");
     }
 }

@@ -9,6 +9,11 @@ public interface Writer {
     /** The shared state, shape (d); not to be written to. */
     double[] now();
 
+    /** Whether the newest increment is of this round. Only a server's writers know that. */
+    default boolean hasWritten(long round) {
+        return false;
+    }
+
     /** How many increments count so far. */
     long version();
 

@@ -1,5 +1,6 @@
 package laconic.replica;
 
+import java.util.function.Supplier;
 import laconic.compress.Compressor;
 import laconic.compress.Identity;
 import laconic.compress.Payload;
@@ -10,8 +11,8 @@ import laconic.math.Randomness;
 /** A writer's end of a stream: it makes increments, and its kind says when they count. */
 abstract class WritingReplica extends Replica implements Writer {
 
-    private final Compressor.Encoder compressed;
-    private final Compressor.Encoder dense;
+    private final Supplier<Compressor.Encoder> compressed;
+    private final Supplier<Compressor.Encoder> dense;
 
     /**
      * @param copy which of the stream's copies, or which worker or peer
@@ -19,8 +20,17 @@ abstract class WritingReplica extends Replica implements Writer {
      */
     WritingReplica(Stream stream, int copy, int n, Randomness randomness, Wire wire, boolean keepsBefore) {
         super(stream, stream.address(copy, n), randomness, keepsBefore);
-        compressed = stream.compressor().member(copy, n).encoder(stream.width(), wire);
-        dense = new Identity().encoder(stream.width(), wire);
+        compressed = encoders(stream.compressor().member(copy, n), stream, wire);
+        dense = encoders(new Identity(), stream, wire);
+    }
+
+    /** A range takes a new encoder for each increment: together, the buffers of all ranges would be as long as the model. */
+    private static Supplier<Compressor.Encoder> encoders(Compressor compressor, Stream stream, Wire wire) {
+        if (stream.isRange()) {
+            return () -> compressor.encoder(stream.width(), wire);
+        }
+        Compressor.Encoder kept = compressor.encoder(stream.width(), wire);
+        return () -> kept;
     }
 
     /** Takes the increment of a round; returns it. */
@@ -28,21 +38,21 @@ abstract class WritingReplica extends Replica implements Writer {
 
     @Override
     public final Payload write(long round, double[] delta) {
-        return append(round, compressed.encode(delta, draw(round)));
+        return append(round, compressed.get().encode(delta, draw(round)));
     }
 
     @Override
     public final Payload write(long round, Formula delta, double[] into) {
-        return append(round, compressed.encode(delta, into, draw(round)));
+        return append(round, compressed.get().encode(delta, into, draw(round)));
     }
 
     @Override
     public final Payload approach(long round, double[] x) {
-        return append(round, compressed.encode(x, now(), draw(round)));
+        return append(round, compressed.get().encode(x, now(), draw(round)));
     }
 
     @Override
     public final Payload writeDense(long round, double[] delta) {
-        return append(round, dense.encode(delta, draw(round)));
+        return append(round, dense.get().encode(delta, draw(round)));
     }
 }

@@ -62,16 +62,20 @@ final class KeptModels {
     }
 
     /** The last model of a run. */
-    void end(double[] model) throws IOException {
+    void end(Report.Finished end) throws IOException {
         if (!trial.experiment().hasScript()) {
-            ModelFiles.write(directory, model, trial.layers());
+            ModelFiles.write(directory, end.model(), trial.layers());
         }
     }
 
     private void write(String name) throws IOException {
         Path file = directory.resolve(file(name));
         if (trial.experiment().hasScript()) {
-            AtomicFile.write(file, out -> out.write(newest.file()));
+            AtomicFile.write(file, out -> {
+                for (byte[] chunk : newest.content().arrays()) {
+                    out.write(chunk);
+                }
+            });
         } else {
             ModelFiles.writeNpz(file, newest.numbers(), trial.layers());
         }

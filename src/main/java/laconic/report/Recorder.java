@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Clock;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -291,9 +290,7 @@ public final class Recorder implements Consumer<Report> {
 
     /** The digest of the final model; empty where the run did not get that far. */
     public synchronized String digest() {
-        return finished == null || finished.model().length == 0
-                ? ""
-                : HexFormat.of().toHexDigits(Vectors.digest(finished.model()));
+        return finished == null ? "" : finished.digest();
     }
 
     /**
@@ -320,7 +317,7 @@ public final class Recorder implements Consumer<Report> {
                 + (incidents > 0 ? "; " + incidents + " incidents" : ""));
         log.close();
         if (!digest().isEmpty()) {
-            models.end(finished.model());
+            models.end(finished);
         }
         if (last == null) {
             return;

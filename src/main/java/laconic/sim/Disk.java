@@ -44,7 +44,8 @@ final class Disk {
         if (part.whole()) {
             parts.subList(0, Math.max(0, newestState(now))).clear();
         }
-        parts.add(new Part(part.whole(), part.saved(), checksum(part.saved()), free));
+        Saved saved = part.saved().copied();
+        parts.add(new Part(part.whole(), saved, checksum(saved), free));
     }
 
     /** The power goes. */

@@ -13,7 +13,9 @@ import laconic.experiment.FaultsConfig;
 import laconic.experiment.NetworkConfig;
 import laconic.math.Draw;
 import laconic.math.Purpose;
+import laconic.math.Ranges;
 import laconic.math.SeededRandomness;
+import laconic.method.Oracle;
 import laconic.node.Cut;
 import laconic.node.Durable;
 import laconic.node.Gradients;
@@ -298,6 +300,11 @@ public final class Simulator {
                     work += network.computeNanos(self, n);
                     source.begin(round);
                 }
+
+                @Override
+                public Oracle.Gradient gradient(Ranges x) {
+                    return source.gradient(x);
+                }
             };
         }
 
@@ -354,9 +361,10 @@ public final class Simulator {
             if (cuts != null && self == n && part.whole()) {
                 List<Saved> states = new ArrayList<>();
                 for (int i = 0; i < n; i++) {
-                    states.add(nodes[i] == null ? Saved.NOTHING : nodes[i].save());
+                    states.add(
+                            nodes[i] == null ? Saved.NOTHING : nodes[i].save().copied());
                 }
-                states.add(part.saved());
+                states.add(part.saved().copied());
                 cuts.accept(new Cut(part.round(), now, states));
             }
         }

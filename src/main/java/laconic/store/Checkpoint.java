@@ -24,11 +24,18 @@ import laconic.node.Cut;
  * The directory {@code checkpoint/} of a run in one JVM: the newest {@link Cut} of its nodes, in one file that is there whole
  * or not at all. Only its owner may read it. While it is open, no other process can open it.
  *
- * <p>A cut is written in the background while the run goes on; until it is on the disk the hub's next ones are passed over.
+ * <p>A cut is written in the background while the run goes on; until it is on the disk the hub's next ones are passed over. A
+ * {@linkplain Saved#borrowed borrowed} state is not copied: its node waits until it is written.
  */
 public final class Checkpoint implements Closeable {
 
     private static final String CUT = "cut";
+
+    /** After a cut for which the nodes have waited, the run goes on so many times as long before the next one. */
+    private static final int PAUSE_FACTOR = 9;
+
+    /** For a node that does not give its state. */
+    private static final long STATE_SECONDS = 30;
 
     private final OwnedDirectory directory;
     private final String contract;
@@ -42,12 +49,15 @@ public final class Checkpoint implements Closeable {
     private final CompletableFuture<Void> afterWanted = new CompletableFuture<>();
     private volatile boolean wanted;
     /** Whether the cut under way was begun because it is wanted. */
-    private boolean isNext;
+    private volatile boolean isNext;
 
     private volatile long round = -1;
     private long roundAside;
     private boolean untilEnd;
     private boolean broken;
+    private volatile CompletableFuture<Void> committed = CompletableFuture.completedFuture(null);
+    /** By {@link System#nanoTime}. */
+    private long notBefore = System.nanoTime();
 
     private Checkpoint(OwnedDirectory directory, String contract, int nodes) {
         this.directory = directory;
@@ -124,9 +134,10 @@ public final class Checkpoint implements Closeable {
 
     /** Begins a cut of which every node's state is due; false where the last one is not on the disk yet. */
     public synchronized boolean begin(long round, long nanos) {
-        if (missing > 0 || broken) {
+        if (missing > 0 || broken || !isWanted() && System.nanoTime() - notBefore < 0) {
             return false;
         }
+        committed = new CompletableFuture<>();
         missing = nodes;
         boolean next = wanted;
         write(() -> head(round, nanos, next));
@@ -183,6 +194,38 @@ public final class Checkpoint implements Closeable {
             }
             done();
         });
+        if (state.borrowed()) {
+            CompletableFuture.runAsync(() -> {}, disk).join();
+        }
+    }
+
+    /**
+     * Adds the hub's state. If it is borrowed, the hub also waits for the other nodes: it would take their silence for lost messages.
+     */
+    public void putHub(Saved state) {
+        long began = System.nanoTime();
+        put(nodes - 1, state);
+        if (state.borrowed()) {
+            awaitCommit();
+            long now = System.nanoTime();
+            synchronized (this) {
+                notBefore = now + PAUSE_FACTOR * (now - began);
+            }
+        }
+    }
+
+    /** Waits for the cut under way, as long as states come. */
+    private void awaitCommit() {
+        for (int before = nodes + 1; left() < before && !committed.isDone(); ) {
+            before = left();
+            committed
+                    .copy()
+                    .completeOnTimeout(null, STATE_SECONDS, TimeUnit.SECONDS)
+                    .join();
+            if (!committed.isDone()) {
+                CompletableFuture.runAsync(() -> {}, disk).join();
+            }
+        }
     }
 
     private synchronized int left() {
@@ -190,7 +233,9 @@ public final class Checkpoint implements Closeable {
     }
 
     private synchronized void done() {
-        missing--;
+        if (--missing == 0) {
+            committed.complete(null);
+        }
     }
 
     private void commit() throws IOException {
@@ -208,6 +253,9 @@ public final class Checkpoint implements Closeable {
     public void awaitNext(long seconds) {
         wanted = true;
         afterWanted.completeOnTimeout(null, seconds, TimeUnit.SECONDS).join();
+        if (isNext) {
+            awaitCommit(); // A large model's takes longer.
+        }
     }
 
     /** Whether somebody waits for the next cut. */
@@ -243,6 +291,7 @@ public final class Checkpoint implements Closeable {
         synchronized (this) {
             broken = true;
         }
+        committed.complete(null);
         failed.accept(new IOException("the checkpoint in " + directory + " could not be written: " + e, e));
     }
 
@@ -254,6 +303,7 @@ public final class Checkpoint implements Closeable {
 
     private void settle() throws IOException {
         afterWanted.complete(null);
+        committed.complete(null);
         disk.shutdown();
         try {
             disk.awaitTermination(1, TimeUnit.MINUTES);

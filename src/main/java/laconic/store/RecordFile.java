@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.zip.CRC32C;
+import laconic.coding.Chunks;
 import laconic.coding.Saved;
 
 /**
@@ -35,12 +36,19 @@ final class RecordFile implements Closeable {
     /** So much is read or written at a time: the JDK makes a copy of it outside the heap. */
     private static final int CHUNK_BYTES = 1 << 16;
 
+    /** The large parts of a longer record stay in the file until they are needed. */
+    private static final int IN_MEMORY_BYTES = 8 << 20;
+
+    private static final int LARGE_PART_BYTES = 1 << 19;
+
     private final Path path;
     private final FileChannel channel;
     private int format = Saved.FORMAT;
     private final ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
     private long records;
     private long repaired;
+    /** For the parts that stay in the file; null until there is one. */
+    private OpenFile kept;
 
     private RecordFile(Path path, FileChannel channel) {
         this.path = path;
@@ -82,8 +90,11 @@ final class RecordFile implements Closeable {
         RecordFile file = new RecordFile(path, FileChannel.open(path, options));
         byte[] begin = file.fill((int) Math.min(FORMAT.length(), file.size())).array();
         String name = new String(begin, StandardCharsets.US_ASCII);
-        if (name.equals(FORMAT)) {
-            return file;
+        for (int format = Saved.FIRST + 1; format <= Saved.FORMAT; format++) {
+            if (name.equals(NAME + format)) {
+                file.format = format;
+                return file;
+            }
         }
         file.channel.position(0);
         file.format = Saved.FIRST;
@@ -186,19 +197,29 @@ final class RecordFile implements Closeable {
         if (end > channel.size()) {
             throw unfinished(what + " is cut short", true);
         }
-        List<byte[]> parts = new ArrayList<>();
+        List<Chunks.Chunk> parts = new ArrayList<>();
         for (long left = length; left > 0; ) {
             int size = fill(Integer.BYTES, crc).getInt();
             left -= 2L * Integer.BYTES + size;
             boolean fits = size >= 0 && left >= 0;
-            parts.add(fits ? fill(size, crc).array() : null);
+            parts.add(fits ? part(size, length, crc) : null);
             if (!fits || !confirms(crc)) {
                 channel.position(end);
                 throw unfinished(what + " is damaged: its checksum is wrong", onlyZerosFollow());
             }
         }
         records++;
-        return new Saved(parts, format);
+        return new Saved(new Chunks(parts), format, false);
+    }
+
+    private Chunks.Chunk part(int size, long recordBytes, CRC32C crc) throws IOException {
+        long position = channel.position();
+        byte[] bytes = fill(size, crc).array();
+        if (size < LARGE_PART_BYTES || recordBytes <= IN_MEMORY_BYTES) {
+            return Chunks.Chunk.of(bytes);
+        }
+        kept = kept == null ? OpenFile.of(path) : kept;
+        return kept.chunk(position, size);
     }
 
     private Saved nextOfFirst(String what) throws IOException {

@@ -62,6 +62,9 @@ public final class RunLog implements Closeable {
     /** What {@link Told#done} is of the report that ends a run. */
     public static final long END = Long.MAX_VALUE;
 
+    /** What it is of a report that belongs to no round: every server passes it on. */
+    public static final long ALWAYS = END - 1;
+
     static final List<String> FILES = List.of(RunHead.RUN, RunHead.TERM, RunRecords.LOG, RunRecords.REPORTS);
 
     /** Below this size a state is appended: a new file costs more. */
@@ -141,7 +144,8 @@ public final class RunLog implements Closeable {
             kept = found.kept();
             // What was reported of rounds that are lost will be reported again.
             long done = kept == null ? -1 : kept.round;
-            told.values().removeIf(each -> each.done > done);
+            told.values().removeIf(each -> each.done > done && (each.done != ALWAYS || kept == null));
+            models().retain(round -> round <= done);
         }
         compact();
     }
@@ -168,6 +172,10 @@ public final class RunLog implements Closeable {
         }
         log.force();
         directory.replace(RunRecords.LOG);
+    }
+
+    public StoredModels models() {
+        return new StoredModels(directory.path());
     }
 
     public RunHead head() {
@@ -266,7 +274,7 @@ public final class RunLog implements Closeable {
         } else if (writing.compareAndSet(false, true)) {
             CompletableFuture<Void> written = CompletableFuture.runAsync(() -> tried(() -> replace(record)), disk)
                     .whenComplete((done, e) -> writing.set(false));
-            if (first) {
+            if (first || record.borrowed()) {
                 written.join();
                 first = false;
             }
@@ -349,6 +357,7 @@ public final class RunLog implements Closeable {
     /** Removes everything: the run has ended, and whoever wanted to know knows. It is still to be closed. */
     public void discard() throws IOException {
         settle();
+        models().retain(round -> false);
         directory.delete(FILES);
     }
 

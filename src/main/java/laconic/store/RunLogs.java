@@ -24,7 +24,7 @@ import laconic.coding.DecodeException;
 public record RunLogs(Path directory) {
 
     /** What stays of a run that has ended. */
-    public record Ended(String experiment, List<RunLog.Told> told) {}
+    public record Ended(String experiment, List<RunLog.Told> told, StoredModels models) {}
 
     private static final Pattern NAME = Pattern.compile("[0-9a-f]{16}");
     private static final Object BEGINNING = new Object();
@@ -83,6 +83,7 @@ public record RunLogs(Path directory) {
         forgotten.addAll(runs.subList(0, Math.max(0, runs.size() - runsMax)));
         for (Path old : forgotten) {
             try (OwnedDirectory own = OwnedDirectory.open(old)) {
+                new StoredModels(old).retain(round -> false);
                 own.delete(RunLog.FILES);
             } catch (CheckpointException inUse) {
                 // It goes on.
@@ -103,7 +104,7 @@ public record RunLogs(Path directory) {
             throw new CheckpointException(path + " has not the end of its run");
         }
         try {
-            return new Ended(RunHead.read(path).experiment(), told.subList(0, end + 1));
+            return new Ended(RunHead.read(path).experiment(), told.subList(0, end + 1), new StoredModels(path));
         } catch (DecodeException e) {
             throw new CheckpointException(path + ": " + e.getMessage());
         }

@@ -1,5 +1,6 @@
 /**
  * Files that survive a crash: the cuts of a run in one JVM, and the log of a server. Begin with {@link
- * laconic.store.RecordFile}, of which both are made, then {@link laconic.store.Checkpoint}.
+ * laconic.store.RecordFile}, of which both are made, then {@link laconic.store.Checkpoint}. Temporary files are in
+ * {@link laconic.store.TemporaryFolder}.
  */
 package laconic.store;

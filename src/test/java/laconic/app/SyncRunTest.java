@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import laconic.Child;
 import laconic.cluster.member.Members;
 import laconic.process.PythonScripts;
@@ -178,6 +179,82 @@ class SyncRunTest {
         assertThat(run.resolve("script-1.txt")).content().isEqualTo("arguments\ndone 1 of 2\n");
         assertThat(run.resolve("model.safetensors")).hasSameBinaryContentAs(simulated.resolve("model.safetensors"));
         assertAreTheRunsModel("final-0.pt", "final-1.pt");
+    }
+
+    /** Start, model file and final model cross every border in several ranges, which cut the parameters. */
+    @ParameterizedTest
+    @ValueSource(strings = {"keep.best=loss", "slices=2", "participation={ fraction = 0.5, sampling = fixed }"})
+    void rangesTrainTheSameBitsOnACluster(String key) throws Exception {
+        Path script = script("", "laconic.log(loss=1 / (1 + run.step % 7))", "");
+        assertThat(train("simulate", script, "--set", key, "--set", "evaluate.every=2")
+                        .code())
+                .isZero();
+        String digest = summary().get("digest").asText();
+        Path whole = Files.move(run, directory.resolve("whole"));
+        Members members = new Members(new ClusterProgram(false, false, null));
+        try {
+            members.server();
+            for (int k = 0; k < 2; k++) {
+                members.worker(new ClusterProgram(
+                        true, false, Scripts.only(String.join(" ", PythonScripts.PYTHON), directory)));
+            }
+
+            Cli ran = train(
+                    "submit",
+                    script,
+                    "--cluster",
+                    members.seed(),
+                    "--members",
+                    2,
+                    "--set",
+                    key,
+                    "--set",
+                    "evaluate.every=2",
+                    "--set",
+                    "range=7");
+
+            assertThat(ran.code()).as(ran.err()).isZero();
+        } finally {
+            members.stop();
+        }
+        assertThat(summary().get("digest").asText()).isEqualTo(digest);
+        assertThat(run.resolve("model.safetensors")).hasSameBinaryContentAs(whole.resolve("model.safetensors"));
+        assertThat(summary().has("best_model")).isEqualTo(key.startsWith("keep"));
+        assertAreTheRunsModel("final-0.pt", "final-1.pt");
+    }
+
+    /** No evaluation has brought a model to the server, so the end has to. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "if run.step == 17: raise ValueError('for good')                                      | 1",
+                "if run.step == 17 and not os.path.exists('waits'): open('waits', 'w')  | 3"
+            })
+    void aClustersRunThatFailsOrIsCancelledLeavesItsNewestModel(String inside, int code) throws Exception {
+        Path script = script(NEVER_SAVES, inside, "");
+        if (code == Exit.UNFINISHED) {
+            Files.writeString(script, Files.readString(script).replace("run.epochs(4)", "run.epochs(10**6)"));
+        }
+        Members members = new Members(new ClusterProgram(false, false, null));
+        try {
+            members.server();
+            members.worker(
+                    new ClusterProgram(true, false, Scripts.only(String.join(" ", PythonScripts.PYTHON), directory)));
+            CompletableFuture<Cli> ran = CompletableFuture.supplyAsync(
+                    () -> train("submit", script, "--cluster", members.seed(), "--members", 1, "--set", "range=7"));
+            if (code == Exit.UNFINISHED) {
+                await().atMost(Duration.ofMinutes(3)).until(() -> Files.exists(directory.resolve("waits")));
+                assertThat(Cli.run("runs", "train", "--cluster", members.seed(), "--cancel")
+                                .code())
+                        .isZero();
+            }
+
+            assertThat(ran.join().code()).as(ran.join().err()).isEqualTo(code);
+        } finally {
+            members.stop();
+        }
+        assertAreTheRunsModel();
     }
 
     @Test

@@ -11,13 +11,16 @@ import java.util.BitSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import laconic.cluster.host.Programs;
+import laconic.coding.Chunks;
 import laconic.coding.DecodeException;
+import laconic.math.Ranges;
 import laconic.node.Column;
 import laconic.node.Epoch;
 import laconic.node.Evaluator;
@@ -82,7 +85,17 @@ class FrameCodecTest {
                         50,
                         new Evaluator.Evaluation(0.5, Double.NaN, 0.75, new TreeMap<>(Map.of("test_loss", 0.6))),
                         new byte[] {1, 2, 3}),
-                new Message.Part(50, state, new Row().set(Column.UP_BITS, 10).set(Column.WIRE_BYTES, -1)),
+                new Message.Part(
+                        50,
+                        Ranges.of(state),
+                        new Row().set(Column.UP_BITS, 10).set(Column.WIRE_BYTES, -1),
+                        OptionalLong.empty()),
+                new Message.Part(50, Ranges.NONE, new Row(), OptionalLong.of(-3)),
+                new Message.Update(new Message.Downlink(
+                        1, 2, 9, 0, 8, List.of(new CatchUp.Replay(8, List.of(increment(9, 12)))), -4)),
+                new Message.Updated(2, -1),
+                new Message.Fetch(-51, 3),
+                new Message.FileChunk(50, 3, 120, Chunks.Chunk.of(new byte[] {1, 2, 3})),
                 new Message.Unseen(50, "no such row"),
                 new Message.Call(-7, 3, "gather 0 data 0", new byte[] {1, 2}, 1 << 20),
                 new Message.Reply(-7, 3, 5, 2, new byte[] {1, 2, 3}),
@@ -111,6 +124,12 @@ class FrameCodecTest {
                 new Report.Evaluated(row),
                 new Report.Script(Report.Script.Kind.EXIT, 2, 50, 7, "train.py ended with exit code 7"),
                 new Report.ModelFile(50, new byte[] {1, 2, 3}),
+                new Report.Finished(
+                        Report.Outcome.FAILED,
+                        "why",
+                        Ranges.NONE,
+                        List.of(new Report.Absent(1, 2)),
+                        OptionalLong.of(-7)),
                 new Report.Incident(Report.Incident.Kind.GAP, 4, 12, "stream H is at version 9"),
                 new Report.Incident(Report.Incident.Kind.JOINED, 4, 12, "", 1L << 40),
                 new Report.Finished(

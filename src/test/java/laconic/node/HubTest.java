@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.BitSet;
 import java.util.List;
 import laconic.compress.Wire;
+import laconic.math.Ranges;
 import laconic.math.SeededRandomness;
 import org.junit.jupiter.api.Test;
 
@@ -14,6 +15,7 @@ class HubTest {
     private static final long PATIENCE = 1000;
 
     private final Recorder out = new Recorder();
+    private final double[] model = new double[2];
 
     private static Plan plan() {
         return new Plan(3, new SeededRandomness(1, 3), Wire.FLOAT32, PATIENCE);
@@ -31,15 +33,15 @@ class HubTest {
     @Test
     void stopsAtAGapThatAnotherHasMeasured() {
         Stop stop = new Stop(100, 0.5, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);
-        Hub hub = new Hub(plan(), new Schedule(null, 1, 1.0, stop), List::of);
-        double[] model = new double[2];
+        Hub hub = new Hub(plan(), new Schedule(null, 1, 1.0, stop), () -> Ranges.of(model), List::of);
+
         double[] losses = {2, 1.4};
         for (int round = 0; round < losses.length; round++) {
-            assertThat(hub.goesOn(round, model, new Row(), nodes(0), out)).isFalse();
+            assertThat(hub.goesOn(round, new Row(), nodes(0), out)).isFalse();
             Evaluator.Evaluation at = new Evaluator.Evaluation(losses[round], Double.NaN, Double.NaN);
-            assertThat(hub.hears(0, new Message.Sight(round, at, new byte[0]), model, nodes(0), out))
+            assertThat(hub.hears(0, new Message.Sight(round, at, new byte[0]), nodes(0), out))
                     .isTrue();
-            assertThat(hub.goesOn(round, model, new Row(), nodes(0), out)).isEqualTo(round == 0);
+            assertThat(hub.goesOn(round, new Row(), nodes(0), out)).isEqualTo(round == 0);
         }
         assertThat(out.of(Report.Finished.class)).singleElement().satisfies(end -> assertThat(end.reason())
                 .isEqualTo("gap"));
@@ -48,12 +50,12 @@ class HubTest {
     /** Whoever is asked has the whole time to answer, however often others were asked before. */
     @Test
     void asksTheNextWhenTheLastIsOverdue() {
-        Hub hub = new Hub(plan(), new Schedule(null, 1, Double.NaN, Stop.after(5)), List::of);
+        Hub hub = new Hub(plan(), new Schedule(null, 1, Double.NaN, Stop.after(5)), () -> Ranges.of(model), List::of);
 
-        assertThat(hub.goesOn(0, new double[2], new Row(), nodes(0, 1, 2), out)).isFalse();
+        assertThat(hub.goesOn(0, new Row(), nodes(0, 1, 2), out)).isFalse();
         assertThat(out.sent.remove().to()).isZero();
         out.now = PATIENCE / 2;
-        hub.onPeers(nodes(1, 2), new double[2], out);
+        hub.onPeers(nodes(1, 2), out);
         assertThat(out.sent.remove().to()).isEqualTo(1);
         out.now = PATIENCE;
         hub.onTimer(out.timers.get(0), nodes(1, 2), out);
@@ -66,13 +68,13 @@ class HubTest {
     /** A last look is taken if somebody can: nobody waits for one that has gone. */
     @Test
     void endsWhereNobodyIsLeftToLook() {
-        Hub hub = new Hub(plan(), new Schedule(null, 5, Double.NaN, Stop.after(10)), List::of);
+        Hub hub = new Hub(plan(), new Schedule(null, 5, Double.NaN, Stop.after(10)), () -> Ranges.of(model), List::of);
         hub.end("all have left");
 
-        assertThat(hub.goesOn(3, new double[2], new Row(), nodes(1), out)).isFalse();
+        assertThat(hub.goesOn(3, new Row(), nodes(1), out)).isFalse();
         assertThat(out.sent.remove().to()).isEqualTo(1);
         assertThat(out.of(Report.Finished.class)).isEmpty();
-        hub.onPeers(nodes(), new double[2], out);
+        hub.onPeers(nodes(), out);
 
         assertThat(out.of(Report.Finished.class)).singleElement().satisfies(end -> {
             assertThat(end.outcome()).isEqualTo(Report.Outcome.STOPPED);
@@ -95,19 +97,20 @@ class HubTest {
                 3);
         Evaluator evaluator = x -> new Evaluator.Evaluation(x[0], Double.NaN, Double.NaN);
         Schedule schedule = new Schedule(evaluator, 1, Double.NaN, stop);
-        Hub hub = new Hub(plan(), schedule, List::of);
+        Hub hub = new Hub(plan(), schedule, () -> Ranges.of(model), List::of);
         for (int round = 0; round < 4; round++) {
-            assertThat(hub.goesOn(round, new double[] {losses[round]}, new Row(), nodes(), out))
-                    .isTrue();
+            model[0] = losses[round];
+            assertThat(hub.goesOn(round, new Row(), nodes(), out)).isTrue();
         }
 
-        Hub next = new Hub(plan(), schedule, List::of);
+        Hub next = new Hub(plan(), schedule, () -> Ranges.of(model), List::of);
         next.recall(out.of(Report.Evaluated.class).stream()
                 .map(Report.Evaluated::row)
                 .toList());
         boolean goesOn = true;
         for (int round = 4; goesOn; round++) {
-            goesOn = next.goesOn(round, new double[] {losses[round]}, new Row(), nodes(), out);
+            model[0] = losses[round];
+            goesOn = next.goesOn(round, new Row(), nodes(), out);
         }
 
         assertThat(out.of(Report.Finished.class)).singleElement().satisfies(end -> assertThat(end.reason())

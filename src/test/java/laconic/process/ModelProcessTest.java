@@ -53,7 +53,7 @@ class ModelProcessTest {
 
     private static List<Double> gradient(ModelProcess process, int worker, long round, float... x) {
         float[] into = new float[x.length];
-        double loss = process.ask(new Question.Gradient(worker, round), x, NONE, into)
+        double loss = process.ask(new Question.Gradient(worker, round), Point.of(x), NONE, into)
                 .join()
                 .get("loss");
         List<Double> answer = new ArrayList<>(List.of(loss));
@@ -61,6 +61,12 @@ class ModelProcessTest {
             answer.add((double) each);
         }
         return answer;
+    }
+
+    private static float[] start(Model model) {
+        float[] start = new float[model.dimension()];
+        model.start().read(0, start.length, start, 0);
+        return start;
     }
 
     private static String sentence(CompletableFuture<?> failing) {
@@ -73,7 +79,7 @@ class ModelProcessTest {
     void aProcessSaysWhatItsModelIs() throws IOException {
         try (ModelProcess process = start(PythonScripts.SERVING, ModelProcess.PATIENCE)) {
             Model model = process.begun().join();
-            assertThat(model.start()).containsExactly(0, 0.125f, 0.25f, 0.375f);
+            assertThat(start(model)).containsExactly(0, 0.125f, 0.25f, 0.375f);
             assertThat(model.layers()).containsExactly(new Layer("x", 0, 1, 4));
             assertThat(model.rows()).containsExactly(500, 500);
             assertThat(model.test()).isZero();
@@ -132,7 +138,7 @@ class ModelProcessTest {
     void aQuestionFailsInOneSentenceAndTheNextIsAnswered(int misfortune, String sentence) throws IOException {
         try (ModelProcess process = start(PythonScripts.SERVING, ModelProcess.PATIENCE)) {
             float[] x = {misfortune, 2, 3, 4};
-            assertThat(sentence(process.ask(new Question.Gradient(1, 7), x, NONE, new float[4])))
+            assertThat(sentence(process.ask(new Question.Gradient(1, 7), Point.of(x), NONE, new float[4])))
                     .isEqualTo(sentence);
             assertThat(gradient(process, 1, 7, 0, 2, 3, 4)).hasSize(5);
         }
@@ -159,7 +165,7 @@ class ModelProcessTest {
         String said = sentence.replace("PYTHON;", String.join(" ", PythonScripts.PYTHON) + ";");
         try (ModelProcess process = start(script, Duration.ofSeconds(3))) {
             assertThat(sentence(process.begun())).isEqualTo(said);
-            assertThat(sentence(process.ask(new Question.Gradient(0, 0), NONE, NONE, NONE)))
+            assertThat(sentence(process.ask(new Question.Gradient(0, 0), Point.of(NONE), NONE, NONE)))
                     .isEqualTo(said);
         }
     }
@@ -175,7 +181,7 @@ class ModelProcessTest {
                 """;
         try (ModelProcess process =
                 start(killed.replace("COUNT", "2") + PythonScripts.SERVING, ModelProcess.PATIENCE)) {
-            assertThat(process.begun().join().start()).containsExactly(0, 0.125f, 0.25f, 0.375f);
+            assertThat(start(process.begun().join())).containsExactly(0, 0.125f, 0.25f, 0.375f);
         }
         Files.delete(directory.resolve("started"));
         try (ModelProcess process =
@@ -194,16 +200,17 @@ class ModelProcessTest {
             float[] x = {0, 2, 3, 4};
             for (Question.Look.Part part : Question.Look.Part.values()) {
                 for (OptionalInt worker : List.of(OptionalInt.empty(), OptionalInt.of(1))) {
-                    assertThat(process.ask(new Question.Look(part, worker, 10), x, NONE, NONE)
+                    assertThat(process.ask(new Question.Look(part, worker, 10), Point.of(x), NONE, NONE)
                                     .join())
                             .containsEntry("rows", part == Question.Look.Part.TRAIN ? 10.0 : 0.0);
                 }
             }
             Path file = directory.resolve("model.safetensors");
-            assertThat(process.ask(new Question.Export(file), x, NONE, NONE).join())
+            assertThat(process.ask(new Question.Export(file), Point.of(x), NONE, NONE)
+                            .join())
                     .isEmpty();
             assertThat(file).exists();
-            assertThat(sentence(process.ask(new Question.Steps(1, 7, 3), x, NONE, new float[4])))
+            assertThat(sentence(process.ask(new Question.Steps(1, 7, 3), Point.of(x), NONE, new float[4])))
                     .isEqualTo("train.py: NotImplementedError: Laconic was told so when it began");
         }
     }
@@ -233,7 +240,7 @@ class ModelProcessTest {
                     .containsExactly(new Layer("a", 0, 1, 1), new Layer("b", 1, 1, 1));
             float[] into = {1, 1};
             float[] state = {5};
-            assertThat(process.ask(new Question.Gradient(0, 0), new float[2], state, into)
+            assertThat(process.ask(new Question.Gradient(0, 0), Point.of(new float[2]), state, into)
                             .join())
                     .containsExactly(Map.entry("loss", Double.NaN));
             assertThat(into).containsExactly(0, 0);
@@ -255,7 +262,8 @@ class ModelProcessTest {
     void dataThatOneProcessDrewAreNotMixedWithAnothers() throws IOException {
         String script = PythonScripts.SERVING.replace("train=(np.arange(1000),)", "train=(np.random.rand(1000),)");
         try (ModelProcess process = start(script, ModelProcess.PATIENCE)) {
-            assertThat(sentence(process.ask(new Question.Gradient(0, 0), new float[] {1, 0, 0, 0}, NONE, new float[4])))
+            assertThat(sentence(process.ask(
+                            new Question.Gradient(0, 0), Point.of(new float[] {1, 0, 0, 0}), NONE, new float[4])))
                     .isEqualTo("train.py came with another model or other data than before: seed what draws them");
         }
     }
@@ -288,11 +296,12 @@ class ModelProcessTest {
         ModelProcess process = start(PythonScripts.SERVING, ModelProcess.PATIENCE);
         process.begun().join();
         CompletableFuture<?> computing =
-                process.ask(new Question.Gradient(0, 0), new float[] {16, 0, 0, 0}, NONE, new float[4]);
-        CompletableFuture<?> waiting = process.ask(new Question.Gradient(1, 0), new float[4], NONE, new float[4]);
+                process.ask(new Question.Gradient(0, 0), Point.of(new float[] {16, 0, 0, 0}), NONE, new float[4]);
+        CompletableFuture<?> waiting =
+                process.ask(new Question.Gradient(1, 0), Point.of(new float[4]), NONE, new float[4]);
         process.close();
         for (CompletableFuture<?> each :
-                List.of(computing, waiting, process.ask(new Question.Gradient(1, 0), NONE, NONE, NONE))) {
+                List.of(computing, waiting, process.ask(new Question.Gradient(1, 0), Point.of(NONE), NONE, NONE))) {
             assertThat(sentence(each)).isEqualTo("train.py is not asked any more");
         }
     }
@@ -361,7 +370,7 @@ class ModelProcessTest {
             Path folder = Path.of(directory[0]);
             Script script = PythonScripts.write(folder, Files.readString(folder.resolve("train.py")));
             ModelProcess process = ModelProcess.start(script, SETUP, ModelProcess.PATIENCE);
-            process.ask(new Question.Gradient(0, 0), new float[] {16, 0, 0, 0}, NONE, new float[4])
+            process.ask(new Question.Gradient(0, 0), Point.of(new float[] {16, 0, 0, 0}), NONE, new float[4])
                     .join();
         }
     }

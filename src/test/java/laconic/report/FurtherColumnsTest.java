@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import laconic.coding.DecodeException;
 import laconic.frame.FrameCodec;
+import laconic.math.Ranges;
 import laconic.node.Column;
 import laconic.node.Evaluator;
 import laconic.node.Hub;
@@ -32,8 +33,8 @@ class FurtherColumnsTest {
     private static Row evaluated(long round, Map<String, Double> further) {
         Evaluator evaluator = x -> new Evaluator.Evaluation(0.5, 0.25, Double.NaN, new TreeMap<>(further));
         Recorder out = new Recorder();
-        new Hub(null, new Schedule(evaluator, 1, 0, Stop.after(100)), List::of)
-                .goesOn(round, new double[1], new Row(), new java.util.BitSet(), out);
+        new Hub(null, new Schedule(evaluator, 1, 0, Stop.after(100)), () -> Ranges.of(new double[1]), List::of)
+                .goesOn(round, new Row(), new java.util.BitSet(), out);
         return out.of(Evaluated.class).get(0).row();
     }
 

@@ -1,6 +1,9 @@
 package laconic.sim;
 
+import java.nio.charset.StandardCharsets;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
+import laconic.coding.Chunks;
 import laconic.node.Evaluator;
 import laconic.node.Looks;
 import laconic.node.Message;
@@ -10,23 +13,28 @@ final class LateLooks {
 
     private LateLooks() {}
 
-    /** Each is answered when it has been asked for two times in vain. */
+    /** Each is answered when it has been asked for two times in vain. Its file is the model's numbers as text, one in each chunk. */
     static Looks at(ToDoubleFunction<double[]> loss) {
-        return look -> new Looks.Pending() {
+        return (look, held) -> new Looks.Pending() {
+            private final float[] x = held == null ? look.x() : held.floats(0, held.length());
             private int asked;
 
             @Override
             public Message answer() {
-                double[] x = new double[look.x().length];
-                for (int j = 0; j < x.length; j++) {
-                    x[j] = look.x()[j];
-                }
+                double[] wide =
+                        IntStream.range(0, x.length).mapToDouble(j -> x[j]).toArray();
                 return asked++ < 2
                         ? null
                         : new Message.Sight(
                                 look.round(),
-                                new Evaluator.Evaluation(loss.applyAsDouble(x), Double.NaN, Double.NaN),
+                                new Evaluator.Evaluation(loss.applyAsDouble(wide), Double.NaN, Double.NaN),
                                 new byte[0]);
+            }
+
+            @Override
+            public Looks.Pending chunk(int index) {
+                byte[] text = (x[index] + " ").getBytes(StandardCharsets.US_ASCII);
+                return () -> new Message.FileChunk(look.round(), index, x.length, Chunks.Chunk.of(text));
             }
         };
     }

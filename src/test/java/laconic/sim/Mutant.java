@@ -20,10 +20,10 @@ enum Mutant {
                             && downlink.offers().get(s).version() > streams.ends().get(s).version())"""),
     DOWNLINK_OF_AN_OLDER_INCARNATION_TAKEN(
             "node/server/WorkerNode.java",
-            "downlink.incarnation() < incarnation || downlink.round() < round",
-            "downlink.round() < round"),
+            "downlink.incarnation() < incarnation || downlink.round() < Math.max(round, caughtUp)",
+            "downlink.round() < Math.max(round, caughtUp)"),
     DOWNLINK_OF_A_NEWER_INCARNATION_TAKEN("node/server/WorkerNode.java", "|| downlink.incarnation() > incarnation", ""),
-    STALE_DOWNLINK_TAKEN("node/server/WorkerNode.java", " || downlink.round() < round", ""),
+    STALE_DOWNLINK_TAKEN("node/server/WorkerNode.java", " || downlink.round() < Math.max(round, caughtUp)", ""),
     COIN_NOT_READ("node/server/WorkerNode.java", "streams.tell(downlink.coins());", ""),
     LOCALS_NOT_ROLLED_BACK("node/server/WorkerNode.java", "local.settle(counts);", "local.settle(true);"),
     LOCALS_NEVER_KEPT("node/server/WorkerNode.java", "local.settle(counts);", "local.settle(false);"),
@@ -144,7 +144,9 @@ enum Mutant {
             "incarnation + 1"),
     LOST_FOR_EVER(Prey.ASYNCHRONOUS, "node/server/Attendance.java", "lost.clear(i);", ""),
     ANSWERS_NOT_LOGGED(
-            "node/server/Uplinks.java", "kept[i].increments().forEach(increment -> increment.save(out));", ""),
+            "node/server/Uplinks.java",
+            "payloads ? each : new Increment(each.round(), new byte[0])",
+            "new Increment(each.round(), new byte[0])"),
     LINKS_NOT_LOGGED(
             "node/server/Uplinks.java",
             "links[in.worker(links.length)].load(in);",

@@ -7,6 +7,8 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import laconic.batch.Course;
 import laconic.experiment.Trial;
+import laconic.math.Ranges;
+import laconic.method.Oracle;
 import laconic.node.Gradients;
 import laconic.node.Message;
 import laconic.node.Node;
@@ -68,6 +70,18 @@ public record Probe(
                     nanos.add(System.nanoTime() - begun);
                     count++;
                     return true;
+                }
+
+                @Override
+                public Oracle.Gradient gradient(Ranges x) {
+                    long begun = System.nanoTime();
+                    Oracle.Gradient gradient;
+                    while ((gradient = source.gradient(x)) == null) {
+                        source.await();
+                    }
+                    nanos.add(System.nanoTime() - begun);
+                    count++;
+                    return gradient;
                 }
             };
         }

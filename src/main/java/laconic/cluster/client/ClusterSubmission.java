@@ -21,11 +21,15 @@ import laconic.cluster.protocol.Control;
 import laconic.cluster.wire.AkkaSettings;
 import laconic.cluster.wire.Assembly;
 import laconic.cluster.wire.Carried;
+import laconic.coding.Chunks;
 import laconic.coding.DecodeException;
 import laconic.frame.FrameCodec;
 import laconic.frame.FrameVersions;
 import laconic.frame.Rope;
+import laconic.frame.Segments;
+import laconic.node.Message;
 import laconic.node.Report;
+import laconic.store.OpenFile;
 
 /** A run on a cluster, seen from the process that submits it: it brings the experiment and takes the reports, and is no member. */
 public final class ClusterSubmission implements AutoCloseable {
@@ -41,6 +45,10 @@ public final class ClusterSubmission implements AutoCloseable {
     private final Standstill standstill = new Standstill(System.nanoTime());
     /** Pieces of reports that came before {@link #started}: no more than fit a lane's window without credit. */
     private final Deque<Carried.Piece> early = new ArrayDeque<>();
+
+    private final Segments segments = new Segments(Runtime.getRuntime().maxMemory() / 2);
+    /** The chunks so far of a model file. */
+    private Chunks.Spool file;
 
     private ActorRef<Commands.Server> server;
     private Control.Started started;
@@ -318,13 +326,19 @@ public final class ClusterSubmission implements AutoCloseable {
     }
 
     /** The report that a piece completes; null for none. */
-    private static Report report(Carried.Piece piece, Assembly assembly, FrameCodec codec) throws ClusterException {
+    private Report report(Carried.Piece piece, Assembly assembly, FrameCodec codec) throws ClusterException {
         Rope frame = assembly.add(piece);
         if (assembly.lost() > 0) {
             throw new ClusterException(ClusterException.NOT_FINISHED, "reports of the run were lost");
         }
         try {
-            return frame == null ? null : codec.decode(frame).report();
+            FrameCodec.Letter letter = frame == null ? null : codec.decode(0, frame, segments);
+            if (letter != null && letter.message() instanceof Message.FileChunk chunk) {
+                file = chunk.index() == 0 ? OpenFile.temporary() : file;
+                file.append(chunk.chunk().bytes());
+                return chunk.index() + 1 < chunk.count() ? null : new Report.ModelFile(chunk.round(), file.chunks());
+            }
+            return letter == null ? null : letter.report();
         } catch (DecodeException e) {
             throw new ClusterException(
                     ClusterException.NOT_FINISHED, "the server sent what cannot be read: " + e.getMessage(), e);

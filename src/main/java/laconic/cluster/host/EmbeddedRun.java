@@ -155,12 +155,13 @@ public final class EmbeddedRun {
         @Override
         public void persist(Durable part, long now, long wireBytes) {
             if (checkpoint != null && checkpoint.begin(part.round(), now)) {
-                checkpoint.put(actors.size() - 1, part.saved());
+
                 actors.forEach((i, actor) -> {
                     if (i < actors.size() - 1) {
                         actor.tell(new NodeActor.Save(state -> checkpoint.put(i, state)));
                     }
                 });
+                checkpoint.putHub(part.saved());
             }
         }
 

@@ -2,6 +2,7 @@ package laconic.cluster.host;
 
 import akka.actor.typed.ActorRef;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import laconic.cluster.protocol.Commands;
 import laconic.cluster.tls.Pace;
@@ -13,6 +14,7 @@ import laconic.cluster.wire.Lane;
 import laconic.coding.DecodeException;
 import laconic.frame.FrameCodec;
 import laconic.frame.Rope;
+import laconic.frame.Segments;
 import laconic.metrics.NodeMetrics;
 import laconic.metrics.Traffic;
 import laconic.node.Message;
@@ -42,6 +44,7 @@ public final class Post {
     private final Assembly[] assemblies;
     private final FramePhases phases;
     private final Pace joins;
+    private final Segments segments = new Segments(Runtime.getRuntime().maxMemory() / 2);
     /** Null where frames only go by way of Akka. */
     private BulkPort bulk;
 
@@ -172,20 +175,25 @@ public final class Post {
         } else if (lanes[to] == null) {
             nodes[to].tell(new NodeActor.Deliver(self, message));
         } else {
-            Rope frame = encoded(to, message);
-            metrics.frame(direction(to), phases.of(to, message), frame.length(), message.payloadBits());
-            carry(to, frame);
+            Traffic.Phase phase = phases.of(to, message);
+            long bits = message.payloadBits();
+            for (Rope frame : encoded(to, message)) {
+                long share = Math.min(bits, 8L * frame.length());
+                metrics.frame(direction(to), phase, frame.length(), share);
+                bits -= share;
+                carry(to, frame);
+            }
         }
     }
 
-    private Rope encoded(int to, Message message) {
+    private List<Rope> encoded(int to, Message message) {
         if (timer == null) {
-            return codec.encode(self, to, message);
+            return codec.frames(self, to, message, Lane.FRAME_BYTES_MAX);
         }
         timer.encodingBegins();
-        Rope frame = codec.encode(self, to, message);
+        List<Rope> frames = codec.frames(self, to, message, Lane.FRAME_BYTES_MAX);
         timer.encodingEnds();
-        return frame;
+        return frames;
     }
 
     private Traffic.Direction direction(int to) {
@@ -251,7 +259,7 @@ public final class Post {
         } else if (carried instanceof Carried.Credit credit && connected(credit.from())) {
             take(credit);
         }
-        FrameCodec.Letter letter = frame == null ? null : codec.decode(self, frame);
+        FrameCodec.Letter letter = frame == null ? null : codec.decode(self, frame, segments);
         if (letter != null && letter.message() instanceof Message.Join && !joins.admits(System.nanoTime())) {
             metrics.reached(Traffic.Bound.JOINS);
             return null;

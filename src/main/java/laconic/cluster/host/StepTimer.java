@@ -1,5 +1,7 @@
 package laconic.cluster.host;
 
+import laconic.math.Ranges;
+import laconic.method.Oracle;
 import laconic.metrics.NodeMetrics;
 import laconic.node.Gradients;
 import laconic.node.WatchedGradients;
@@ -42,8 +44,18 @@ public final class StepTimer {
 
             @Override
             public boolean gradient(double[] x, double[] into) {
+                return measured(System.nanoTime(), source.gradient(x, into));
+            }
+
+            @Override
+            public Oracle.Gradient gradient(Ranges x) {
                 long began = System.nanoTime();
-                boolean there = source.gradient(x, into);
+                Oracle.Gradient gradient = source.gradient(x);
+                measured(began, gradient != null);
+                return gradient;
+            }
+
+            private boolean measured(long began, boolean there) {
                 if (there) {
                     gradientNanos += System.nanoTime() - began;
                     elsewhereNanos += askedAt == NONE ? 0 : began - askedAt;

@@ -3,14 +3,19 @@ package laconic.cluster.member;
 import akka.actor.typed.ActorRef;
 import java.io.IOException;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.protocol.Commands;
 import laconic.cluster.protocol.Control;
 import laconic.cluster.wire.Carried;
 import laconic.cluster.wire.Lane;
+import laconic.coding.Chunks;
 import laconic.frame.FrameCodec;
+import laconic.frame.Rope;
+import laconic.node.Message;
 import laconic.node.Report;
 
 /** The clients that are told of a run: each gets every report once, in order, as fast as it takes them. */
@@ -44,7 +49,20 @@ final class Followers {
         }
 
         boolean tell(Report report) {
-            return lane.send(codec.encode(0, report), System.nanoTime());
+            return frames(report).stream().allMatch(frame -> lane.send(frame, System.nanoTime()));
+        }
+
+        /** A file's chunks are read when the lane comes to them. */
+        private List<Rope> frames(Report report) {
+            if (report instanceof Report.ModelFile model
+                    && model.content().all().size() > 1) {
+                List<Chunks.Chunk> chunks = model.content().all();
+                return IntStream.range(0, chunks.size())
+                        .mapToObj(k ->
+                                codec.encode(0, new Message.FileChunk(model.round(), k, chunks.size(), chunks.get(k))))
+                        .toList();
+            }
+            return codec.frames(0, report, Lane.FRAME_BYTES_MAX);
         }
     }
 

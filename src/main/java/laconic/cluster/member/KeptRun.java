@@ -1,6 +1,7 @@
 package laconic.cluster.member;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +19,7 @@ import laconic.frame.Rope;
 import laconic.node.Durable;
 import laconic.node.Node;
 import laconic.node.Report;
+import laconic.node.Row;
 import laconic.store.CheckpointException;
 import laconic.store.RunHead;
 import laconic.store.RunLog;
@@ -55,9 +57,13 @@ final class KeptRun implements NodeActor.Keeper {
     private RunLog.Kept kept;
     private Program program;
     private Node hub;
+    /** Null until the run is made, and where it is not kept. */
+    private ServerModels models;
+
     private String firstMember = "";
     private long told;
     private long rowReported = -1;
+    private long newestRow = -1;
     private long roundReported = Long.MIN_VALUE;
 
     private KeptRun(RunHead head, RunLog log) {
@@ -136,16 +142,22 @@ final class KeptRun implements NodeActor.Keeper {
             log.agree(program.contract());
         }
         hub = program.processes().start(program.n(), term(), term() > 0);
+        List<Row> rows = reports.stream()
+                .filter(report -> report instanceof Report.Evaluated)
+                .map(report -> ((Report.Evaluated) report).row())
+                .toList();
+        if (log != null) {
+            models = new ServerModels(log.models(), program.processes().keep());
+            rows.forEach(models::evaluated);
+            models.persisted();
+        }
         if (kept != null) {
             try {
                 hub.restore(kept.state(), kept.entries());
             } catch (DecodeException e) {
                 throw unusable(e);
             }
-            hub.recall(reports.stream()
-                    .filter(report -> report instanceof Report.Evaluated)
-                    .map(report -> ((Report.Evaluated) report).row())
-                    .toList());
+            hub.recall(rows);
             kept = new RunLog.Kept(null, List.of(), kept.round(), kept.nanos(), kept.wireBytes());
         }
         if (log != null && program.durability() == Durable.Mode.RELAXED) {
@@ -241,8 +253,12 @@ final class KeptRun implements NodeActor.Keeper {
         RunLog.History history = log.history();
         try {
             for (RunLog.Told one : history.told()) {
-                if (one.done() > round) {
-                    told.accept(codec.decode(Rope.of(one.frame())).report());
+                Report report = one.done() <= round
+                        ? null
+                        : ServerModels.completed(
+                                codec.decode(Rope.of(one.frame())).report(), log.models());
+                if (report != null) {
+                    told.accept(report);
                 }
             }
         } catch (DecodeException e) {
@@ -272,13 +288,39 @@ final class KeptRun implements NodeActor.Keeper {
     /** Keeps what clients are told; its number, from 0 on for each server. */
     long report(Report report) {
         if (log != null) {
-            log.report(new RunLog.Told(done(report), codec.encode(0, report).toBytes()));
+            log.report(new RunLog.Told(
+                    done(report), codec.encode(0, logged(report)).toBytes()));
         }
         return told++;
     }
 
+    /** What the log gets of a report. */
+    private Report logged(Report report) {
+        try {
+            if (report instanceof Report.ModelFile model) {
+                return models.store(model);
+            }
+            if (report instanceof Report.Evaluated evaluated) {
+                newestRow = evaluated.row().round();
+                models.evaluated(evaluated.row());
+                models.prune();
+            } else if (report instanceof Report.Finished end && models != null && !end.cancelled()) {
+                models.persisted();
+                models.prune();
+            }
+            return report;
+        } catch (IOException e) {
+            throw new UncheckedIOException(new IOException(
+                    "a model of the run could not be kept in " + log.models().directory() + ": " + e.getMessage(), e));
+        }
+    }
+
     /** How many rounds are done in every state that this is true of. */
-    private static long done(Report report) {
+    private long done(Report report) {
+        if (report instanceof Report.ModelFile model) {
+            // A client that has the round's row already must get the model, too.
+            return model.round() > Math.max(rowReported, newestRow) ? model.round() : RunLog.ALWAYS;
+        }
         if (report instanceof Report.Evaluated evaluated) {
             return evaluated.row().round();
         }
@@ -291,13 +333,14 @@ final class KeptRun implements NodeActor.Keeper {
                 ? closed.round() + 1
                 : report instanceof Report.Incident incident
                         ? incident.round() + 1
-                        : report instanceof Report.Finished ? RunLog.END : RunLog.END - 1;
+                        : report instanceof Report.Finished ? RunLog.END : RunLog.ALWAYS;
     }
 
     @Override
     public void persist(Durable part, long nanos, long wireBytes) {
         if (holdsNodes()) {
             log.persist(part, nanos, wireBytes);
+            models.persisted();
         }
     }
 

@@ -3,18 +3,19 @@ package laconic.cluster.member;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.AskPattern;
-import java.io.ByteArrayOutputStream;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import laconic.cluster.host.Program;
@@ -22,14 +23,17 @@ import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.protocol.Commands;
 import laconic.cluster.protocol.Control;
 import laconic.cluster.protocol.Run;
+import laconic.coding.Chunks;
 import laconic.coding.DecodeException;
 import laconic.frame.FrameCodec;
 import laconic.frame.FrameVersions;
 import laconic.frame.Rope;
 import laconic.node.Report;
 import laconic.store.CheckpointException;
+import laconic.store.OpenFile;
 import laconic.store.RunLog;
 import laconic.store.RunLogs;
+import laconic.store.TemporaryFolder;
 
 /**
  * The runs of the server in this process, for {@link RunsPages}.
@@ -78,7 +82,7 @@ record OwnRuns(
     }
 
     @Override
-    public byte[] directory(long session) throws Exception {
+    public Chunks directory(long session) throws Exception {
         if (states == null) {
             throw new ClusterException(
                     ClusterException.BAD_INPUT, "this server keeps no runs; it has no state directory");
@@ -89,39 +93,37 @@ record OwnRuns(
             run = new RunLogs(states).ended(session);
             FrameCodec codec = new FrameCodec(session, 0);
             for (RunLog.Told one : run.told()) {
-                reports.add(codec.decode(Rope.of(one.frame())).report());
+                Optional.ofNullable(ServerModels.completed(
+                                codec.decode(Rope.of(one.frame())).report(), run.models()))
+                        .ifPresent(reports::add);
             }
         } catch (CheckpointException | DecodeException e) {
             throw new ClusterException(ClusterException.BAD_INPUT, e.getMessage(), e);
         }
-        Path directory = Files.createTempDirectory("laconic-run");
+        Path folder = Files.createTempDirectory(TemporaryFolder.onDisk(), "run-");
         try {
+            Path directory = Files.createDirectory(folder.resolve("run"));
             assembler.write(run.experiment(), reports, directory);
-            return zipped(directory);
+            zip(directory, folder.resolve("zip"));
+            return OpenFile.of(folder.resolve("zip")).chunks(1 << 20);
         } finally {
-            for (Path path : within(directory, Comparator.reverseOrder())) {
-                Files.delete(path);
-            }
+            TemporaryFolder.remove(folder);
         }
     }
 
-    private static List<Path> within(Path directory, Comparator<Path> order) throws IOException {
-        try (Stream<Path> paths = Files.walk(directory)) {
-            return paths.sorted(order).toList();
-        }
-    }
-
-    private static byte[] zipped(Path directory) throws IOException {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (ZipOutputStream zip = new ZipOutputStream(bytes)) {
-            for (Path path : within(directory, Comparator.naturalOrder())) {
-                if (Files.isRegularFile(path)) {
-                    zip.putNextEntry(new ZipEntry(directory.relativize(path).toString()));
-                    Files.copy(path, zip);
-                    zip.closeEntry();
-                }
+    private static void zip(Path directory, Path file) throws IOException {
+        try (ZipOutputStream zip = new ZipOutputStream(new BufferedOutputStream(Files.newOutputStream(file)));
+                Stream<Path> paths = Files.walk(directory)) {
+            for (Path path : paths.filter(Files::isRegularFile).sorted().toList()) {
+                // A model's numbers hardly shrink, and take long.
+                zip.setLevel(
+                        path.toString().endsWith(".safetensors")
+                                ? Deflater.NO_COMPRESSION
+                                : Deflater.DEFAULT_COMPRESSION);
+                zip.putNextEntry(new ZipEntry(directory.relativize(path).toString()));
+                Files.copy(path, zip);
+                zip.closeEntry();
             }
         }
-        return bytes.toByteArray();
     }
 }

@@ -93,6 +93,9 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
             Path states) {}
 
     private static final Logger LOG = LoggerFactory.getLogger("laconic.cluster");
+    /** For a cancelled run to end its round and fetch its model. */
+    private static final Duration CANCEL_WITHIN = Duration.ofMinutes(1);
+
     private static final long ROUND_REPORT_NANOS = 100_000_000L;
 
     private final Host host;
@@ -361,6 +364,12 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
     private Behavior<Commands.Run> cancel() {
         if (over || refusal != null) {
             return this;
+        }
+        if (reported && run.program().processes().cancelSoon()) {
+            getContext().scheduleOnce(CANCEL_WITHIN, getContext().getSelf(), Tell.CANCEL);
+            return notice(
+                    new Notice(
+                            "the run is cancelled, and ends with its model after this round; cancel it again to end it at once"));
         }
         Report.Finished cancelled = failed(Report.Finished.CANCELLED);
         watching.accept(cancelled);

@@ -15,6 +15,7 @@ import java.util.regex.Pattern;
 import laconic.cluster.member.WebServer.Answer;
 import laconic.cluster.protocol.Control;
 import laconic.cluster.protocol.Run;
+import laconic.coding.Chunks;
 
 /**
  * The runs of a server over HTTP, for programs that do not speak Akka. Who may do so is who may speak to the member at all: with TLS
@@ -38,7 +39,7 @@ record RunsPages(String name, Runs runs) implements WebServer.Pages {
         void cancel(long session) throws Exception;
 
         /** The run directory of a run that has ended, as a ZIP file. */
-        byte[] directory(long session) throws Exception;
+        Chunks directory(long session) throws Exception;
     }
 
     private static final ObjectMapper JSON = new ObjectMapper();

@@ -10,6 +10,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -17,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.tls.TlsCredentials;
 import laconic.cluster.tls.TlsEngines;
+import laconic.coding.Chunks;
 
 /** An HTTP server. Each request has a thread, for a limited time, so that one that is slow keeps no other waiting. */
 final class WebServer implements AutoCloseable {
@@ -29,7 +31,11 @@ final class WebServer implements AutoCloseable {
     }
 
     /** What is said to a request. */
-    record Answer(int status, String type, byte[] body) {
+    record Answer(int status, String type, Chunks body) {
+
+        Answer(int status, String type, byte[] body) {
+            this(status, type, Chunks.of(List.of(body)));
+        }
 
         static Answer text(int status, String type, String text) {
             return new Answer(status, type, text.getBytes(StandardCharsets.UTF_8));
@@ -114,11 +120,13 @@ final class WebServer implements AutoCloseable {
             exchange.getResponseHeaders().set("Content-Type", answer.type);
             exchange.getResponseHeaders().set("X-Content-Type-Options", "nosniff");
             if (exchange.getRequestMethod().equals("HEAD")) {
-                exchange.getResponseHeaders().set("Content-Length", Integer.toString(answer.body.length));
+                exchange.getResponseHeaders().set("Content-Length", Long.toString(answer.body.length()));
                 exchange.sendResponseHeaders(answer.status, -1);
             } else {
-                exchange.sendResponseHeaders(answer.status, answer.body.length);
-                exchange.getResponseBody().write(answer.body);
+                exchange.sendResponseHeaders(answer.status, answer.body.length());
+                for (byte[] chunk : answer.body.arrays()) {
+                    exchange.getResponseBody().write(chunk);
+                }
             }
         }
     }

@@ -21,6 +21,9 @@ public final class FramePhases {
             boolean state = downlink.offers().stream().anyMatch(CatchUp.Snapshot.class::isInstance);
             return first(to, downlink.round()) && !state ? Traffic.Phase.DATA : Traffic.Phase.RESYNC;
         }
+        if (message instanceof Message.Update) {
+            return Traffic.Phase.DATA;
+        }
         if (message instanceof Message.Uplink uplink) {
             return first(to, uplink.round()) ? Traffic.Phase.DATA : Traffic.Phase.RESYNC;
         }

@@ -63,8 +63,8 @@ public final class Lane {
     /** Pieces that may be under way. */
     static final int WINDOW = 16;
 
-    /** The largest frame that a lane carries and that a receiver puts together. */
-    public static final int FRAME_BYTES_MAX = 1 << 30;
+    /** The largest frame that a lane carries and that a receiver puts together. Tests set fewer bytes. */
+    public static final int FRAME_BYTES_MAX = Integer.getInteger("laconic.frame.bytes", 1 << 30);
 
     private static final long STALLED_NANOS = 5_000_000_000L;
 
@@ -180,21 +180,21 @@ public final class Lane {
 
     /**
      * Without credit for a while, pieces or credits were lost: the frame under way is given up. One whose connection has broken goes
-     * again in pieces.
+     * again in pieces. A counted lane goes on with its frame: nobody would send it again, and its receiver notices a loss.
      */
     private void restartIfStalled(long nanos) {
         if (bulk != null && bulk.closed()) {
             bulk = null;
         } else if (stalls(nanos)) {
-            if (bulk != null || offset > 0) {
+            if (!counted && (bulk != null || offset > 0)) {
                 queue.remove();
                 wire.lost();
+                offset = 0;
             }
             if (bulk != null) {
                 bulk.close();
                 bulk = null;
             }
-            offset = 0;
         } else {
             return;
         }
@@ -217,6 +217,7 @@ public final class Lane {
                 sendSmall(queue.remove().toBytes(), nanos);
             } else if (!goesWhole(frame)) {
                 sendPiece(frame);
+                progressAt = nanos;
             }
         }
     }

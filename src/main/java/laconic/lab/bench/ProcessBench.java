@@ -46,7 +46,8 @@ public final class ProcessBench {
                 Setup setup = new Setup(1, 1, Setup.Split.CONTIGUOUS, false);
                 Script script = Scripts.beside(directory).script("nothing.py", List.of());
                 try (ModelProcesses processes = new ModelProcesses(script, setup, 1, ModelProcess.PATIENCE)) {
-                    WorkerModel worker = new WorkerModel(processes, new ModelLooks(processes, 1, false), 0, 0, 0);
+                    WorkerModel worker =
+                            new WorkerModel(processes, new ModelLooks(processes, 1, false, false), 0, 0, 0);
                     double[] x = new double[d];
                     double[] into = new double[d];
                     double asked = median(k -> {

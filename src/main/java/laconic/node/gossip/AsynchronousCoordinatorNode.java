@@ -10,6 +10,7 @@ import laconic.coding.StateWriter;
 import laconic.method.GossipMethod;
 import laconic.node.Column;
 import laconic.node.Epoch;
+import laconic.node.Hub;
 import laconic.node.Message;
 import laconic.node.Outbox;
 import laconic.node.Patience;
@@ -96,9 +97,9 @@ public final class AsynchronousCoordinatorNode extends Coordinator {
     public void onStart(Outbox out) {
         Row counts = counts(present(), out);
         if (!restored) {
-            hub.lookBeside(0, mean, counts, witnesses(), out);
+            hub.lookBeside(0, counts, witnesses(), out);
         }
-        if (restored || hub.looks() || hub.goesOn(0, mean, counts, witnesses(), out)) {
+        if (restored || hub.looks() || hub.goesOn(0, counts, witnesses(), out)) {
             hub.keepStretch(looked, this::state, out); // A successor must not ask in numbers that peers have heard.
             grantAll(out);
             out.wakeAfter(plan.retryNanos(), new Timer(Timer.Cause.RETRY, 0));
@@ -123,7 +124,7 @@ public final class AsynchronousCoordinatorNode extends Coordinator {
     void hears(int from, Message message, Outbox out) {
         if (message instanceof Message.Progress progress) {
             progress(from, progress, out);
-        } else if (message instanceof Message.Sight || message instanceof Message.Unseen) {
+        } else if (Hub.isAnswer(message)) {
             seen(from, message, out);
         } else {
             throw new IllegalStateException("a coordinator does not expect " + message);
@@ -132,7 +133,7 @@ public final class AsynchronousCoordinatorNode extends Coordinator {
 
     /** A peer has looked at the model, or cannot. */
     private void seen(int peer, Message answer, Outbox out) {
-        boolean met = hub.hears(peer, answer, mean, witnesses(), out);
+        boolean met = hub.hears(peer, answer, witnesses(), out);
         if (resting) {
             settle(out);
         } else if (met) {
@@ -179,12 +180,12 @@ public final class AsynchronousCoordinatorNode extends Coordinator {
         before = live();
         Row counts = counts(out);
         out.report(new Report.RoundClosed(looked - 1, plan.n(), live().stream().toArray(), 0, 0, gossipBits()));
-        boolean met = hub.seemsMet(looked, mean, counts, out);
+        boolean met = hub.seemsMet(looked, counts, out);
         hub.keepStretch(looked, this::state, out);
         if (met || hub.keepsAt(looked) && lost.isEmpty()) {
             rest(out);
         } else {
-            hub.lookBeside(looked, mean, counts, witnesses(), out);
+            hub.lookBeside(looked, counts, witnesses(), out);
         }
     }
 
@@ -205,7 +206,7 @@ public final class AsynchronousCoordinatorNode extends Coordinator {
         if (hub.looks() || hub.finished() || !rests && !hub.ends()) {
             return;
         }
-        if (hub.goesOn(looked, mean, counts(out), witnesses(), out)) {
+        if (hub.goesOn(looked, counts(out), witnesses(), out)) {
             if (lost.isEmpty()) {
                 hub.keepNowAndThen(looked, this::state, out);
             }
@@ -235,7 +236,7 @@ public final class AsynchronousCoordinatorNode extends Coordinator {
                 began[i] = epoch.number();
             }
         }
-        hub.onPeers(witnesses(), mean, out);
+        hub.onPeers(witnesses(), out);
         hub.keepStretch(looked, this::state, out);
         grantAll(out);
         if (resting) {

@@ -6,6 +6,7 @@ import java.util.stream.IntStream;
 import laconic.coding.DecodeException;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
+import laconic.math.Ranges;
 import laconic.math.Vectors;
 import laconic.method.GossipMethod;
 import laconic.node.Column;
@@ -60,7 +61,7 @@ abstract class Coordinator implements Node {
         this.plan = plan;
         this.method = method;
         this.mixing = mixing;
-        hub = new Hub(plan, schedule, this::absent);
+        hub = new Hub(plan, schedule, this::meanModel, this::absent);
         standings = new Message.Standing[plan.n()];
         before = new Message.Standing[plan.n()];
         for (int i = 0; i < plan.n(); i++) {
@@ -73,6 +74,10 @@ abstract class Coordinator implements Node {
         hosted.or(reachable);
         last.or(reachable);
         epoch = Epoch.first(plan.n());
+    }
+
+    private Ranges meanModel() {
+        return Ranges.of(mean);
     }
 
     /** The mean of the live peers' models as they told them last. */
@@ -196,7 +201,7 @@ abstract class Coordinator implements Node {
             if (broken.outcome() == Report.Outcome.STOPPED) {
                 leaves(from, broken.reason(), out);
             } else {
-                hub.finish(broken.outcome(), broken.reason(), mean, out);
+                hub.finish(broken.outcome(), broken.reason(), out);
             }
         } else if (message instanceof Message.Working working) {
             hub.works(from, working, out);
@@ -253,7 +258,7 @@ abstract class Coordinator implements Node {
             case LOOK -> hub.onTimer(timer, witnesses(), out);
             case DEADLINE -> {
                 if (!hub.ends()) {
-                    hub.finish(Report.Outcome.STOPPED, stuck, mean, out);
+                    hub.finish(Report.Outcome.STOPPED, stuck, out);
                 }
             }
             default -> askAgain(timer, out);
@@ -279,7 +284,7 @@ abstract class Coordinator implements Node {
         if (!method.survives()) {
             String reason = "peer " + peer + " has lost its model, which no neighbour can give back with this method;"
                     + " choco-sgd and d-psgd can, with a copy for each neighbour";
-            hub.finish(Report.Outcome.FAILED, reason, mean, out);
+            hub.finish(Report.Outcome.FAILED, reason, out);
             return;
         }
         lose(peer, "a new process stands for it", out);

@@ -9,6 +9,7 @@ import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 import laconic.method.GossipMethod;
 import laconic.node.Epoch;
+import laconic.node.Hub;
 import laconic.node.Message;
 import laconic.node.Outbox;
 import laconic.node.Patience;
@@ -109,7 +110,7 @@ public final class CoordinatorNode extends Coordinator {
     private void look(Outbox out) {
         BitSet present = present();
         last = present;
-        if (hub.goesOn(granted, mean, counts(present, out), witnesses(), out)) {
+        if (hub.goesOn(granted, counts(present, out), witnesses(), out)) {
             if (present.cardinality() == plan.n()) {
                 hub.keepNowAndThen(granted, () -> state(true), out); // While a peer is away its state cannot be had.
             }
@@ -185,8 +186,8 @@ public final class CoordinatorNode extends Coordinator {
     void hears(int from, Message message, Outbox out) {
         if (message instanceof Message.Standing standing) {
             stands(from, standing, out);
-        } else if (message instanceof Message.Sight || message instanceof Message.Unseen) {
-            if (hub.hears(from, message, mean, witnesses(), out)) {
+        } else if (Hub.isAnswer(message)) {
+            if (hub.hears(from, message, witnesses(), out)) {
                 look(out);
             }
         } else {
@@ -219,7 +220,7 @@ public final class CoordinatorNode extends Coordinator {
     @Override
     void goOn(Outbox out) {
         stood.andNot(lost);
-        hub.onPeers(witnesses(), mean, out);
+        hub.onPeers(witnesses(), out);
         if (live().isEmpty()) {
             renew(out);
             if (!live().isEmpty()) {

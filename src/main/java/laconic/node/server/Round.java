@@ -17,6 +17,7 @@ public final class Round {
     private final BitSet open = new BitSet();
     private final BitSet waiting = new BitSet();
     private long number;
+    private boolean isOpen;
     private int counted;
     private boolean needsEveryone;
 
@@ -36,6 +37,21 @@ public final class Round {
     void begin() {
         number++;
         counted = 0;
+        isOpen = true;
+    }
+
+    /** Its uplinks are being applied. */
+    void close() {
+        isOpen = false;
+    }
+
+    boolean isOpen() {
+        return isOpen;
+    }
+
+    /** How many workers the run has. */
+    int workers() {
+        return n;
     }
 
     /** Asks a worker. */

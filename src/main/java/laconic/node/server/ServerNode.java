@@ -9,6 +9,8 @@ import laconic.coding.Saved;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 import laconic.compress.NonFiniteException;
+import laconic.math.Ranges;
+import laconic.method.RangedMethod;
 import laconic.method.Responders;
 import laconic.method.ServerMethod;
 import laconic.node.Hub;
@@ -41,7 +43,10 @@ public final class ServerNode implements Node {
     private final boolean alone;
 
     private final Exchanges exchanges;
+    private final boolean ranged;
+
     private int[] asked = {};
+
     private boolean retryArmed;
     /** Rounds that have closed. */
     private long done;
@@ -62,10 +67,13 @@ public final class ServerNode implements Node {
         ends = new ServerStreams(plan, method.streams());
         half = method.server(ends);
         uplinks = new Uplinks(plan, ends, term);
-        hub = new Hub(plan, schedule, this::absent);
+
+        ranged = method instanceof RangedMethod;
+
         round = new Round(plan.n(), method.firstRound() - 1);
         alone = term > 0;
         exchanges = new Exchanges(plan.n(), round.number());
+        hub = new Hub(plan, schedule, new SharedModel(method, half, closing, round, uplinks), this::absent);
     }
 
     /** The workers that do not take part. If the run ends because workers have left, those are not among them. */
@@ -83,6 +91,11 @@ public final class ServerNode implements Node {
         return half.model();
     }
 
+    /** The same without copying it together. */
+    Ranges ranges() {
+        return half.ranges();
+    }
+
     /** How many rounds have closed. */
     long rounds() {
         return done;
@@ -95,7 +108,7 @@ public final class ServerNode implements Node {
 
     /** The state between two rounds. */
     private Saved state() {
-        StateWriter out = new StateWriter().number(round.number());
+        StateWriter out = new StateWriter().borrowing(ranged).number(round.number());
         exchanges.save(out);
         hub.save(out);
         uplinks.save(out);
@@ -158,18 +171,25 @@ public final class ServerNode implements Node {
         double median = first && closing.outlasts() ? 0 : entry.real();
         int[] declined = first && closing.outlasts() ? entry.workers(plan.n()) : new int[0];
         int[] lost = first ? new int[0] : entry.workers(plan.n());
+        boolean result = !entry.isBefore(4) && entry.flag();
         begin();
         if (round.number() != expected) {
             throw new DecodeException(
                     "a log entry of round " + expected + " where round " + round.number() + " is due");
         }
-        for (int i : uplinks.loadAnswers(entry)) {
+        for (int i : uplinks.loadAnswers(entry, !result)) {
             round.answer(i, uplinks.counts(i));
         }
         Arrays.stream(declined).filter(i -> !uplinks.counts(i)).forEach(i -> round.answer(i, false));
-        count(lost);
+        Responders weighed = count(lost);
+        if (!result) {
+            apply(weighed);
+        }
         exchanges.medianNanos(median);
         uplinks.loadChanges(entry);
+        if (result) {
+            ends.loadResult(entry);
+        }
         entry.end();
     }
 
@@ -178,11 +198,16 @@ public final class ServerNode implements Node {
         return Arrays.stream(uplinks.attendance().lost()).collect(BitSet::new, BitSet::set, BitSet::or);
     }
 
-    /** The log entry of the round that has closed. */
+    /** The log entry of the round that has closed: its uplinks, or what the method has made of them if that is less. */
     private Saved entry() {
-        StateWriter out = new StateWriter().number(round.number()).real(exchanges.medianNanos());
-        out.workers(uplinks.attendance().lost());
-        uplinks.saveRound(exchanges.answered(), out);
+        StateWriter out =
+                new StateWriter().borrowing(ranged).number(round.number()).real(exchanges.medianNanos());
+        boolean result = ends.resultBytes() < uplinks.bytes(exchanges.answered());
+        out.workers(uplinks.attendance().lost()).flag(result);
+        uplinks.saveRound(exchanges.answered(), !result, out);
+        if (result) {
+            ends.saveResult(out);
+        }
         return out.saved();
     }
 
@@ -197,7 +222,7 @@ public final class ServerNode implements Node {
 
     /** Opens the next round, unless the run is over or an evaluation comes first. */
     private void goOn(Outbox out) {
-        if (!hub.goesOn(done, half.model(), counts(out), round.witnesses(), out)) {
+        if (!hub.goesOn(done, counts(out), round.witnesses(), out)) {
             return;
         }
         if (starting) {
@@ -215,6 +240,7 @@ public final class ServerNode implements Node {
     /** Begins the next round: samples workers and lets the method write its downlinks. */
     private void begin() {
         round.begin();
+
         broken = null;
         ends.clearCoins();
         asked = closing.next(round.number(), exchanges.answered(), half);
@@ -311,7 +337,7 @@ public final class ServerNode implements Node {
         BitSet back = round.reach(nowReachable);
         back.and(round.waiting());
         endIfOthersLeft(out);
-        hub.onPeers(round.witnesses(), half.model(), out);
+        hub.onPeers(round.witnesses(), out);
         if (!hub.finished() && asked.length > 0) {
             back.stream().forEach(i -> ask(i, out));
             closeIfOver(out);
@@ -325,6 +351,10 @@ public final class ServerNode implements Node {
         }
         if (message instanceof Message.Uplink uplink) {
             answer(from, uplink, out);
+        } else if (message instanceof Message.Updated updated) {
+            if (uplinks.link(from).updated(updated) && round.waiting().get(from) && !hub.looks()) {
+                ask(from, out);
+            }
         } else if (message instanceof Message.Working working) {
             uplinks.link(from).works(working, out.nanos());
             hub.works(from, working, out);
@@ -336,8 +366,8 @@ public final class ServerNode implements Node {
             }
         } else if (message instanceof Message.Join join) {
             join(from, join, out);
-        } else if (message instanceof Message.Sight || message instanceof Message.Unseen) {
-            if (hub.hears(from, message, half.model(), round.witnesses(), out)) {
+        } else if (Hub.isAnswer(message)) {
+            if (hub.hears(from, message, round.witnesses(), out)) {
                 goOn(out);
                 closeIfOver(out);
             }
@@ -353,7 +383,7 @@ public final class ServerNode implements Node {
         }
         round.leaves(worker, why);
         endIfOthersLeft(out);
-        hub.onPeers(round.witnesses(), half.model(), out);
+        hub.onPeers(round.witnesses(), out);
         closeIfOver(out);
     }
 
@@ -372,8 +402,9 @@ public final class ServerNode implements Node {
     private void join(int worker, Message.Join join, Outbox out) {
         round.takesPart(worker);
         boolean counted = uplinks.counts(worker);
+        boolean fresh = uplinks.join(worker, join, round.number(), out);
         hub.onJoin(worker, round.witnesses(), out);
-        if (uplinks.join(worker, join, round.number(), out) && round.open().get(worker)) {
+        if (fresh && round.open().get(worker)) {
             round.renew(worker, counted);
             ask(worker, out);
         }
@@ -400,7 +431,7 @@ public final class ServerNode implements Node {
 
     /** Closes the round if its rule allows it. During an evaluation answers are kept, and no round closes. */
     private void closeIfOver(Outbox out) {
-        if (hub.looks() || hub.finished()) {
+        if (!round.isOpen() || hub.looks() || hub.finished()) {
             return;
         }
         switch (closing.verdict(round, false)) {
@@ -410,20 +441,21 @@ public final class ServerNode implements Node {
                 String few = "in round " + round.number() + " only " + round.counted() + " of "
                         + round.open().cardinality() + " workers had a ";
                 if (broken == null) {
-                    hub.finish(Report.Outcome.DIVERGED, few + "finite gradient", half.model(), out);
+                    hub.finish(Report.Outcome.DIVERGED, few + "finite gradient", out);
                 } else {
-                    hub.finish(broken.outcome(), few + "gradient: " + broken.reason(), half.model(), out);
+                    hub.finish(broken.outcome(), few + "gradient: " + broken.reason(), out);
                 }
             }
         }
     }
 
     /**
-     * Applies the uplinks of the round, and lets the method close it.
+     * Counts the uplinks of the round. Returns what each weighs.
      *
      * @param away the unreachable workers
      */
-    private void count(int[] away) {
+    private Responders count(int[] away) {
+        round.close();
         BitSet came = (BitSet) round.open().clone();
         came.andNot(round.waiting());
         int[] answered = came.stream().toArray();
@@ -443,6 +475,12 @@ public final class ServerNode implements Node {
         }
         uplinks.fold(Arrays.stream(workers).distinct().toArray());
         exchanges.close(round.number(), participants, answered, workers);
+        return weighed;
+    }
+
+    /** Lets the method close the round. */
+    private void apply(Responders weighed) {
+        ends.closes();
         half.close(round.number(), weighed);
         uplinks.rest();
     }
@@ -450,9 +488,9 @@ public final class ServerNode implements Node {
     private void close(Outbox out) {
         exchanges.measure(Arrays.stream(asked).filter(i -> !round.waiting().get(i)));
         try {
-            count(IntStream.range(0, plan.n())
+            apply(count(IntStream.range(0, plan.n())
                     .filter(i -> !round.reachable().get(i))
-                    .toArray());
+                    .toArray()));
         } catch (NonFiniteException e) {
             diverged(e, out);
             return;
@@ -488,6 +526,6 @@ public final class ServerNode implements Node {
     }
 
     private void diverged(NonFiniteException e, Outbox out) {
-        hub.finish(Report.Outcome.DIVERGED, "in round " + round.number() + " " + e.getMessage(), half.model(), out);
+        hub.finish(Report.Outcome.DIVERGED, "in round " + round.number() + " " + e.getMessage(), out);
     }
 }

@@ -2,12 +2,14 @@ package laconic.node.server;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.ToLongBiFunction;
 import laconic.coding.DecodeException;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 import laconic.math.Purpose;
 import laconic.method.ServerMethod;
 import laconic.node.Plan;
+import laconic.replica.Increment;
 import laconic.replica.Outlet;
 import laconic.replica.Reader;
 import laconic.replica.Replica;
@@ -24,12 +26,14 @@ public final class ServerStreams implements ServerMethod.ServerEnds {
     private final List<Stream> streams;
     private final Replica[][] copies;
     private final List<double[]> vectors = new ArrayList<>();
+    private final long[] versionsBeforeClose;
     private int coins;
 
     public ServerStreams(Plan plan, List<Stream> streams) {
         this.plan = plan;
         this.streams = streams;
         copies = new Replica[streams.size()][];
+        versionsBeforeClose = new long[streams.size()];
         for (int s = 0; s < copies.length; s++) {
             Stream stream = streams.get(s);
             copies[s] = new Replica[stream.copies()];
@@ -61,6 +65,10 @@ public final class ServerStreams implements ServerMethod.ServerEnds {
                 copy.load(in);
             }
         }
+        loadVectors(in);
+    }
+
+    private void loadVectors(StateReader in) throws DecodeException {
         for (double[] vector : vectors) {
             in.vector(vector);
         }
@@ -76,6 +84,84 @@ public final class ServerStreams implements ServerMethod.ServerEnds {
         }
     }
 
+    /** Ranges drop what no worker needs any more: the round's uplinks, and the increments that all readers have. */
+    void release(ToLongBiFunction<Integer, Integer> acknowledged) {
+        for (int s = 0; s < copies.length && streams.get(s).isRange(); s++) {
+            for (int c = 0; c < copies[s].length; c++) {
+                copies[s][c].release();
+                if (copies[s][c] instanceof Outlet outlet) {
+                    long known = outlet.version();
+                    for (int worker = c; worker < plan.n(); worker += copies[s].length) {
+                        known = Math.min(known, acknowledged.applyAsLong(s, worker));
+                    }
+                    outlet.forget(known);
+                }
+            }
+        }
+    }
+
+    /** The sum over the copies of a downlink stream; 0 for an uplink. */
+    private long versions(int s) {
+        long sum = 0;
+        for (int c = 0; c < copies[s].length && copies[s][c] instanceof Outlet; c++) {
+            sum += copies[s][c].version();
+        }
+        return sum;
+    }
+
+    /** The method is about to close a round. */
+    void closes() {
+        for (int s = 0; s < copies.length; s++) {
+            versionsBeforeClose[s] = versions(s);
+        }
+    }
+
+    /**
+     * Bytes of {@link #saveResult}; the most that there is where the result cannot stand for the uplinks. It can if the server keeps no
+     * memories of workers, and has written at most one increment to each broadcast.
+     */
+    long resultBytes() {
+        long bytes = vectors.stream().mapToLong(vector -> 8L * vector.length).sum();
+        for (int s = 0; s < copies.length; s++) {
+            long written = versions(s) - versionsBeforeClose[s];
+            if (streams.get(s).mode() == Stream.Mode.COMMIT || written > (copies[s].length > 1 ? 0 : 1)) {
+                return Long.MAX_VALUE;
+            }
+            bytes += written == 0
+                    ? 0
+                    : ((Outlet) copies[s][0]).replay(versionsBeforeClose[s]).bits() / Byte.SIZE;
+        }
+        return bytes;
+    }
+
+    /** Writes what closing the round has changed. */
+    void saveResult(StateWriter out) {
+        vectors.forEach(out::vector);
+        for (int s = 0; s < copies.length; s++) {
+            boolean written = versions(s) > versionsBeforeClose[s];
+            out.flag(written);
+            if (written) {
+                ((Outlet) copies[s][0])
+                        .replay(versionsBeforeClose[s])
+                        .increments()
+                        .get(0)
+                        .save(out);
+            }
+        }
+    }
+
+    void loadResult(StateReader in) throws DecodeException {
+        loadVectors(in);
+        for (Replica[] each : copies) {
+            if (in.flag()) {
+                if (!(each[0] instanceof Outlet outlet)) {
+                    throw new DecodeException("an increment of the server for " + each[0].stream());
+                }
+                outlet.append(Increment.load(in));
+            }
+        }
+    }
+
     List<Stream> streams() {
         return streams;
     }
@@ -83,6 +169,11 @@ public final class ServerStreams implements ServerMethod.ServerEnds {
     /** The copy of stream {@code s} that a worker shares. */
     public Replica shared(int s, int worker) {
         return copies[s][streams.get(s).copyOf(worker)];
+    }
+
+    /** How many vectors the method has taken for the server alone. */
+    public int vectorCount() {
+        return vectors.size();
     }
 
     /** How the coins of this round fell. */

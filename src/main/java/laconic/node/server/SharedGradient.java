@@ -1,15 +1,18 @@
 package laconic.node.server;
 
-import java.util.BitSet;
+import java.util.Arrays;
+import java.util.List;
 import laconic.coding.DecodeException;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 import laconic.compress.NonFiniteException;
+import laconic.math.Ranges;
+import laconic.method.Oracle;
 import laconic.node.DeclinedException;
 import laconic.node.Gradients;
 
 /**
- * One worker's gradient for all slices. It is computed when every slice has its part of the model, and each slice gets its part. A slice's
+ * One worker's gradient for all slices. It is computed when every slice has its part of the model, and each slice reads its part. A slice's
  * step asks for one gradient a round.
  */
 final class SharedGradient {
@@ -17,67 +20,71 @@ final class SharedGradient {
     private static final long NONE = Long.MIN_VALUE;
 
     private final Gradients source;
-
     private final Slices slices;
-    private final double[] x;
-    private final double[] gradient;
-    private final BitSet asked = new BitSet();
+    /** Each slice's part of the point; null until it has asked. */
+    private final Ranges[] point;
+
     private long round = NONE;
-    private boolean there;
+    private Oracle.Gradient gradient;
     /** Why this round has no gradient; null if it has one. */
     private RuntimeException refusal;
+
+    private boolean settled;
 
     SharedGradient(Gradients source, Slices slices) {
         this.source = source;
         this.slices = slices;
-        x = new double[slices.dimension()];
-        gradient = new double[slices.dimension()];
+        point = new Ranges[slices.count()];
     }
 
     /** Whether this round's gradient, or its refusal, is known. */
     boolean isThere() {
-        return there;
+        return gradient != null || refusal != null;
     }
 
     /** Whether all slices have asked and the source has not answered. */
     boolean isLate() {
-        return !there && asked.cardinality() == slices.count();
+        return !isThere() && !Arrays.asList(point).contains(null);
     }
 
     /** Asks the source, for the first time or again. */
     void take() {
         try {
-            there = source.gradient(x, gradient);
-            if (there) {
-                Gradients.check(gradient); // Else some slices would count, and others not.
-            }
+            gradient = source.gradient(Ranges.joined(List.of(point)));
         } catch (NonFiniteException | DeclinedException e) {
-            there = true;
             refusal = e;
         }
     }
 
-    /** The gradients of one slice's worker. The first slice also settles the source's steps and keeps its state. */
+    /** The gradients of one slice's worker. The first slice keeps the source's state. */
     Gradients of(int slice) {
-        int from = slices.bounds()[slice];
-        int width = slices.width(slice);
+        int offset = slices.bounds()[slice];
         return new Gradients() {
             @Override
             public void begin(long next) {
                 if (next != round) {
                     round = next;
-                    asked.clear();
-                    there = false;
+                    Arrays.fill(point, null);
+                    gradient = null;
                     refusal = null;
                 }
             }
 
             @Override
-            public boolean gradient(double[] at, double[] into) {
-                if (!asked.get(slice)) {
-                    asked.set(slice);
-                    System.arraycopy(at, 0, x, from, width);
-                    if (asked.cardinality() == slices.count()) {
+            public boolean gradient(double[] x, double[] into) {
+                Oracle.Gradient own = gradient(Ranges.of(x));
+                if (own != null) {
+                    own.read(0, into);
+                }
+                return own != null;
+            }
+
+            @Override
+            public Oracle.Gradient gradient(Ranges x) {
+                if (point[slice] == null) {
+                    point[slice] = x;
+                    if (isLate()) {
+                        settled = false;
                         source.begin(round);
                         source.batch(0);
                         take();
@@ -86,15 +93,15 @@ final class SharedGradient {
                 if (refusal != null) {
                     throw refusal;
                 }
-                if (there) {
-                    System.arraycopy(gradient, from, into, 0, width);
-                }
-                return there;
+                Oracle.Gradient all = gradient;
+                return all == null ? null : (from, into) -> all.read(offset + from, into);
             }
 
+            /** All slices count alike. The source hears it from the first of them, before any part of the point changes. */
             @Override
             public void settle(boolean counted) {
-                if (slice == 0) {
+                if (!settled) {
+                    settled = true;
                     source.settle(counted);
                 }
             }
@@ -111,6 +118,7 @@ final class SharedGradient {
                 if (slice == 0) {
                     source.load(in);
                 }
+                settled = false;
             }
         };
     }

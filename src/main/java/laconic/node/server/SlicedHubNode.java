@@ -8,9 +8,12 @@ import laconic.coding.DecodeException;
 import laconic.coding.Saved;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
+import laconic.math.Ranges;
+import laconic.math.Vectors;
 import laconic.node.Column;
 import laconic.node.Evaluator;
 import laconic.node.Hub;
+import laconic.node.HubModel;
 import laconic.node.Message;
 import laconic.node.Node;
 import laconic.node.Outbox;
@@ -43,7 +46,10 @@ public final class SlicedHubNode implements Node {
     private final Slices slices;
     private final Plan plan;
     private final Hub hub;
+    /** Empty where the workers hold the model. */
     private final double[] x;
+    /** Those of the last evaluation. */
+    private List<Message.Part> evaluated = List.of();
     /** Those that have come since the slices continued; null for others. */
     private final Message.Part[] parts;
     /** The last round after which the slices continued. */
@@ -54,11 +60,11 @@ public final class SlicedHubNode implements Node {
     private Row counts;
     private final BitSet reachable = new BitSet();
 
-    /** @param start of the model, shape (d) */
+    /** @param start of the model, shape (d); empty where the workers hold the model, and the slices send only digests */
     public SlicedHubNode(Slices slices, Plan plan, Schedule schedule, double[] start) {
         this.slices = slices;
         this.plan = plan;
-        hub = new Hub(plan, schedule, List::of);
+        hub = new Hub(plan, schedule, new SlicedModel(), List::of);
         x = start;
         parts = new Message.Part[slices.count()];
         reachable.set(0, plan.n());
@@ -83,7 +89,11 @@ public final class SlicedHubNode implements Node {
         StateReader in = new StateReader(snapshot);
         released = in.number();
         hub.load(in, Math.max(0, released));
-        in.vector(x);
+        if (x.length > 0) {
+            in.vector(x);
+        } else {
+            in.vector(); // An earlier release has stored the model.
+        }
         in.end();
         restored = true;
     }
@@ -111,11 +121,11 @@ public final class SlicedHubNode implements Node {
         } else if (message instanceof Message.Broken broken && broken.outcome() == Report.Outcome.STOPPED) {
             leaves(from, broken, out);
         } else if (message instanceof Message.Broken broken) {
-            hub.finish(broken.outcome(), broken.reason(), x, out);
+            hub.finish(broken.outcome(), broken.reason(), out);
         } else if (message instanceof Message.Working working) {
             hub.works(from, working, out);
-        } else if (message instanceof Message.Sight || message instanceof Message.Unseen) {
-            if (hub.hears(from, message, x, reachable, out)) {
+        } else if (Hub.isAnswer(message)) {
+            if (hub.hears(from, message, reachable, out)) {
                 look(out);
             }
         } else {
@@ -155,8 +165,9 @@ public final class SlicedHubNode implements Node {
     /** All slices have closed this many rounds, and wait. */
     private void stand(long round, Outbox out) {
         standing = round;
-        for (int s = 0; s < parts.length; s++) {
-            System.arraycopy(parts[s].x(), 0, x, slices.bounds()[s], slices.width(s));
+        evaluated = x.length > 0 ? List.of() : List.of(parts);
+        for (int s = 0; s < parts.length && x.length > 0; s++) {
+            System.arraycopy(parts[s].x().whole(), 0, x, slices.bounds()[s], slices.width(s));
         }
         counts = counts(out);
         if (round > Math.max(0, released)) {
@@ -167,7 +178,7 @@ public final class SlicedHubNode implements Node {
     }
 
     private void look(Outbox out) {
-        if (hub.goesOn(standing, x, counts, reachable, out)) {
+        if (hub.goesOn(standing, counts, reachable, out)) {
             released = standing;
             Arrays.fill(parts, null);
             hub.keepNowAndThen(standing, this::state, out);
@@ -203,6 +214,30 @@ public final class SlicedHubNode implements Node {
         reachable.clear();
         reachable.or(nowReachable);
         reachable.clear(plan.n());
-        hub.onPeers(reachable, x, out);
+        hub.onPeers(reachable, out);
+    }
+
+    private final class SlicedModel implements HubModel {
+
+        @Override
+        public Ranges ranges() {
+            return x.length > 0
+                    ? Ranges.of(x)
+                    : Ranges.joined(evaluated.stream().map(Message.Part::x).toList());
+        }
+
+        @Override
+        public long digest() {
+            return x.length > 0
+                    ? Vectors.digest(x)
+                    : evaluated.stream()
+                            .mapToLong(part -> part.digest().orElseThrow())
+                            .sum();
+        }
+
+        @Override
+        public boolean isHeldBy(int worker) {
+            return x.length == 0;
+        }
     }
 }

@@ -3,18 +3,25 @@ package laconic.node.server;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.function.IntFunction;
+import laconic.coding.Chunks;
 import laconic.coding.DecodeException;
 import laconic.coding.Saved;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
+import laconic.math.Ranges;
+import laconic.node.Durable;
 import laconic.node.Gradients;
+import laconic.node.Keep;
 import laconic.node.Message;
 import laconic.node.News;
 import laconic.node.Node;
 import laconic.node.Outbox;
 import laconic.node.Patience;
 import laconic.node.Plan;
+import laconic.node.RemoteEvaluation;
 import laconic.node.Report;
 import laconic.node.Schedule;
 import laconic.node.Stop;
@@ -36,6 +43,7 @@ public final class SlicedNode implements Node {
     private final Plan plan;
     private final int self;
     private final boolean returning;
+    private final boolean sendsModel;
     private final Gradients data;
     private final SharedGradient gradient;
     /** The slices' workers, in the order of slices, and after them the server, if there is one here. */
@@ -70,6 +78,7 @@ public final class SlicedNode implements Node {
      * @param returning whether this process replaces one that was lost, which ends the run
      * @param every rounds between evaluations
      * @param rounds the last round
+     * @param sendsModel whether the hub gets the model for each evaluation; else the workers hold it
      */
     public SlicedNode(
             Slices slices,
@@ -79,8 +88,10 @@ public final class SlicedNode implements Node {
             Gradients data,
             boolean returning,
             long every,
-            long rounds) {
+            long rounds,
+            boolean sendsModel) {
         this.slices = slices;
+        this.sendsModel = sendsModel;
         this.plan = plan;
         this.self = self;
         this.returning = returning;
@@ -101,7 +112,14 @@ public final class SlicedNode implements Node {
 
     private ServerNode server(int slice, Plan ofSlice, long every, long rounds) {
         Barrier everybody = new Barrier(Participation.full(plan.n()), plan.n());
-        Schedule schedule = new Schedule(null, every, Double.NaN, Stop.after(rounds));
+        Schedule schedule = new Schedule(
+                null,
+                every,
+                Double.NaN,
+                Stop.after(rounds),
+                Durable.Policy.NONE,
+                Keep.NOTHING,
+                RemoteEvaluation.withoutFetching(sendsModel));
         return new ServerNode(slices.methods().get(slice), ofSlice, everybody, schedule, 0);
     }
 
@@ -120,8 +138,8 @@ public final class SlicedNode implements Node {
         StateWriter state = new StateWriter();
         for (Role role : roles) {
             Saved saved = role.node.save();
-            state.count(saved.parts().size());
-            saved.parts().forEach(state::blob);
+            state.borrowing(saved.borrowed()).count(saved.parts().size());
+            saved.chunks().all().forEach(state::blob);
         }
         return state.saved();
     }
@@ -130,13 +148,20 @@ public final class SlicedNode implements Node {
     public void restore(Saved snapshot, List<Saved> entries) throws DecodeException {
         StateReader in = new StateReader(snapshot);
         for (Role role : roles) {
-            List<byte[]> bytes = new ArrayList<>();
+            List<Chunks.Chunk> chunks = new ArrayList<>();
             for (int left = in.length(1); left > 0; left--) {
-                bytes.add(in.blob());
+                chunks.add(in.chunk());
             }
-            role.node.restore(new Saved(bytes, snapshot.format()), List.of());
+            role.node.restore(new Saved(new Chunks(chunks), snapshot.format(), false), List.of());
         }
         in.end();
+    }
+
+    @Override
+    public Ranges heldModel(long rounds) {
+        List<Ranges> held =
+                workers.stream().map(role -> role.node.heldModel(rounds)).toList();
+        return held.stream().anyMatch(Objects::isNull) ? null : Ranges.joined(held);
     }
 
     @Override
@@ -158,7 +183,9 @@ public final class SlicedNode implements Node {
             } else if (from == plan.hub()) {
                 stand(((ServerNode) server.node).rounds()); // A worker has left, without which no round closes.
             } else {
-                boolean down = message instanceof Message.Downlink || message instanceof Message.Welcome;
+                boolean down = message instanceof Message.Downlink
+                        || message instanceof Message.Update
+                        || message instanceof Message.Welcome;
                 Role role = down ? workers.get(slices.at(from)) : server;
                 role.node.onMessage(from, message, role);
             }
@@ -239,11 +266,19 @@ public final class SlicedNode implements Node {
         }
     }
 
-    /** Sends the hub this slice's part of the model. */
+    /** Sends the hub this slice's part of the model, or only its digest. */
     private void stand(long round) {
         if (!(told instanceof Message.Part part && part.round() == round)) {
             ServerNode node = (ServerNode) server.node;
-            tell(new Message.Part(round, node.model().clone(), node.counts(out)));
+            tell(
+                    sendsModel
+                            ? new Message.Part(
+                                    round, Ranges.of(node.model().clone()), node.counts(out), OptionalLong.empty())
+                            : new Message.Part(
+                                    round,
+                                    node.ranges(),
+                                    node.counts(out),
+                                    OptionalLong.of(node.ranges().digest(slices.bounds()[server.slice]))));
         }
     }
 

@@ -25,10 +25,6 @@ public record Slices(List<ServerMethod> methods, int[] bounds, int n) {
         return methods.size();
     }
 
-    int dimension() {
-        return bounds[count()];
-    }
-
     int width(int slice) {
         return bounds[slice + 1] - bounds[slice];
     }

@@ -83,12 +83,24 @@ final class Uplinks {
         }
     }
 
-    /** Writes the answers of these workers, and what has changed since this was last called. */
-    void saveRound(int[] workers, StateWriter out) {
+    /** Bytes of the answers of these workers. */
+    long bytes(int[] workers) {
+        return Arrays.stream(workers)
+                .mapToLong(i -> kept[i].payloadBits() / Byte.SIZE)
+                .sum();
+    }
+
+    /**
+     * Writes the answers of these workers, and what has changed since this was last called.
+     *
+     * @param payloads false to leave their bytes out
+     */
+    void saveRound(int[] workers, boolean payloads, StateWriter out) {
         out.workers(workers);
         for (int i : workers) {
             out.number(kept[i].round()).count(kept[i].increments().size());
-            kept[i].increments().forEach(increment -> increment.save(out));
+            kept[i].increments()
+                    .forEach(each -> (payloads ? each : new Increment(each.round(), new byte[0])).save(out));
         }
         tally.save(out);
         out.count(touched.cardinality());
@@ -100,7 +112,7 @@ final class Uplinks {
     }
 
     /** Takes over the answers of a round, as if they had come; from these workers. */
-    int[] loadAnswers(StateReader in) throws DecodeException {
+    int[] loadAnswers(StateReader in, boolean withPayloads) throws DecodeException {
         int[] workers = in.workers(links.length);
         for (int i : workers) {
             long round = in.number();
@@ -109,7 +121,7 @@ final class Uplinks {
                 increments.add(Increment.load(in));
             }
             kept[i] = new Message.Uplink(0, round, new long[0], increments, 0, 0);
-            payloads.set(i, links[i].decode(kept[i]));
+            payloads.set(i, withPayloads ? links[i].decode(kept[i]) : List.of());
         }
         return workers;
     }
@@ -156,6 +168,14 @@ final class Uplinks {
         out.send(
                 worker,
                 links[worker].downlink(term, round, ends.coins(), tally, attendance.isLost(worker), out.nanos()));
+    }
+
+    /** Sends a worker the increments of a round's downlink, if it lacks them. */
+    void update(int worker, long round, Outbox out) {
+        Message.Update update = links[worker].update(term, round, out.nanos());
+        if (update != null) {
+            out.send(worker, update);
+        }
     }
 
     /** Welcomes a process; true if it is new, in which case an answer of the process before it is forgotten. */
@@ -228,6 +248,7 @@ final class Uplinks {
     void rest() {
         folded.forEach(Payload::rest);
         folded.clear();
+        ends.release((s, worker) -> links[worker].acknowledged(s));
     }
 
     private boolean isLong(int[] workers) {

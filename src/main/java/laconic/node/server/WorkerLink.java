@@ -33,6 +33,14 @@ final class WorkerLink {
     private int incarnation;
     private boolean fresh;
     private boolean owes;
+    /** The round of its newest {@link Message.Update}, which is not stored; and the versions that this brings. */
+    private long updateRound = Message.Downlink.NONE;
+
+    private final long[] updateVersions;
+    private boolean updated;
+    /** Whether its downlink waits for the update to arrive. */
+    private boolean updating;
+
     private long askedRound = Message.Downlink.NONE;
     private long applied = Message.Downlink.NONE;
     private long answers;
@@ -47,6 +55,7 @@ final class WorkerLink {
         this.ends = ends;
         acknowledged = new long[ends.streams().size()];
         sent = new long[acknowledged.length];
+        updateVersions = new long[acknowledged.length];
         patience = new Patience(retry);
     }
 
@@ -143,6 +152,9 @@ final class WorkerLink {
     void renew(int term) {
         incarnation = Math.max(incarnation, Math.min(term, TERMS_MAX) * INCARNATIONS_PER_TERM) + 1;
         fresh = true;
+        updateRound = Message.Downlink.NONE;
+        updated = false;
+        updating = false;
         owes = false;
         applied = Message.Downlink.NONE;
         lostBefore += lostBits;
@@ -178,7 +190,7 @@ final class WorkerLink {
 
     /** Whether it was asked and has not answered, and is not overdue: it may be at work. */
     boolean owes(long now) {
-        return owes && !patience.isOver(now);
+        return (owes || updating) && !patience.isOver(now);
     }
 
     /** The newest round that it was asked in. */
@@ -201,13 +213,14 @@ final class WorkerLink {
             Replica replica = ends.shared(s, worker);
             CatchUp catchUp;
             if (fresh) {
-                catchUp = replica.snapshot();
+                catchUp = replica.sharedSnapshot();
                 tally.resync(catchUp.bits());
                 sent[s] = replica.version();
             } else if (replica instanceof Outlet outlet) {
                 catchUp = outlet.since(acknowledged[s]);
                 tally.down(catchUp, acknowledged[s], sent[s], late, outlet);
                 sent[s] = outlet.version();
+                catchUp = updated && updateVersions[s] > acknowledged[s] ? outlet.since(updateVersions[s]) : catchUp;
             } else {
                 catchUp = new CatchUp.Replay(replica.version(), List.of());
             }
@@ -221,8 +234,65 @@ final class WorkerLink {
             patience.ask(now, bits);
         }
         owes = true;
+        updating = false;
         askedRound = round;
         return new Message.Downlink(term, incarnation, round, coins, applied, offers, digest);
+    }
+
+    /**
+     * The increments of a round's downlink, ahead of it. They are counted with that downlink, so an evaluation changes no count.
+     *
+     * @return null if the worker has them, they may be on their way, or it needs the whole state
+     */
+    Message.Update update(int term, long round, long now) {
+        if (fresh || owes(now) || updateRound == round && updated) {
+            return null;
+        }
+        List<CatchUp> offers = new ArrayList<>(sent.length);
+        long digest = 0;
+        for (int s = 0; s < sent.length; s++) {
+            Replica replica = ends.shared(s, worker);
+            long have = updated ? Math.max(acknowledged[s], updateVersions[s]) : acknowledged[s];
+            offers.add(
+                    replica instanceof Outlet outlet
+                            ? outlet.since(have)
+                            : new CatchUp.Replay(replica.version(), List.of()));
+            updateVersions[s] = replica.version();
+            digest = Message.Downlink.digest(digest, replica.digest());
+        }
+        Message.Update update =
+                new Message.Update(new Message.Downlink(term, incarnation, round, 0, applied, offers, digest));
+        if (updateRound == round) {
+            patience.askAgain(now);
+        } else {
+            patience.ask(now, update.payloadBits());
+        }
+        updateRound = round;
+        updated = false;
+        updating = true;
+        return update;
+    }
+
+    /** Returns whether its downlink has waited for this answer. */
+    boolean updated(Message.Updated answer) {
+        if (answer.incarnation() != incarnation || answer.round() != updateRound) {
+            return false;
+        }
+        boolean waited = updating;
+        updated = true;
+        updating = false;
+        owes &= !waited;
+        return waited;
+    }
+
+    /** The round of its newest update. */
+    long updateRound() {
+        return updateRound;
+    }
+
+    /** The version of stream {@code s} that it is known to have. */
+    long acknowledged(int s) {
+        return acknowledged[s];
     }
 
     /** Whether an uplink has the shape that the method's streams ask for, and names versions that there are. */
@@ -247,7 +317,7 @@ final class WorkerLink {
     /** Folds the increments of an uplink that counts into the server's copies; payloads in stream order. */
     void fold(Message.Uplink uplink, List<Payload> payloads) {
         int k = 0;
-        for (int s = 0; s < sent.length; s++) {
+        for (int s = 0; s < sent.length && k < payloads.size(); s++) {
             if (ends.streams().get(s).way() == Stream.Way.UP) {
                 ends.shared(s, worker).fold(uplink.increments().get(k), payloads.get(k));
                 k++;
@@ -260,7 +330,12 @@ final class WorkerLink {
         List<Payload> payloads = new ArrayList<>(uplink.increments().size());
         for (int s = 0; s < sent.length && payloads.size() < uplink.increments().size(); s++) {
             if (ends.streams().get(s).way() == Stream.Way.UP) {
-                payloads.add(ends.shared(s, worker).decode(uplink.increments().get(payloads.size())));
+                Payload payload =
+                        ends.shared(s, worker).decode(uplink.increments().get(payloads.size()));
+                if (ends.streams().get(s).isRange()) {
+                    payload.shrink();
+                }
+                payloads.add(payload);
             }
         }
         return payloads;

@@ -8,7 +8,9 @@ import laconic.coding.Saved;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 import laconic.compress.NonFiniteException;
+import laconic.math.Ranges;
 import laconic.math.SeededRandomness;
+import laconic.method.RangedMethod;
 import laconic.method.ServerMethod;
 import laconic.node.DeclinedException;
 import laconic.node.Gradients;
@@ -45,6 +47,9 @@ public final class WorkerNode implements Node {
     private int term;
     private int incarnation;
     private long round;
+    /** The newest round whose downlink or update the replicas have. */
+    private long caughtUp;
+
     private Message.Uplink sent;
     /** The message with which it left the run; null while it takes part. */
     private Message.Broken farewell;
@@ -75,6 +80,7 @@ public final class WorkerNode implements Node {
     private void reset() {
         gradients.reset();
         round = Message.Downlink.NONE;
+        caughtUp = Message.Downlink.NONE;
         sent = null;
         streams = new WorkerStreams(plan, method.streams(), worker);
         half = method.worker(worker, streams);
@@ -82,7 +88,7 @@ public final class WorkerNode implements Node {
 
     @Override
     public Saved save() {
-        StateWriter out = new StateWriter();
+        StateWriter out = new StateWriter().borrowing(method instanceof RangedMethod);
         out.count(term).count(incarnation).number(sent == null ? Message.Downlink.NONE : round);
         out.count(streams.coins());
         out.count(joins).number(nonce).flag(joining).count(lostBits).count(repeatedBits);
@@ -142,6 +148,15 @@ public final class WorkerNode implements Node {
         return streams.ends().get(s);
     }
 
+    @Override
+    public Ranges heldModel(long rounds) {
+        return caughtUp == Message.Downlink.NONE || Math.max(0, caughtUp) != rounds
+                ? null
+                : new Ranges(method.modelStreams().stream()
+                        .map(each -> streams.down(each).now())
+                        .toList());
+    }
+
     /** The highest term of a server so far, for invariant checks. */
     public int term() {
         return term;
@@ -199,8 +214,13 @@ public final class WorkerNode implements Node {
     @Override
     public void onMessage(int from, Message message, Outbox out) {
         if (message instanceof Message.Downlink downlink) {
-            if (!joining && downlink.term() >= term) {
-                take(downlink, out);
+            boolean newTerm = downlink.term() > term;
+            if (admits(downlink, out)) {
+                take(downlink, newTerm, out);
+            }
+        } else if (message instanceof Message.Update update) {
+            if (admits(update.downlink(), out)) {
+                update(update.downlink(), out);
             }
         } else if (message instanceof Message.Welcome welcome) {
             if (joining && welcome.nonce() == nonce && welcome.term() >= term) {
@@ -213,11 +233,11 @@ public final class WorkerNode implements Node {
         }
     }
 
-    private void take(Message.Downlink downlink, Outbox out) {
-        boolean newTerm = downlink.term() > term;
-        boolean behind = downlink.incarnation() < incarnation || downlink.round() < round;
-        if (behind && !newTerm) {
-            return;
+    /** Whether a downlink is for this process, and is no old one. */
+    private boolean admits(Message.Downlink downlink, Outbox out) {
+        boolean behind = downlink.incarnation() < incarnation || downlink.round() < Math.max(round, caughtUp);
+        if (joining || downlink.term() < term || behind && downlink.term() == term) {
+            return false;
         }
         if (behind
                 || downlink.incarnation() > incarnation
@@ -225,9 +245,36 @@ public final class WorkerNode implements Node {
             // The downlink is for an earlier process, or the server has returned to an older state.
             term = downlink.term();
             join(out);
-            return;
+            return false;
         }
         term = downlink.term();
+        return true;
+    }
+
+    /** Takes a downlink's increments, but no step. */
+    private void update(Message.Downlink downlink, Outbox out) {
+        if (downlink.round() > round) {
+            acknowledge(downlink);
+            if (!catchUp(downlink, out)) {
+                join(out);
+                return;
+            }
+        }
+        caughtUp = downlink.round();
+        out.send(plan.hub(), new Message.Updated(incarnation, downlink.round()));
+    }
+
+    /** Ends the last step's transaction. */
+    private void acknowledge(Message.Downlink downlink) {
+        boolean counted = sent != null && downlink.acknowledged() == sent.round();
+        lostBits += sent == null || counted ? 0 : sent.payloadBits();
+        sent = null;
+        farewell = null;
+        settle(counted);
+        gradients.settle(counted);
+    }
+
+    private void take(Message.Downlink downlink, boolean newTerm, Outbox out) {
         if (downlink.round() == round) {
             if (!gradients.waits()) {
                 // A new server does not know the uplink, so sending it again is no repair.
@@ -239,15 +286,11 @@ public final class WorkerNode implements Node {
             }
             return;
         }
-        boolean counted = sent != null && downlink.acknowledged() == sent.round();
-        lostBits += sent == null || counted ? 0 : sent.payloadBits();
-        sent = null;
-        farewell = null;
-        settle(counted);
-        gradients.settle(counted);
+        acknowledge(downlink);
         boolean whole = joins > 0 && round == Message.Downlink.NONE;
         if (catchUp(downlink, out)) {
             round = downlink.round();
+            caughtUp = round;
             streams.tell(downlink.coins());
             step(out);
         } else if (whole) {
@@ -260,14 +303,15 @@ public final class WorkerNode implements Node {
         }
     }
 
+    /** Local vectors come first: a range repeats its step for them. */
     private void settle(boolean counts) {
+        for (Local local : streams.locals()) {
+            local.settle(counts);
+        }
         for (Replica end : streams.ends()) {
             if (end instanceof Proposal proposal) {
                 proposal.settle(counts);
             }
-        }
-        for (Local local : streams.locals()) {
-            local.settle(counts);
         }
     }
 

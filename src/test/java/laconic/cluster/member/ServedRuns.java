@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.protocol.Run;
+import laconic.coding.Chunks;
 import laconic.metrics.LiveRun;
 import laconic.metrics.RunOutline;
 import laconic.node.Report;
@@ -39,8 +40,8 @@ public final class ServedRuns implements AutoCloseable {
             public void cancel(long session) {}
 
             @Override
-            public byte[] directory(long session) {
-                return new byte[] {'P', 'K'};
+            public Chunks directory(long session) {
+                return Chunks.of(List.of(new byte[] {'P'}, new byte[] {'K'}));
             }
         }));
         LiveRun live = new LiveRun();

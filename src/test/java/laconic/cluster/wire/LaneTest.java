@@ -133,6 +133,19 @@ class LaneTest {
         assertThat(arrived).containsExactly(next, last);
     }
 
+    /** A model file follows a long silence, and a row follows it at once, or while the client writes to its disk. */
+    @Test
+    void countedLaneGivesUpNoFrame() {
+        lane = new Lane(3, true, 8, wire::add);
+        List<byte[]> frames = List.of(frame(10), frame(40 * Lane.PIECE_BYTES), frame(20), frame(30));
+        long[] times = {0, LONG, LONG, 2 * LONG};
+        for (int k = 0; k < times.length; k++) {
+            lane.send(Rope.of(frames.get(k)), times[k]);
+        }
+        deliverAll();
+        assertThat(arrived).containsExactlyElementsOf(frames);
+    }
+
     @Test
     void fullQueueTakesNoMore() {
         lane.send(Rope.of(frame(100 * Lane.PIECE_BYTES)), 0);

@@ -1,0 +1,86 @@
+package laconic.node;
+
+import java.util.BitSet;
+import java.util.List;
+import laconic.coding.DecodeException;
+import laconic.coding.Saved;
+
+/** A hub that counts the {@link Message#otherBytes} that it sends and receives, and adds them to its rows. */
+public final class CountingHub extends ForwardingOutbox implements Node {
+
+    public static final String COLUMN = "other_bytes";
+
+    private final Node hub;
+    private Outbox host;
+    private long bytes;
+
+    public CountingHub(Node hub) {
+        this.hub = hub;
+    }
+
+    @Override
+    protected Outbox host() {
+        return host;
+    }
+
+    private Outbox around(Outbox out) {
+        host = out;
+        return this;
+    }
+
+    @Override
+    public void send(int to, Message message) {
+        bytes += message.otherBytes();
+        host.send(to, message);
+    }
+
+    @Override
+    public void report(Report report) {
+        if (report instanceof Report.Evaluated evaluated) {
+            evaluated.row().set(COLUMN, bytes);
+        }
+        host.report(report);
+    }
+
+    @Override
+    public void onStart(Outbox out) {
+        hub.onStart(around(out));
+    }
+
+    @Override
+    public void onMessage(int from, Message message, Outbox out) {
+        bytes += message.otherBytes();
+        hub.onMessage(from, message, around(out));
+    }
+
+    @Override
+    public void onTimer(Timer timer, Outbox out) {
+        hub.onTimer(timer, around(out));
+    }
+
+    @Override
+    public void onPeers(BitSet reachable, Outbox out) {
+        hub.onPeers(reachable, around(out));
+    }
+
+    @Override
+    public Saved save() {
+        return hub.save();
+    }
+
+    @Override
+    public void restore(Saved snapshot, List<Saved> entries) throws DecodeException {
+        hub.restore(snapshot, entries);
+    }
+
+    @Override
+    public void recall(List<Row> rows) {
+        bytes = rows.isEmpty() ? 0 : (long) rows.get(rows.size() - 1).get(COLUMN);
+        hub.recall(rows);
+    }
+
+    @Override
+    public BitSet lost() {
+        return hub.lost();
+    }
+}

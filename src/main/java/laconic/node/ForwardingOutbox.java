@@ -1,0 +1,48 @@
+package laconic.node;
+
+/** An outbox that passes everything on to the host's. A node that wraps another one overrides what it wants to see. */
+public abstract class ForwardingOutbox implements Outbox {
+
+    /** The outbox of the present event. */
+    protected abstract Outbox host();
+
+    @Override
+    public void send(int to, Message message) {
+        host().send(to, message);
+    }
+
+    @Override
+    public void persist(Durable part) {
+        host().persist(part);
+    }
+
+    @Override
+    public void wakeAfter(long nanos, Timer timer) {
+        host().wakeAfter(nanos, timer);
+    }
+
+    @Override
+    public void wakeOnNews(News of, Timer timer) {
+        host().wakeOnNews(of, timer);
+    }
+
+    @Override
+    public Runnable alarm(Timer timer) {
+        return host().alarm(timer);
+    }
+
+    @Override
+    public void report(Report report) {
+        host().report(report);
+    }
+
+    @Override
+    public long nanos() {
+        return host().nanos();
+    }
+
+    @Override
+    public long wireBytes() {
+        return host().wireBytes();
+    }
+}

@@ -1,0 +1,38 @@
+package laconic.node;
+
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import laconic.coding.Chunks;
+
+/**
+ * How a hub has its nodes evaluate a script's model.
+ *
+ * @param sendsModel whether it sends the model even to a node that holds it
+ * @param reportsModel whether {@link Report.Finished} takes the model's numbers over the network
+ * @param spools collect the chunks of a model file
+ * @param cancelled whether the run is to end after the round under way, with a last model file
+ */
+public record RemoteEvaluation(
+        boolean sendsModel,
+        Files files,
+        boolean reportsModel,
+        Supplier<Chunks.Spool> spools,
+        BooleanSupplier cancelled) {
+
+    /** Which evaluations bring a model file to the hub. */
+    public enum Files {
+        /** Those whose {@link Message.Sight} has one. The hub fetches none. */
+        ATTACHED,
+        /** The last one, and those that {@link Keep} names. */
+        KEPT,
+        /** All: no network is in between. */
+        ALL
+    }
+
+    /** The model goes to a node, and its file comes back. */
+    public static final RemoteEvaluation SENDING = withoutFetching(true);
+
+    public static RemoteEvaluation withoutFetching(boolean sendsModel) {
+        return new RemoteEvaluation(sendsModel, Files.ATTACHED, true, null, () -> false);
+    }
+}

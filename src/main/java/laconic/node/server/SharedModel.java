@@ -1,0 +1,74 @@
+package laconic.node.server;
+
+import java.util.Arrays;
+import java.util.BitSet;
+import laconic.compress.NonFiniteException;
+import laconic.math.Ranges;
+import laconic.method.ServerMethod;
+import laconic.node.HubModel;
+import laconic.node.Outbox;
+
+/**
+ * A server's model as its hub evaluates it. The workers of the next round get that round's increments first, in a {@link Message.Update}.
+ * Their replicas are then the model, and one of them evaluates it.
+ */
+final class SharedModel implements HubModel {
+
+    private final ServerMethod.ServerHalf half;
+    private final Closing closing;
+    private final Round round;
+    private final Uplinks uplinks;
+    /** Without a barrier workers are in the midst of their steps. */
+    private final boolean possible;
+
+    private final BitSet holders = new BitSet();
+
+    SharedModel(ServerMethod method, ServerMethod.ServerHalf half, Closing closing, Round round, Uplinks uplinks) {
+        this.half = half;
+        this.closing = closing;
+        this.round = round;
+        this.uplinks = uplinks;
+        possible = !method.modelStreams().isEmpty() && !closing.outlasts();
+    }
+
+    @Override
+    public Ranges ranges() {
+        return half.ranges();
+    }
+
+    /** The round whose downlinks bring the model. It is open if workers have left in its midst. */
+    private long next() {
+        return round.number() + (round.isOpen() ? 0 : 1);
+    }
+
+    @Override
+    public void share(boolean last, Outbox out) {
+        holders.clear();
+        if (!possible) {
+            return;
+        }
+        int[] workers = round.isOpen() ? round.open().stream().toArray() : closing.next(next(), new int[0], half);
+        if (last && Arrays.stream(workers).distinct().count() < round.workers()) {
+            return; // All scripts are to end with the same bits, so all get them from the server.
+        }
+        try {
+            half.publish(next(), workers);
+        } catch (NonFiniteException e) {
+            return; // The evaluation finds that the run has diverged.
+        }
+        Arrays.stream(workers).forEach(holders::set);
+        holders.stream()
+                .filter(i -> !round.isMissing(i) && !hasAnswered(i))
+                .forEach(i -> uplinks.update(i, next(), out));
+    }
+
+    private boolean hasAnswered(int worker) {
+        return uplinks.link(worker).askedRound() == next() && (round.hasLeft(worker) || uplinks.counts(worker));
+    }
+
+    @Override
+    public boolean isHeldBy(int worker) {
+        return holders.get(worker)
+                && (hasAnswered(worker) || uplinks.link(worker).updateRound() == next());
+    }
+}

@@ -1,0 +1,109 @@
+package laconic.store;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import laconic.coding.Chunks;
+
+/**
+ * A file whose bytes are read when they are needed, even if it has been deleted or replaced by then. The garbage collector closes it.
+ * Any thread may read it.
+ */
+public final class OpenFile implements Chunks.Spool {
+
+    /** Bytes that are read or written at a time: the JDK copies them to a buffer outside the heap. */
+    private static final int BLOCK_BYTES = 1 << 18;
+
+    private final FileChannel channel;
+    private final List<Chunks.Chunk> appended = new ArrayList<>();
+    private long end;
+
+    private OpenFile(FileChannel channel) {
+        this.channel = channel;
+    }
+
+    public static OpenFile of(Path file) throws IOException {
+        return new OpenFile(FileChannel.open(file, StandardOpenOption.READ));
+    }
+
+    /** An empty file in the temporary folder. It has no name, so no kill leaves it behind. */
+    public static OpenFile temporary() {
+        try {
+            Path file = Files.createTempFile(TemporaryFolder.onDisk(), "", "");
+            try {
+                return new OpenFile(FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE));
+            } finally {
+                Files.delete(file);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(noRoom(e));
+        }
+    }
+
+    private static IOException noRoom(IOException e) {
+        return new IOException(
+                "the temporary folder " + System.getProperty("java.io.tmpdir") + " cannot take the model ("
+                        + e.getMessage() + "); JDK_JAVA_OPTIONS=-Djava.io.tmpdir=DIR names another one",
+                e);
+    }
+
+    @Override
+    public void append(byte[] chunk) {
+        try {
+            for (int at = 0; at < chunk.length; ) {
+                at += channel.write(ByteBuffer.wrap(chunk, at, Math.min(BLOCK_BYTES, chunk.length - at)), end + at);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(noRoom(e));
+        }
+        appended.add(chunk(end, chunk.length));
+        end += chunk.length;
+    }
+
+    @Override
+    public Chunks chunks() {
+        return new Chunks(List.copyOf(appended));
+    }
+
+    /** The whole file, in chunks of at most this size. */
+    public Chunks chunks(int bytes) throws IOException {
+        List<Chunks.Chunk> all = new ArrayList<>();
+        long size = channel.size();
+        for (long at = 0; at < size; at += bytes) {
+            all.add(chunk(at, (int) Math.min(bytes, size - at)));
+        }
+        return new Chunks(all);
+    }
+
+    Chunks.Chunk chunk(long position, int length) {
+        return new Chunks.Chunk(length, () -> {
+            byte[] bytes = new byte[length];
+            for (int at = 0; at < length; at += BLOCK_BYTES) {
+                read(position + at, ByteBuffer.wrap(bytes, at, Math.min(BLOCK_BYTES, length - at)));
+            }
+            return bytes;
+        });
+    }
+
+    /** Fills the rest of a buffer. */
+    public void read(long position, ByteBuffer into) {
+        try {
+            for (long at = position; into.hasRemaining(); ) {
+                int count = channel.read(into, at);
+                if (count < 0) {
+                    throw new EOFException("a file became shorter while it was read");
+                }
+                at += count;
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,60 @@
+package laconic.store;
+
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.function.LongPredicate;
+import laconic.coding.Chunks;
+import laconic.coding.Saved;
+
+/** The model files of a run in its directory at the server, each named by its round. Any thread may read them. */
+public record StoredModels(Path directory) {
+
+    private static final String PREFIX = "model-";
+    private static final String ASIDE = PREFIX + "aside";
+
+    private Path file(long round) {
+        return directory.resolve(PREFIX + round);
+    }
+
+    /** The file is on the disk when this returns. */
+    public void put(long round, Chunks content) throws IOException {
+        try (RecordFile file = RecordFile.create(directory.resolve(ASIDE))) {
+            file.append(new Saved(content, Saved.FORMAT, false));
+            file.force();
+        }
+        Files.move(
+                directory.resolve(ASIDE),
+                file(round),
+                StandardCopyOption.ATOMIC_MOVE,
+                StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    /**
+     * The model after a round; null if it is not kept.
+     *
+     * @throws CheckpointException if its file is damaged
+     */
+    public Chunks get(long round) throws IOException {
+        try (RecordFile file = RecordFile.read(file(round))) {
+            return file.next("the model").chunks();
+        } catch (NoSuchFileException e) {
+            return null;
+        }
+    }
+
+    /** Removes the models of all other rounds. */
+    public void retain(LongPredicate rounds) throws IOException {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, PREFIX + "*")) {
+            for (Path file : files) {
+                String round = file.getFileName().toString().substring(PREFIX.length());
+                if (!round.matches("[0-9]{1,18}") || !rounds.test(Long.parseLong(round))) {
+                    Files.delete(file);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,119 @@
+package laconic.store;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * This JVM's private folders for temporary files. It holds a lock in each of them. A folder whose lock is free belongs to a process that
+ * was killed, and the next JVM removes it.
+ */
+public final class TemporaryFolder {
+
+    private static final Path MEMORY = Path.of("/dev/shm");
+    private static final String PREFIX = "laconic-jvm-";
+    private static final String LOCK = "lock";
+    private static final Duration MAKING = Duration.ofMinutes(10);
+
+    /** A container often has 64 MB in {@link #MEMORY}, which a model fills. */
+    private static final long ROOM = 1L << 30;
+
+    private static final Map<Path, Path> FOLDERS = new HashMap<>();
+    /** The garbage collector would close them. */
+    private static final List<FileChannel> LOCKS = new ArrayList<>();
+
+    private TemporaryFolder() {}
+
+    /** In the system's temporary folder. */
+    public static Path onDisk() throws IOException {
+        return in(Path.of(System.getProperty("java.io.tmpdir")));
+    }
+
+    /** In memory where there is room. */
+    public static Path inMemory() throws IOException {
+        Path disk = onDisk();
+        if (!Files.isWritable(MEMORY)) {
+            return disk;
+        }
+        Path memory = in(MEMORY);
+        return Files.getFileStore(memory).getUsableSpace() >= ROOM ? memory : disk;
+    }
+
+    static synchronized Path in(Path parent) throws IOException {
+        Path folder = FOLDERS.get(parent);
+        if (folder == null || !Files.isDirectory(folder)) { // Some systems remove old temporary files.
+            folder = Files.createTempDirectory(parent, PREFIX);
+            lock(folder);
+            FOLDERS.put(parent, folder);
+            removeLeftovers(parent, folder);
+        }
+        return folder;
+    }
+
+    /** The file gets its name only when it is locked, so no other JVM finds it free. */
+    private static void lock(Path folder) throws IOException {
+        Path aside = Files.createTempFile(folder, "", "");
+        FileChannel channel = FileChannel.open(aside, StandardOpenOption.WRITE);
+        channel.lock();
+        LOCKS.add(channel);
+        folder.toFile().deleteOnExit();
+        Files.move(aside, folder.resolve(LOCK)).toFile().deleteOnExit();
+    }
+
+    private static void removeLeftovers(Path parent, Path own) throws IOException {
+        try (DirectoryStream<Path> folders = Files.newDirectoryStream(parent, PREFIX + "*")) {
+            for (Path folder : folders) {
+                if (!FOLDERS.containsValue(folder)) {
+                    removeIfAbandoned(folder, own);
+                }
+            }
+        }
+    }
+
+    private static void removeIfAbandoned(Path folder, Path own) {
+        try {
+            if (!Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)
+                    || !Files.getOwner(folder).equals(Files.getOwner(own))) {
+                return;
+            }
+            if (!Files.exists(folder.resolve(LOCK))) { // Its JVM has ended with files in it, or is just making it.
+                if (Files.getLastModifiedTime(folder)
+                        .toInstant()
+                        .isBefore(Instant.now().minus(MAKING))) {
+                    remove(folder);
+                }
+                return;
+            }
+            try (FileChannel lock = FileChannel.open(folder.resolve(LOCK), StandardOpenOption.WRITE)) {
+                if (lock.tryLock() != null) {
+                    remove(folder);
+                }
+            }
+        } catch (IOException | UncheckedIOException | OverlappingFileLockException e) {
+            // Another JVM is removing it, or this one holds its lock.
+        }
+    }
+
+    /** Removes a folder with all that it contains. Links are not followed. */
+    public static void remove(Path folder) throws IOException {
+        try (Stream<Path> paths = Files.walk(folder)) {
+            for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
+                Files.deleteIfExists(path);
+            }
+        }
+    }
+}

@@ -1,0 +1,121 @@
+"""Copies a training loop's parameters to and from Laconic, range by range.
+
+The shared memory holds two ranges. Laconic copies one of them while this process copies the other.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import os
+from collections.abc import Iterator
+from typing import Any, Callable, NamedTuple
+
+import torch
+
+from laconic.carried import as_real
+from laconic.protocol import mapped
+from laconic.trained import Trained
+
+RANGE = 1_048_000
+"""Coordinates of a range, in a process that Laconic has not started."""
+
+
+class Piece(NamedTuple):
+    """The part of a parameter that lies in one range."""
+
+    parameter: torch.nn.Parameter
+    start: int
+    shared: torch.Tensor
+    """Its place in the shared memory."""
+
+
+class Ranges:
+    """A model's trained parameters as the ranges of one vector."""
+
+    def __init__(self, trained: Trained, path: str, say: Callable[[dict[str, Any]], None], receive: Callable[[], Any]) -> None:
+        """path: the file to make. say, receive: a line to Laconic, and its reply."""
+        self.length = min(trained.size, int(os.environ.get("LACONIC_RANGE", RANGE)))
+        self._say, self._receive = say, receive
+        self._slots = [torch.from_numpy(slot) for slot in mapped(path, [self.length, self.length])]
+        self._pieces: list[list[Piece]] = [[] for _ in range(-(-trained.size // self.length))]
+        offset = 0
+        for p, shape in zip(trained.parameters, trained.layers.values()):
+            start = 0
+            while start < shape.numel():
+                index, at = divmod(offset + start, self.length)
+                count = min(self.length - at, shape.numel() - start)
+                self._pieces[index].append(Piece(p, start, self._slots[index % 2][at : at + count]))
+                start += count
+            offset += start
+        self._flat: tuple[torch.nn.Parameter, torch.Tensor] | None = None
+        self._unanswered = 0
+
+    def _copy(self, what: str, index: int) -> None:
+        self._say({"progress": True, "copy": what, "range": index})
+        self._unanswered += 1
+
+    def _wait(self, unanswered: int = 0) -> None:
+        """Waits until Laconic has made all copies but so many."""
+        while self._unanswered > unanswered:
+            self._receive()
+            self._unanswered -= 1
+
+    def _arriving(self) -> Iterator[tuple[int, list[Piece]]]:
+        """The ranges of the question's model, each when it is in the shared memory."""
+        self._copy("read", 0)
+        for index, pieces in enumerate(self._pieces):
+            self._wait()
+            if index + 1 < len(self._pieces):
+                self._copy("read", index + 1)
+            yield index, pieces
+        self._wait()
+        self._flat = None
+
+    def _numbers(self, piece: Piece) -> torch.Tensor:
+        """A piece's numbers in the parameter, or in a copy of it if its memory has another order, such as channels_last."""
+        if not self._flat or self._flat[0] is not piece.parameter:
+            self._flat = piece.parameter, as_real(piece.parameter.detach()).contiguous().view(-1)
+        return self._flat[1][piece.start : piece.start + len(piece.shared)]
+
+    def load(self) -> None:
+        """Puts the question's model into the parameters. Laconic hears where these round it, as bfloat16 does."""
+        for index, pieces in self._arriving():
+            rounded = False
+            for piece in pieces:
+                numbers = self._numbers(piece).copy_(piece.shared)
+                if numbers.element_size() < piece.shared.element_size():
+                    piece.shared.copy_(numbers)
+                    rounded = True
+                self._write_back(piece)
+            if rounded:
+                self._copy("rounded", index)
+
+    def _write_back(self, piece: Piece) -> None:
+        assert self._flat
+        real, flat = as_real(piece.parameter.detach()), self._flat[1]
+        if piece.start + len(piece.shared) == len(flat) and not real.is_contiguous():
+            real.copy_(flat.view(real.shape))
+
+    def differ(self) -> bool:
+        """Whether the parameters are not the question's model any more."""
+        differ = False
+        for index, pieces in self._arriving():
+            for piece in pieces:
+                numbers = self._numbers(piece).cpu()
+                differ |= not torch.equal(piece.shared.copy_(piece.shared.to(numbers.dtype)), numbers.float())
+            self._copy("rounded", index)
+        return differ
+
+    def send(self, digest: bool = False) -> str:
+        """Gives Laconic the parameters. digest: whether to return their hash."""
+        hashed = hashlib.sha1(usedforsecurity=False)
+        for index, pieces in enumerate(self._pieces):
+            self._wait(1)
+            for piece in pieces:
+                piece.shared.copy_(self._numbers(piece))
+                if digest:
+                    hashed.update(piece.shared.numpy().data)
+            self._copy("write", index)
+        self._wait()
+        self._flat = None
+        return hashed.hexdigest()
