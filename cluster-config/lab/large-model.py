@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Measures the pause of a training loop in each round, and Laconic's memory, with a model of GPT-2's size.
 
-Two workers on this machine train a model whose steps take almost no time. PyTorch's side averages it in float16 over gloo.
+Two workers on this machine train a model whose steps take almost no time. PyTorch's side averages it in place with gloo's all-reduce.
 It needs Linux and PyTorch, and 12 GB of memory at the default size.
 """
 
@@ -54,12 +54,10 @@ def worker(side: str, layers: int, result: str) -> None:
         return
     torch.distributed.init_process_group("gloo")
     torch.manual_seed(2 + torch.distributed.get_rank())
-    common, change = flat.clone(), flat.half()
 
     def average() -> None:
-        torch.sub(common, flat, out=change)
-        torch.distributed.all_reduce(change)
-        flat.copy_(common.sub_(change, alpha=0.5))
+        torch.distributed.all_reduce(flat)
+        flat.mul_(0.5)
 
     train(model, average, result)
 
