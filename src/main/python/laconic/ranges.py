@@ -19,6 +19,9 @@ from laconic.trained import Trained
 RANGE = 1_048_000
 """Coordinates of a range, in a process that Laconic has not started."""
 
+RANGES_MAX = 4096
+"""Laconic refuses more, but only when it has heard of the model."""
+
 
 class Piece(NamedTuple):
     """The part of a parameter that lies in one range."""
@@ -34,7 +37,7 @@ class Ranges:
 
     def __init__(self, trained: Trained, path: str, say: Callable[[dict[str, Any]], None], receive: Callable[[], Any]) -> None:
         """path: the file to make. say, receive: a line to Laconic, and its reply."""
-        self.length = min(trained.size, int(os.environ.get("LACONIC_RANGE", RANGE)))
+        self.length = min(trained.size, max(int(os.environ.get("LACONIC_RANGE", RANGE)), trained.size // RANGES_MAX))
         self._say, self._receive = say, receive
         self._slots = [torch.from_numpy(slot) for slot in mapped(path, [self.length, self.length])]
         self._pieces: list[list[Piece]] = [[] for _ in range(-(-trained.size // self.length))]

@@ -295,6 +295,9 @@ final class Training {
             } catch (ClusterException e) {
                 why = e.getMessage();
                 throw e;
+            } catch (OutOfMemoryError e) {
+                why = "Java ran out of memory";
+                throw e;
             } finally {
                 progress.close();
                 if (interrupted) {

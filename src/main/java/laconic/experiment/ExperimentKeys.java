@@ -70,7 +70,8 @@ final class ExperimentKeys {
             "range",
             Kind.whole(1, Integer.MAX_VALUE),
             "coordinates that are compressed at a time, to save memory; by default " + Setup.RANGE
-                    + " for a script's model of more than ten million parameters, else all");
+                    + " for a script's model of more than ten million parameters, else all. At most " + Setup.RANGES_MAX
+                    + " ranges");
     static final Key<Settings> NETWORK =
             Settings.section("network", NetworkConfig.KEYS, "the simulated network; other hosts use the real one");
     static final Key<Settings> FAULTS =

@@ -3,6 +3,7 @@ package laconic.experiment;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import laconic.compress.Payload;
 import laconic.math.Draw;
@@ -14,7 +15,6 @@ import laconic.node.Plan;
 import laconic.node.server.ServerStreams;
 import laconic.node.server.WorkerStreams;
 import laconic.objective.Problem;
-import laconic.process.Machine;
 import laconic.replica.Stream;
 import laconic.topology.Mixing;
 
@@ -52,6 +52,9 @@ record MemoryPlan(int dimension, int slices, int n, boolean ranged, Need server,
     /** Of a script's memory, so much may be libraries that all scripts share. */
     private static final long SHARED_BYTES = 500_000_000L;
 
+    /** Of that, the scratch arrays of ranges, and the program's own objects. */
+    private static final long SCRATCH_BYTES = 200_000_000L;
+
     private static final int SAMPLE = 4096;
     private static final int STATE = Double.BYTES;
 
@@ -64,7 +67,7 @@ record MemoryPlan(int dimension, int slices, int n, boolean ranged, Need server,
         if (!Ranging.isPossible(experiment)) {
             int shared = method instanceof ServerMethod server ? copies(server) : n;
             int replicas = mixing == null ? 1 : mixing.neighbours(0).length + 1;
-            return new MemoryPlan(d, 0, n, false, roughly(shared, n), roughly(replicas, replicas));
+            return new MemoryPlan(d, 0, n, false, roughly(shared, 1, n), roughly(replicas, 2, replicas));
         }
         ServerMethod sample = Ranging.whole(experiment, recipe, problem.part(0, Math.min(d, SAMPLE)));
         Plan plan = new Plan(n, new SeededRandomness(0, n), experiment.wire(), 1);
@@ -106,7 +109,10 @@ record MemoryPlan(int dimension, int slices, int n, boolean ranged, Need server,
                 n,
                 !whole,
                 new Need(server, ofServerAlone, ofServerAlone + n * up + downCopies * STATE + replicas),
-                new Need(worker, ofWorkerAlone, ofWorkerAlone + down + 2 * replicas));
+                new Need(
+                        whole ? worker + Float.BYTES + STATE : worker,
+                        ofWorkerAlone,
+                        ofWorkerAlone + down + 2 * replicas));
     }
 
     private static int copies(ServerMethod method) {
@@ -116,10 +122,14 @@ record MemoryPlan(int dimension, int slices, int n, boolean ranged, Need server,
                 .sum();
     }
 
-    /** For a method that works on whole vectors, and so cannot be tried on a sample. */
-    private static Need roughly(int replicas, int messages) {
+    /**
+     * For a method that works on whole vectors, and so cannot be tried on a sample.
+     *
+     * @param vectors of float64 that every such node has besides its replicas
+     */
+    private static Need roughly(int replicas, int vectors, int messages) {
         double planned = 2 * STATE * (replicas + 3) + Float.BYTES * messages;
-        return new Need(STATE * replicas, planned, planned + Float.BYTES * messages + 2 * STATE);
+        return new Need(STATE * (replicas + vectors), planned, planned + Float.BYTES * messages + 2 * STATE);
     }
 
     private static Payload sample(Stream stream, Plan plan) {
@@ -150,7 +160,8 @@ record MemoryPlan(int dimension, int slices, int n, boolean ranged, Need server,
 
     /** What the run needs in one JVM. */
     String inOneJvm() {
-        return "about " + size(planned(true, n, true)) + " besides the scripts, of " + size(Machine.MEMORY);
+        return "about " + size(planned(true, n, true)) + " besides the scripts; Java may take "
+                + size(Runtime.getRuntime().maxMemory());
     }
 
     /** What the machines of a cluster need. */
@@ -172,7 +183,7 @@ record MemoryPlan(int dimension, int slices, int n, boolean ranged, Need server,
         ToDoubleFunction<Need> certain = need -> ranged ? need.inOneJvm : need.least;
         double each = perParameter(certain, hub, workers);
         long own = Math.max(0, scripts.bytes - SHARED_BYTES);
-        long need = (long) (each * dimension);
+        long need = (long) (each * dimension) + (ranged && dimension > Ranging.LARGE ? SCRATCH_BYTES : 0);
         if (need <= heap && need + scripts.count * own <= machine) {
             return;
         }
@@ -192,12 +203,17 @@ record MemoryPlan(int dimension, int slices, int n, boolean ranged, Need server,
                 (hub ? "the server" : "") + (hub && workers > 0 ? " and " : "") + (workers > 0 ? workers(workers) : "");
         String limit = heapAlone
                 ? ", but Java may take " + size(heap) + ": JDK_JAVA_OPTIONS=-Xmx" + ((planned >> 30) + 1)
-                        + "g allows enough; without it"
+                        + "g allows enough"
                 : (scripts.count * own == 0 ? "" : ", and " + size(scripts.count * own) + " for the scripts")
-                        + ", but this machine has " + size(machine) + ":";
+                        + ", but this machine has " + size(machine);
+        long millions = (long) (share * dimension / 1e6);
+        String room = java.util.stream.Stream.of(
+                        fitting > 0 ? workers(fitting) : "",
+                        millions > 0 ? "about " + millions + " million parameters" : "")
+                .filter(what -> !what.isEmpty())
+                .collect(Collectors.joining(", or for "));
         throw new BadInputException(dimension + " parameters need " + size(planned) + " here for " + nodes + limit
-                + " there is room for " + (fitting == 0 ? "" : workers(fitting) + ", or for ") + "about "
-                + (long) (share * dimension / 1e6) + " million parameters");
+                + (room.isEmpty() ? "" : "; now there is room for " + room));
     }
 
     private static String workers(long count) {

@@ -13,8 +13,6 @@ final class Ranging {
     /** Parameters of a script's model above which a new run has ranges. */
     static final int LARGE = 10_000_000;
 
-    private static final int RANGES_MAX = 1 << 16;
-
     /** Of one increment, one range's state, or a model file in one message. */
     private static final long ARRAY_BYTES_MAX = 2_000_000_000L;
 
@@ -44,6 +42,14 @@ final class Ranging {
         }
     }
 
+    /** Why a large model of a script has no ranges, as a sentence; null if it has, or needs none. */
+    static String note(Experiment experiment, int dimension) {
+        BadInputException why = experiment.hasScript() && dimension > LARGE ? whyNot(experiment.settings()) : null;
+        return why == null
+                ? null
+                : "the model has no ranges, so it needs about three times the memory: " + why.getMessage();
+    }
+
     /** Whether the model has more than one range. */
     static boolean applies(Experiment experiment, int dimension) {
         return experiment.range() > 0 && experiment.range() < dimension;
@@ -60,7 +66,7 @@ final class Ranging {
         Place range = settings.place(ExperimentKeys.RANGE);
         if (applies(experiment, dimension)) {
             Slicing.checkCoordinatewise(settings, ExperimentKeys.RANGE, "ranges");
-            long least = (dimension - 1) / RANGES_MAX + 1;
+            long least = (dimension - 1) / Setup.RANGES_MAX + 1;
             long most = ARRAY_BYTES_MAX / Double.BYTES;
             if (experiment.range() < least || experiment.range() > most) {
                 throw range.refuse("= " + experiment.range() + " does not suit " + dimension

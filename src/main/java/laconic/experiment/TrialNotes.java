@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import laconic.compress.Compressor;
 import laconic.compress.Sparsifier;
@@ -36,6 +37,7 @@ final class TrialNotes {
         if (Ranging.applies(experiment, problem.dimension())) {
             notes.add("range = " + experiment.range() + " (coordinates that are compressed at a time)");
         }
+        Optional.ofNullable(Ranging.note(experiment, problem.dimension())).ifPresent(notes::add);
         if (memory != null) {
             notes.add(
                     "memory = " + (elsewhere != null && elsewhere.isAlone() ? memory.inOneJvm() : memory.onCluster()));

@@ -30,6 +30,8 @@ public final class Hub {
 
     /** Whether the run was known to end when the inquiry began. */
     private boolean last;
+    /** What had crossed the network by then. */
+    private long wireBytes;
 
     /** In the round that was looked at last; NaN where it is not known. */
     private double gap = Double.NaN;
@@ -197,6 +199,7 @@ public final class Hub {
     private void inquire(long number, Row counts, BitSet there, Outbox out) {
         inquiry = new Inquiry(number, counts, model, plan.patienceNanos());
         last = met(counts.round(), gap, counts, out) != null;
+        wireBytes = out.wireBytes();
         share(out);
         onPeers(there, out);
     }
@@ -324,6 +327,9 @@ public final class Hub {
     private boolean conclude(Message.Sight sight, Chunks file, Outbox out) {
         Row row = inquiry.counts();
         inquiry = null;
+        if (schedule.remote().files() == RemoteEvaluation.Files.KEPT && row.count(Column.WIRE_BYTES) >= 0) {
+            row.add(Column.WIRE_BYTES, out.wireBytes() - wireBytes); // The last row has the last model's file, too.
+        }
         if (file.length() > 0) {
             out.report(new Report.ModelFile(row.round(), file));
         }

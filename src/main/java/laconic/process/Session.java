@@ -85,7 +85,8 @@ final class Session {
         memory = new SharedMemory(file, range > 0 ? 2L * range : 2 * dimension + state);
         transfer = range > 0
                 ? new Transfer.ByRanges(memory, (int) dimension, range)
-                : new Transfer.Whole(memory, (int) dimension, setup.range());
+                : new Transfer.Whole(
+                        memory, (int) dimension, (int) Math.max(setup.range(), dimension / Setup.RANGES_MAX));
         model = Model.of(begun, first ? transfer.start(this) : null);
     }
 

@@ -14,6 +14,9 @@ public record Setup(long seed, int workers, Split split, Double alpha, boolean s
     /** A little below 2^20: the arrays of a range then fill whole regions of the heap. */
     public static final int RANGE = 1_048_000;
 
+    /** A run refuses a range that makes more, but only when the process has said its model. */
+    public static final int RANGES_MAX = 4096;
+
     public Setup(long seed, int workers, Split split, Double alpha, boolean steps) {
         this(seed, workers, split, alpha, steps, RANGE);
     }

@@ -27,7 +27,7 @@ public final class TemporaryFolder {
     private static final Path MEMORY = Path.of("/dev/shm");
     private static final String PREFIX = "laconic-jvm-";
     private static final String LOCK = "lock";
-    private static final Duration MAKING = Duration.ofMinutes(10);
+    private static final Duration MAKING = Duration.ofSeconds(10);
 
     /** A container often has 64 MB in {@link #MEMORY}, which a model fills. */
     private static final long ROOM = 1L << 30;

@@ -45,14 +45,14 @@ class MemoryPlanTest {
         assertThatThrownBy(() -> PLAN.check(true, 2, true, MemoryPlan.Scripts.NONE, 4 * GB, 64 * GB))
                 .hasMessage(
                         "100000000 parameters need 5.7 GB here for the server and 2 workers, but Java may take 4.0 GB: "
-                                + "JDK_JAVA_OPTIONS=-Xmx6g allows enough; without it there is room for 1 worker, or for about 68 million parameters");
+                                + "JDK_JAVA_OPTIONS=-Xmx6g allows enough; now there is room for 1 worker, or for about 68 million parameters");
     }
 
     @Test
     void aSmallMachineIsToldWhatFits() {
         assertThatThrownBy(() -> PLAN.check(false, 8, false, new MemoryPlan.Scripts(8, 3 * GB / 2), 13 * GB, 16 * GB))
                 .hasMessage(
-                        "100000000 parameters need 17.6 GB here for 8 workers, and 8.0 GB for the scripts, but this machine has 16.0 GB: "
+                        "100000000 parameters need 17.6 GB here for 8 workers, and 8.0 GB for the scripts, but this machine has 16.0 GB; now "
                                 + "there is room for 4 workers, or for about 62 million parameters");
     }
 
