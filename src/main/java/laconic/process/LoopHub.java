@@ -33,13 +33,19 @@ public final class LoopHub implements Node {
     /** A call to the hub: the scripts cannot be trained, for the reason in the argument. */
     static final String REFUSE = "refuse";
 
-    /** A call to a worker, with the round of the last model file and the number of rounds: it is to write a file of its newest model. The result has the model's round, and the file's number of chunks. */
+    /**
+     * A call to a worker, with the round of the last model file and the number of rounds: it is to write a file of its
+     * newest model. The result has the model's round, and the file's number of chunks.
+     */
     static final String EXPORT = "export";
 
     /** A call to that worker, for the chunk with this number. */
     static final String CHUNK = "chunk";
 
-    /** A call to a worker, with the number of rounds and whether its replica is the final model: its script is to finish. The result is an {@link Ending}. */
+    /**
+     * A call to a worker, with the number of rounds and whether its replica is the final model: its script is to
+     * finish. The result is an {@link Ending}.
+     */
     static final String END = "end";
 
     /** Likewise for a run without a result: the script is to exit at once. */

@@ -63,7 +63,10 @@ public final class Lane {
     /** Pieces that may be under way. */
     static final int WINDOW = 16;
 
-    /** The largest frame that a lane carries and that a receiver puts together. Tests set fewer bytes. */
+    /**
+     * The largest frame that a lane carries and that a receiver puts together. The system property lowers the limit, so
+     * that a developer can try segments with a small model.
+     */
     public static final int FRAME_BYTES_MAX = Integer.getInteger("laconic.frame.bytes", 1 << 30);
 
     private static final long STALLED_NANOS = 5_000_000_000L;
