@@ -109,6 +109,12 @@ class Channel:
         self.hung_up = True
         return None
 
+    def has_line(self) -> bool:
+        """Whether `receive` would not wait. Laconic says one line at a time, so none is left in the buffer."""
+        readable = select.poll()
+        readable.register(self._connection, select.POLLIN)
+        return bool(readable.poll(0))
+
     def say(self, reply: dict[str, Any], data: bytes = b"") -> None:
         self._answering = "progress" in reply
         with suppress(ConnectionError):  # then there are no more questions either

@@ -21,7 +21,10 @@ COST = 50
 """Saving takes at most one part in so many of the time."""
 
 Saved = dict[str, Any]
-"""The next `round`, the `position`, the `states` of objects, changed `buffers`, and the generators as `drawn`."""
+"""The next `round`, the `position`, the `states` of objects, changed `buffers`, and the generators as `drawn`.
+
+With a delay also the steps `taken` of that round, and beside a checkpoint the worker's own `model`.
+"""
 
 
 @dataclass

@@ -13,25 +13,24 @@ import traceback
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from types import FrameType
-from typing import Any, Callable, NoReturn
+from typing import Any, NoReturn
 
 import torch
 from torch.optim.swa_utils import AveragedModel
 
-from laconic import state, tensorfile
+from laconic import state
 from laconic.buffers import Buffers
 from laconic.channel import Channel, opened, sentence
-from laconic.generators import undisturbed
+from laconic.common_model import CommonModel, Evaluate
 from laconic.logged import Logged
 from laconic.peers import Peers
 from laconic.protocol import check, memory
 from laconic.ranges import Ranges
 from laconic.recovery import Recovery
+from laconic.rounds import Rounds
 from laconic.shard import Sharing
 from laconic.trained import Trained
 from laconic.unfit import Unfit
-
-Evaluate = Callable[[], Mapping[str, Any]]
 
 LEFT = {"left": 1}
 """The answer of a worker that takes no further part."""
@@ -76,13 +75,12 @@ class Loop:
         self.logged = Logged()
         self.round = 0  # the open one; between rounds the next one
         self.first_round = 0  # -1 for a method with a dense start, such as EF21
-        self.steps = self.taken = 0  # of the open round: how many Laconic asks for, and how many the script has taken
         self.started = self.over = self.left = self.failed = self.evaluating = False
         self.left_by: str | None = None  # the exception that has left the block of laconic.sync
         self.peers = Peers(self)
-        self._evaluate = evaluate
-        self._update: str | None = None  # the hash of the first one
-        self._final: tuple[list[torch.Tensor], bytes] | None = None
+        self.rounds, self.common = Rounds(self), CommonModel(self, evaluate)
+        self._question: dict[str, Any] | None = None  # for steps, until the loop has answered it
+        self._answering = False  # any other question
         channel.has_loop = True
         self._begin = begin = self.receive()
         worker = int(os.environ.get("LACONIC_RANK", "-1"))  # A process that Laconic has not started hears it in its first round.
@@ -106,7 +104,7 @@ class Loop:
             self.trained = trained = Trained(self.model)
             self.recovery.find_objects(caller)
             self.buffers: Buffers = self.recovery.buffers
-            self._ranges = Ranges(trained, self._begin["vectors"], self.channel.say, self.receive)
+            self.ranges = Ranges(trained, self._begin["vectors"], self.channel.say, self.receive)
             self.peers.introduce()
         self.started = True
         self.channel.say(
@@ -121,47 +119,28 @@ class Loop:
                 "memory": memory(),
                 "loop": True,
                 "ends": ends,
-                "range": self._ranges.length,
+                "range": self.ranges.length,
             }
         )
-        question = self._open_round()
+        question = self.next_round()
         if question:
             with self.refusing():
+                self.rounds.begin(question)
                 self.recovery.join(question.get("returning", False))
-
-    @property
-    def due(self) -> bool:
-        """Whether the open round has its steps."""
-        return self.taken >= self.steps
+            self.rounds.start_clock()
 
     def count_step(self) -> None:
         if self.channel.hung_up:
             self._interrupted()
-        self.taken += 1
+        self.rounds.count_step()
         self.recovery.position.step += 1
         self.recovery.position.unfinished = None
         self.channel.progress()
 
-    def exchange(self) -> None:
-        """Ends the open round, and opens the next one with the common model, unless the run is over."""
-        if self.recovery.is_left_behind():
-            self.taken = 0
-            self.leave()
-            return
-        self._close_round()
-        self.recovery.save_periodically()
-        if self._open_round():
-            if self._update:
-                update, self._update = self._update, None
-                self.peers.compare_update(update)
-            if self.buffers.trained:
-                self.buffers.load_mean(self.peers.mean(), only_trained=True)
-
     def average(self) -> None:
         """Gives the script the common model now, buffers included."""
         self.recovery.averaging = True
-        if self.taken:
-            self.exchange()
+        self.rounds.average()
         if self.buffers.changed and not self.over:
             self.buffers.load_mean(self.peers.mean())
         self.recovery.averaging = False
@@ -170,36 +149,29 @@ class Loop:
         """The script has no more steps. Returns when the run is over, with the run's model."""
         if not self.started:
             self.fail(Unfit(f"the script ended before it began to train with {self.interface}"))
+        if not self.over:
+            self.recovery.check_schedules()
+            self.depart(self.rounds.finish())
+
+    def depart(self, reports: bool) -> None:
+        """Takes no further part. reports: whether the steps of the open round count."""
         if self.over:
             return
-        self.recovery.check_schedules()
-        counts = self.taken and not self.recovery.is_left_behind()
         self.left = True
-        if counts:
-            self._close_round()
+        if reports:
+            self.rounds.close()
         else:
-            self.channel.say(LEFT)
-        self._open_round()
+            self.reply(LEFT)
+        self.next_round()
 
-    def is_changed(self) -> bool:
-        """Whether the script has changed the parameters since the round opened."""
-        return self._ranges.differ()
+    def reply(self, answer: dict[str, Any]) -> None:
+        """Answers the question for steps."""
+        self._question = None
+        self.channel.say(answer)
 
-    def _close_round(self) -> None:
-        compared = self.round == self.first_round and self.sharing.workers > 1 and self.is_changed()
-        digest = self._ranges.send(compared)
-        if compared:
-            self._update = digest
-            self.peers.publish("update", self._update)
-        self.round += 1
-        self.taken = 0
-        self.recovery.find_changes()
-        self.peers.publish_buffers()
-        self.channel.say(self.logged.take())
-
-    def _open_round(self) -> dict[str, Any] | None:
-        """Answers questions until Laconic asks for steps. Returns that question; None when the run is over."""
-        while not self.over:
+    def next_round(self, wait: bool = True) -> dict[str, Any] | None:
+        """Laconic's question for steps, after the answers to all before it. None when the run is over, or without `wait` if it is not there."""
+        while not self._question and not self.over and (wait or self.channel.has_line()):
             question = self.receive()
             if question["do"] != "steps":
                 self.answer(question)
@@ -208,11 +180,8 @@ class Loop:
             else:
                 self.recovery.opens(question["round"], question.get("sampled", False))
                 self.sharing = self.sharing._replace(worker=question["worker"])
-                self.round, self.steps = question["round"], question["count"]
-                self.first_round = question.get("first", 0)
-                self._ranges.load()
-                return question
-        return None
+                self.round, self.first_round, self._question = question["round"], question.get("first", 0), question
+        return None if self.over else self._question
 
     def receive(self) -> dict[str, Any]:
         """Laconic's next line."""
@@ -226,62 +195,24 @@ class Loop:
         """Answers any question but that for steps."""
         do, data = question["do"], question.get("bytes", b"")
         reply, attached = {}, b""
+        self._answering = True
         with self.refusing():
             if do == "start":
-                self._ranges.send()
+                self.ranges.send()
             elif do == "look":
-                reply = self._evaluation(data)
+                reply = self.common.evaluation(data)
             elif do == "export":
-                self._export(question["path"], data)
+                self.common.export(question["path"], data)
             elif do == "keep":
                 self.recovery.save_beside_checkpoint()
             elif do == "state":
                 attached = self.recovery.for_peer(data)
             elif do == "end":
-                self._take_final_model(data)
+                self.common.take_final(data)
                 self.over = True
                 self.channel.release()
             self.channel.say(reply, attached)
-
-    def _take_final_model(self, buffers: bytes) -> None:
-        if self.failed:
-            return
-        self._ranges.load()
-        self.buffers.load_mean(buffers)
-        if not self.left and self.interface == "laconic.sync":  # The script still has to leave its block.
-            self._final = [p.detach().to("cpu", copy=True) for p in self.trained.parameters], buffers
-
-    @torch.no_grad()
-    def restore_final_model(self) -> None:
-        """Undoes what the script has done to the model on its way out of the block."""
-        if self._final:
-            for p, final in zip(self.trained.parameters, self._final[0]):
-                p.copy_(final)
-            self.buffers.load_mean(self._final[1])
-            self._final = None
-
-    def _evaluation(self, buffers: bytes) -> dict[str, Any]:
-        if self._evaluate is None:
-            return {}
-        self._ranges.load()
-        modes = [(module, module.training) for module in self.model.modules()]
-        self.model.eval()
-        self.evaluating = True
-        with torch.no_grad(), undisturbed(), self.buffers.using(buffers):
-            numbers = self._evaluate()
-            if not isinstance(numbers, Mapping):
-                raise Unfit(f"evaluate must return a dict of numbers, it returned a {type(numbers).__name__}")
-            measured = {name: float(value) for name, value in numbers.items()}  # A value may be a view of a buffer.
-        self.evaluating = False
-        for module, training in modes:
-            module.training = training
-        return measured
-
-    def _export(self, path: str, buffers: bytes) -> None:
-        self._ranges.load()
-        with self.buffers.using(buffers) as changed:
-            trained = [*self.trained.parameters, *changed]
-            tensorfile.write(path, *state.arrays(self.model, set(map(id, trained))))
+        self._answering = False
 
     def tell(self, kind: str, text: str) -> None:
         """Says a `warning`, or what was `understood`, for the terminal and the summary."""
@@ -303,13 +234,16 @@ class Loop:
 
     def fail(self, error: BaseException) -> NoReturn:
         """Says what went wrong. The process stays until Laconic hangs up, so that it can still write the newest model."""
+        self.recovery.stop_saving()
+        if self.started and not self._answering:
+            self.next_round()  # An error is an answer, so it needs a question.
         self.failed = True
         if not self.started or not self.channel.called:
             self.channel.say({"error": sentence(error)})
             self.over = True
             raise SystemExit(1 if self.channel.called else f"laconic: {sentence(error)}")
-        self.channel.say({"error": sentence(error), "code": BAD_INPUT if isinstance(error, Unfit) else SCRIPT_ERROR})
-        self._open_round()
+        self.reply({"error": sentence(error), "code": BAD_INPUT if isinstance(error, Unfit) else SCRIPT_ERROR})
+        self.next_round()
         raise SystemExit(1)
 
 

@@ -64,7 +64,7 @@ class Passes:
             if done and drawn:
                 generators.restore(drawn)
             while True:
-                due = trains and loop.due
+                due = trains and loop.rounds.due
                 self._recovery.drawn = generators.states() if due else None
                 batch = self._next(batches)
                 if batch is END:
@@ -73,7 +73,7 @@ class Passes:
                     self.draw_own(*address, "begun")
                 self._recovery.before_batch()
                 if due:
-                    loop.exchange()
+                    loop.rounds.exchange()
                 self._recovery.drawn = None
                 if loop.over:
                     return
@@ -137,7 +137,8 @@ class Passes:
         parts = [
             f"{loop.sharing.workers} worker{'s' * (loop.sharing.workers > 1)}",
             _batches(shard) if shard else "each draws its own batches",
-            f"{exchanged} of {total} tensors are exchanged, after every {loop.steps} {steps}",
+            f"{exchanged} of {total} tensors are exchanged, after every {loop.rounds.steps} {steps}"
+            + ("" if not loop.rounds.delay else ", while the loop goes on" if loop.rounds.delay > 0 else " or more, while the loop goes on"),
             "buffers are averaged if they change" if buffers else "",
             f"saved for a restart: {', '.join(self._recovery.objects)}" if self._recovery.objects else "",
             end,

@@ -40,6 +40,12 @@ class Peers:
     def gather(self, key: str, value: Any, wait: bool = True) -> list[Any]:
         """All workers' values for a key; None for a worker that has none in this round. All get the same list."""
         self.publish(key, value)
+        return self.gathered(key, wait)
+
+    def gathered(self, key: str, wait: bool = True) -> list[Any]:
+        """The same for a value that is published already."""
+        if not self._loop.next_round():
+            return []
         values: list[Any] = json.loads(self._ask({"ask": "gather", "key": key, "round": self._loop.round if wait else NO_ROUND}))
         return values
 
@@ -93,6 +99,8 @@ class Peers:
 
     def _ask(self, request: dict[str, Any], data: bytes = b"") -> bytes:
         """Another worker may ask this one meanwhile. Neither waits for the other."""
+        if not self._loop.next_round():  # Laconic listens only while it waits for an answer.
+            return b""
         self._loop.channel.say({"progress": True, **request}, data)
         while "do" in (line := self._loop.receive()):
             self._loop.answer(line)

@@ -93,6 +93,11 @@ class Ranges:
             if rounded:
                 self._copy("rounded", index)
 
+    def each(self, take: Callable[[int, torch.Tensor], None]) -> None:
+        """Hands out the question's model range by range, each with its first coordinate."""
+        for index, pieces in self._arriving():
+            take(index * self.length, self._slots[index % 2][: sum(len(piece.shared) for piece in pieces)])
+
     def _write_back(self, piece: Piece) -> None:
         assert self._flat
         real, flat = as_real(piece.parameter.detach()), self._flat[1]

@@ -52,7 +52,8 @@ class Recovery:
         self._restored: Saved = {}
         self._groups: WeakKeyDictionary[Optimizer, int] = WeakKeyDictionary()
         self._searches = 0
-        self._joined = self._missed = self._sampled = self._save_again = False
+        self._joined = self._missed = self._sampled = self._stopped = False
+        self._save_again: Saved | None = None
 
     @property
     def objects(self) -> dict[str, Any]:
@@ -137,6 +138,7 @@ class Recovery:
     def _saved(self) -> Saved:
         return {
             "round": self._loop.round,
+            "taken": self._loop.rounds.taken if self._loop.rounds.delay else 0,
             "position": asdict(self.position),
             "states": checkpoint.states_of(self.objects),
             "buffers": self.buffers.values(self.buffers.changed),
@@ -146,7 +148,11 @@ class Recovery:
         }
 
     def _is_in_place(self) -> bool:
-        return self._joined and not self.target and not self._loop.failed
+        return self._joined and not self.target and not self._stopped
+
+    def stop_saving(self) -> None:
+        """The script has failed, perhaps in the midst of a step."""
+        self._stopped = True
 
     def save_periodically(self) -> None:
         if self._is_in_place():
@@ -154,15 +160,16 @@ class Recovery:
 
     def save_beside_checkpoint(self) -> None:
         if self._is_in_place():
-            self._files.save_beside_checkpoint(self._saved())
-            self._save_again = self.position.unfinished == "epoch"
+            own = {"round": self._loop.round, "model": self._loop.rounds.saved()}
+            self._files.save_beside_checkpoint({**self._saved(), **own})
+            self._save_again = own if self.position.unfinished == "epoch" else None
 
     def before_batch(self) -> None:
         """Replaces a state that lacks the last lines of an epoch, now that the script has run them."""
         self.position.unfinished = None
-        if self._save_again and not self._loop.taken:
-            self.save_beside_checkpoint()
-        self._save_again = False
+        if self._save_again and self._save_again["round"] == self._loop.round and not self._loop.rounds.taken:
+            self._files.save_beside_checkpoint({**self._saved(), **self._save_again})
+        self._save_again = None
 
     def for_peer(self, request: bytes) -> bytes:
         """The answer to another worker's `Peers.state`."""
@@ -214,6 +221,10 @@ class Recovery:
                 else f"Worker {worker} begins its training loop anew in round {round}: it has no saved state."
             )
         self._joined = True
+        if own and own["round"] == round:
+            loop.rounds.taken = own.get("taken", 0)
+            if own.get("model") and not returning:
+                loop.rounds.restore(own["model"])
         self._average_restored()
 
     def catch_up(self, is_ahead: Callable[[Position], bool]) -> None:
@@ -260,7 +271,8 @@ class Recovery:
             )
             # The peer has answered at the end of its round. Until then this worker sends no change.
             while loop.round < saved["round"] <= loop.round + loop.sharing.workers and not loop.over:
-                loop.exchange()
+                loop.rounds.exchange_now()
+            loop.rounds.taken = saved.get("taken", 0) if loop.rounds.delay else loop.rounds.taken
             return True
         if finished:
             loop.warn(f"Worker {worker} has missed the last steps: it came back when the others had finished.")

@@ -89,7 +89,7 @@ class WorkerBlock(Block):
             loop.warn(f"The {type(self._counted).__name__} that laconic.sync got has taken no step, so nothing was exchanged.")
         own = self._weights_set_by_script()
         loop.leave()
-        loop.restore_final_model()
+        loop.common.restore_final()
         with torch.no_grad():
             for tensor, value in own:
                 tensor.copy_(value)
@@ -99,7 +99,7 @@ class WorkerBlock(Block):
     def _weights_set_by_script(self) -> list[tuple[torch.Tensor, torch.Tensor]]:
         """The model's tensors and their values, if the script has set them after the last exchange, as to its best epoch's."""
         loop = self._loop
-        if loop.over or loop.taken or not self._recovery.position.step or not loop.is_changed():
+        if loop.over or loop.rounds.taken or not self._recovery.position.step or not loop.rounds.is_changed():
             return []
         loop.warn(
             "The script has changed the model after its last step. It keeps these weights behind the block, and"
@@ -118,6 +118,7 @@ class WorkerBlock(Block):
 
     def _pre_hook(self, optimizer: Optimizer, *_: Any) -> None:
         self._check()
+        self._loop.rounds.before_step()
         super()._pre_hook(optimizer)
 
     def _stepped(self) -> None:
@@ -136,9 +137,9 @@ class WorkerBlock(Block):
         passes.describe(f"steps of {type(self._counted).__name__}", "")
         if passes.draws_alike:  # The script draws these batches itself.
             passes.draw_own(loop.sharing.seed, "step", self.step)
-        if loop.taken > loop.steps or loop.due and not passes.open:
+        if loop.rounds.taken > loop.rounds.steps or loop.rounds.due and not passes.open:
             self._recovery.position.unfinished = "iteration"
-            loop.exchange()
+            loop.rounds.exchange()
             self._check()
 
     def epochs(self, *bounds: int) -> Iterable[int]:

@@ -11,7 +11,8 @@ from typing import Any, Callable
 
 from laconic import checkpoint, source
 from laconic import loop as loops
-from laconic.loop import Evaluate, Loop
+from laconic.common_model import Evaluate
+from laconic.loop import Loop
 from laconic.passes import Passes
 from laconic.sized import Sized
 from laconic.unfit import Unfit

@@ -12,6 +12,7 @@ import laconic.app.advise.Candidate;
 import laconic.app.advise.Costs;
 import laconic.app.advise.Forecast;
 import laconic.app.advise.Link;
+import laconic.app.advise.LoopAdvice;
 import laconic.app.advise.Probe;
 import laconic.cluster.client.ClusterLink;
 import laconic.cluster.protocol.ClusterException;
@@ -124,6 +125,9 @@ final class AdviseCommand extends Subcommand {
                     "the link is not known; give --bandwidth and --latency, --cluster to measure them, or a network block"
                             + " in the file");
         }
+        if (file.isAutomatic()) {
+            return adviseLoop(file);
+        }
         if (file.slices() > 0) {
             throw new BadInputException(
                     "advise compares runs with one server: leave slices out, or say --set slices=null");
@@ -180,8 +184,24 @@ final class AdviseCommand extends Subcommand {
             }
         } else {
             print(out, file, link, loss, ranked, dense);
+            if (probes.get(0).trial().experiment().hasLoop() && file.workers() > 1) {
+                out.print(LoopAdvice.of(probes.get(0), Link.of(file.network())).text());
+                out.flush();
+            }
         }
         return ranked.get(0).forecast.rounds().isPresent() ? Exit.DONE : Exit.FAILED;
+    }
+
+    private int adviseLoop(Experiment file) throws Exception {
+        Experiment probed = experiment.read(onLink(LoopAdvice.PROBED));
+        Progress.notices(json, err()).accept("timing the script's first steps");
+        try (Trial trial = Trial.of(probed)) {
+            LoopAdvice advice = LoopAdvice.of(Probe.of(trial), Link.of(file.network()));
+            PrintWriter out = out();
+            out.print(json ? JsonLine.of(advice.fields()) + "\n" : advice.text());
+            out.flush();
+        }
+        return Exit.DONE;
     }
 
     /** The file's own first, then the dense one that all are held against. */

@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Catalogue;
 import laconic.experiment.Experiment;
+import laconic.process.Script;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -17,8 +18,16 @@ final class ExperimentOptions {
 
     private static final String QUICK_START = "quickstart";
 
-    /** What a script that comes without an experiment is trained by: workers whose models meet now and then. */
-    private static final String OF_SCRIPT = "workers = 4, method.type = sgd, local.steps = 16, problem.type = process";
+    /** The experiment of a script that comes without one. */
+    private static final String OF_SCRIPT = "workers = 4, problem.type = process";
+
+    private static final String AVERAGING = ", method.type = sgd, local.steps = 16";
+
+    /** An override that says the method, or counts on rounds of a known length with one server. */
+    private static final String OF_ROUNDS =
+            "\\s*(method|local|participation|mode|slices|faults|stop|evaluate|keep)\\b.*";
+
+    private static final String AUTOMATIC = "\\s*local\\b.*steps\\s*[=:]\\s*\"?auto.*";
 
     @Parameters(
             index = "0",
@@ -68,6 +77,11 @@ final class ExperimentOptions {
 
     /** The checked experiment, with further overrides that go last. */
     Experiment read(String... more) {
+        return read(false, more);
+    }
+
+    /** @param links whether the workers are on several machines */
+    private Experiment read(boolean links, String... more) {
         List<String> all = new ArrayList<>(overrides);
         all.addAll(List.of(more));
         String name = file == null ? QUICK_START : file;
@@ -78,7 +92,9 @@ final class ExperimentOptions {
                 return builtIn.get().read(all);
             }
         }
-        return isScript(name) && Files.exists(path) ? ofScript(path.toAbsolutePath(), all) : Experiment.read(path, all);
+        return isScript(name) && Files.exists(path)
+                ? ofScript(path.toAbsolutePath(), all, links)
+                : Experiment.read(path, all);
     }
 
     /** The override that gives a script these arguments. */
@@ -92,12 +108,15 @@ final class ExperimentOptions {
         return file.endsWith(".py");
     }
 
-    private static Experiment ofScript(Path script, List<String> overrides) {
+    private static Experiment ofScript(Path script, List<String> overrides, boolean links) {
+        boolean automatic = overrides.stream().anyMatch(each -> each.matches(AUTOMATIC))
+                || links && overrides.stream().noneMatch(each -> each.matches(OF_ROUNDS)) && Script.seemsToSync(script);
         String name = script.getFileName().toString();
         List<String> all = new ArrayList<>(
                 List.of("name=\"" + name.replaceFirst("\\.py$", "") + '"', "problem.script=\"" + name + '"'));
         all.addAll(overrides);
-        return Experiment.parse(OF_SCRIPT, "the experiment for " + name, script.getParent(), all);
+        return Experiment.parse(
+                OF_SCRIPT + (automatic ? "" : AVERAGING), "the experiment for " + name, script.getParent(), all);
     }
 
     /**
@@ -117,7 +136,8 @@ final class ExperimentOptions {
      * @throws BadInputException also if processes are to die there
      */
     Experiment readForCluster() {
-        Experiment experiment = readForActors();
+        Experiment experiment = read(true);
+        experiment.checkActors();
         if (!experiment.faults().crashes().isEmpty()) {
             throw new BadInputException(
                     "faults.crash is for laconic simulate and laconic run; on a cluster kill a member's"

@@ -12,6 +12,7 @@ import laconic.experiment.BadInputException;
 import laconic.experiment.Continuation;
 import laconic.experiment.Experiment;
 import laconic.node.Cut;
+import laconic.node.Report;
 import laconic.store.Checkpoint;
 
 /** A run that is to end later, or otherwise, than it did or would have: {@code resume --set stop.rounds=…}. */
@@ -41,7 +42,7 @@ final class Prolongation {
             done = kept.newest().map(Cut::round).orElse(0L);
         }
         Continuation.check(old, longer, done, folder.hasEnded() ? folder.stopReason() : "");
-        String text = noted(longer.text(), before.replaceFirst("^# goes on with .*\\R", ""));
+        String text = noted(longer.text(), withoutChoice(before).replaceFirst("^# goes on with .*\\R", ""));
         String begun = String.format(BEGUN, contract(before).replaceFirst(".* ", ""), hash(text));
         return new Prolongation(folder, longer, begun + text);
     }
@@ -73,10 +74,13 @@ final class Prolongation {
         return "experiment " + (longer ? words[words.length - 3] : own);
     }
 
-    /** Of what a text says, comments apart. */
-    /** Of an experiment's text without its comments. */
+    /** Of an experiment's text without its comments, and without the settings that its run has added. */
     static String hash(String text) {
-        return Experiment.hash(text.replaceAll("(?m)^\\s*#.*\\R", ""));
+        return Experiment.hash(withoutChoice(text).replaceAll("(?m)^\\s*#.*\\R", ""));
+    }
+
+    private static String withoutChoice(String text) {
+        return text.replaceFirst("(?ms)^" + Report.Script.CHOSEN + ".*", "");
     }
 
     /** A text with the comments that an earlier one has above the same lines, which say how numbers were computed. */

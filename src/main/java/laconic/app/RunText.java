@@ -63,6 +63,8 @@ final class RunText {
         } else if (script.kind() == Report.Script.Kind.UNDERSTOOD && !understood) {
             understood = true;
             lines.println("  " + script.text());
+        } else if (script.kind() == Report.Script.Kind.CHOICE) {
+            lines.println("  " + script.text().lines().findFirst().orElse("").replaceFirst("^# ", ""));
         } else if (script.kind() == Report.Script.Kind.WARNING && shown.add(script.text())) {
             err.println("warning: " + script.text());
         }

@@ -50,7 +50,7 @@ final class Assembly {
                 experiment.seed(),
                 new SeededRandomness(experiment.dataSeed(), n),
                 experiment.gossips(),
-                experiment.localSteps(),
+                LocalConfig.rounds(experiment),
                 scripts,
                 experiment.range() == 0 ? Setup.RANGE : Math.min(experiment.range(), Setup.RANGE),
                 experiment.sendsModel());
@@ -78,6 +78,11 @@ final class Assembly {
                         experiment.topology(),
                         new Topologies.Given(experiment.workers(), experiment.directory(), randomness))
                 : null;
+        boolean loop =
+                experiment.hasScript() && Boolean.TRUE.equals(made.settings().get(ProcessProblem.LOOP));
+        if (experiment.hasScript() && !loop) {
+            LocalConfig.checkServed(experiment.settings());
+        }
         Part<MethodMaker> how = experiment.method();
         Recipe recipe = new Recipe(
                 how.name(),
@@ -87,7 +92,9 @@ final class Assembly {
                 mixing,
                 experiment.participation().fraction(),
                 experiment.asynchronous(),
-                experiment.settings().get(ExperimentKeys.LOCAL));
+                experiment.settings().get(ExperimentKeys.LOCAL),
+                new ScriptKind(
+                        loop, made.elsewhere() == null ? null : made.elsewhere().calibration()));
         Method method = how.entry().builder().maker().apply(recipe);
         if (ranged) {
             method = Ranging.method(experiment, recipe, problem, 0, problem.dimension());

@@ -69,7 +69,13 @@ final class BidirectionalMethods {
                     "error feedback at workers and server",
                     "Tang, Yu, Lian, Zhang, Liu 2019, arXiv:1905.05957, algorithm 1",
                     // Without defaults, so that a run without them can be told to members of earlier releases.
-                    List.of(STEP, UP, DOWN, MOMENTUM.defaulting(null), NESTEROV.defaulting(null)),
+                    List.of(
+                            STEP,
+                            UP,
+                            DOWN,
+                            MOMENTUM.defaulting(null),
+                            NESTEROV.defaulting(null),
+                            LocalConfig.RESIDUAL_IN_MODEL),
                     "step = 0.05, " + TOP_K_BOTH,
                     BidirectionalMethods::doubleSqueeze),
             entry(
@@ -169,11 +175,12 @@ final class BidirectionalMethods {
 
     private static Method doubleSqueeze(Recipe r) {
         return new DoubleSqueeze(
-                r.n(),
-                r.x0(),
-                new Optimiser.Sgd(r.givenSteps(), r.momentum(), r.nesterov()),
-                r.contractive(UP),
-                r.contractive(DOWN));
+                        r.n(),
+                        r.x0(),
+                        new Optimiser.Sgd(r.givenSteps(), r.momentum(), r.nesterov()),
+                        r.chosenOr(r.contractive(UP)),
+                        r.chosenOr(r.contractive(DOWN)))
+                .with(r.residual());
     }
 
     private static Method dore(Recipe r) {

@@ -82,7 +82,8 @@ public final class Experiment {
         if (root.get("method") instanceof ConfigObject method) {
             ExperimentKeys.checkKind(method, place.inside("method", method.origin()));
         }
-        Settings settings = Settings.read(root, place, ExperimentKeys.ALL, "an experiment");
+        Settings settings =
+                Settings.read(AutomaticSettings.completed(root, place), place, ExperimentKeys.ALL, "an experiment");
         if (!settings.given(ExperimentKeys.NAME)) {
             String allowed = name.replaceAll("[^A-Za-z0-9._-]", "-")
                     .replaceFirst("^[._-]+", "")
@@ -184,6 +185,7 @@ public final class Experiment {
         Settings written = gossips()
                 ? all.without(ExperimentKeys.PARTICIPATION)
                 : all.without(ExperimentKeys.TOPOLOGY).without(ExperimentKeys.MEMBERSHIP);
+        written = isAutomatic() ? written.without(ExperimentKeys.METHOD) : written;
         return (slices() > 0 ? written.without(ExperimentKeys.PARTICIPATION) : written).text();
     }
 
@@ -273,7 +275,17 @@ public final class Experiment {
         Settings local = settings.get(ExperimentKeys.LOCAL);
         return local == null || LocalConfig.corrects(method().entry())
                 ? 0
-                : local.get(LocalConfig.STEPS).intValue();
+                : Math.max(1, local.get(LocalConfig.STEPS).intValue());
+    }
+
+    /** Steps that a node goes on before it merges the answer; below 0 for as many as the answer takes. */
+    int localDelay() {
+        return LocalConfig.delay(settings.get(ExperimentKeys.LOCAL));
+    }
+
+    /** Whether the run chooses its local steps and compression itself. */
+    public boolean isAutomatic() {
+        return LocalConfig.isAutomatic(settings);
     }
 
     /** The directory that data files are relative to. */

@@ -43,8 +43,10 @@ final class ExperimentKeys {
             Key.required("workers", Kind.whole(1, 1_000_000), "number of workers, or of peers without a server");
     static final Key<Part<Problems.Builder>> PROBLEM =
             Key.required("problem", Part.kind(Problems::entries, part -> {}), "the function to minimise");
-    static final Key<Part<MethodMaker>> METHOD =
-            Key.required("method", Part.kind(Methods::entries, part -> {}), "the training method");
+    static final Key<Part<MethodMaker>> METHOD = Key.required(
+            "method",
+            Part.kind(Methods::entries, part -> {}),
+            "the training method; a script's run without one chooses its settings");
     static final Key<Settings> LOCAL =
             Key.optional("local", Settings.kind(LocalConfig.KEYS, "local"), "local steps in place of each gradient");
     static final Key<Settings> PARTICIPATION = Settings.section(

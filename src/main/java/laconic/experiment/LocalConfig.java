@@ -3,22 +3,95 @@ package laconic.experiment;
 import java.util.List;
 import java.util.Locale;
 import laconic.method.Method;
+import laconic.process.Rounds;
 
 /** The section {@code local}: steps that a node takes on its own, which stand for each of its gradients. */
 final class LocalConfig {
 
+    private static final long STEPS_MAX = 1_000_000;
+
+    /** The value of {@code auto}. */
+    static final long AUTO = Rounds.AUTO;
+
     static final Key<Long> STEPS = Key.required(
             "steps",
-            Kind.whole(1, 1_000_000),
-            "local steps in place of each gradient; for problem type process, steps of the script's optimizer");
+            orAuto(Kind.whole(1, STEPS_MAX)),
+            "local steps in place of each gradient; for problem type process, steps of the script's optimizer. auto: a training loop's "
+                    + "run chooses them and its compression");
+    static final Key<Long> DELAY = Key.optional(
+            "delay",
+            orAuto(Kind.whole(0, STEPS_MAX)),
+            "steps that a worker goes on before it merges the answer, at most local.steps; default 0. auto: a training loop merges it "
+                    + "when it is there");
+    static final Key<Boolean> RESIDUAL_IN_MODEL = Key.optional(
+            "residual-in-model", Kind.flag(), "true: with local steps, what a worker has not sent stays in its model");
     static final Key<Double> STEP =
             Key.optional("step", Kind.above(0), "size of a local step; not for problem type process");
-    static final List<Key<?>> KEYS = List.of(STEPS, STEP);
+    static final List<Key<?>> KEYS = List.of(STEPS, STEP, DELAY);
 
     /** The share of the local steps' way below which a step is hardly meant so. */
     private static final double FOLLOWS = 0.5;
 
     private LocalConfig() {}
+
+    private static Kind<Long> orAuto(Kind<Long> number) {
+        return Kind.of(
+                number.allowed() + ", or auto",
+                value -> "auto".equals(value.unwrapped())
+                        ? Long.valueOf(AUTO)
+                        : Hocon.as(number, value).orElse(null),
+                value -> value == AUTO ? "auto" : number.text(value));
+    }
+
+    /** τ of a section, which may be null; {@link #AUTO} for auto. */
+    static int delay(Settings local) {
+        return local == null || local.get(DELAY) == null ? 0 : local.get(DELAY).intValue();
+    }
+
+    /** Whether the run chooses its settings. */
+    static boolean isAutomatic(Settings experiment) {
+        Settings local = experiment.get(ExperimentKeys.LOCAL);
+        return local != null && local.get(STEPS) == AUTO;
+    }
+
+    private static boolean hasResidualInModel(Settings experiment) {
+        Settings how = experiment.get(ExperimentKeys.METHOD).settings();
+        return how.has(RESIDUAL_IN_MODEL) && Boolean.TRUE.equals(how.get(RESIDUAL_IN_MODEL));
+    }
+
+    /** What a script must know of an experiment's rounds. */
+    static Rounds rounds(Experiment experiment) {
+        return new Rounds(
+                experiment.isAutomatic() ? Rounds.AUTO : experiment.localSteps(),
+                experiment.localDelay(),
+                hasResidualInModel(experiment.settings()));
+    }
+
+    /** Refuses what only a script with a training loop can do. */
+    static void checkServed(Settings experiment) {
+        Settings local = experiment.get(ExperimentKeys.LOCAL);
+        if (isAutomatic(experiment)) {
+            throw experiment
+                    .place(ExperimentKeys.METHOD)
+                    .refuse("is missing: a run chooses its settings only for a script with laconic.sync or"
+                            + " laconic.steps; take method.type = sgd with a step");
+        }
+        if (delay(local) != 0) {
+            throw local.place(DELAY)
+                    .refuse("is for a script with laconic.sync or laconic.steps; this one serves its model");
+        }
+    }
+
+    private static void checkDelay(Settings local, boolean script) {
+        int delay = delay(local);
+        if (delay == AUTO && !script) {
+            throw local.place(DELAY)
+                    .refuse("= auto is for a script's training loop; give a number from 0 to " + local.get(STEPS));
+        }
+        if (delay > local.get(STEPS) && local.get(STEPS) != AUTO) {
+            throw local.place(DELAY).refuse("= " + delay + " is more than local.steps = " + local.get(STEPS));
+        }
+    }
 
     /** Whether a method takes local steps, or how far they led can stand for its gradients. */
     static boolean suits(Entry<MethodMaker> method) {
@@ -65,6 +138,14 @@ final class LocalConfig {
     /** Refuses what contradicts local steps, where the experiment has them. */
     static void check(Settings experiment) {
         Settings local = experiment.get(ExperimentKeys.LOCAL);
+        if (local == null && hasResidualInModel(experiment)) {
+            throw experiment
+                    .get(ExperimentKeys.METHOD)
+                    .settings()
+                    .place(RESIDUAL_IN_MODEL)
+                    .refuse(
+                            "= true needs local steps, such as local.steps = 2: a worker without them has no model of its own");
+        }
         if (local == null) {
             return;
         }
@@ -85,6 +166,7 @@ final class LocalConfig {
             throw local.place().refuse("says nothing on problem.type = consensus, whose f is 0 everywhere");
         }
         boolean script = problem.name().equals(ProcessProblem.NAME);
+        checkDelay(local, script);
         if (script && corrects(method.entry())) {
             throw local.place()
                     .refuse("contradicts method.type = " + method.name()

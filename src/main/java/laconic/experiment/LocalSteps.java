@@ -1,8 +1,12 @@
 package laconic.experiment;
 
+import laconic.coding.DecodeException;
+import laconic.coding.StateReader;
+import laconic.coding.StateWriter;
 import laconic.method.LocalDescent;
 import laconic.method.Oracle;
 import laconic.node.Gradients;
+import laconic.replica.Local;
 
 /** A node's local steps in the place of its gradient, see {@link LocalDescent}. */
 public final class LocalSteps implements Gradients {
@@ -13,6 +17,11 @@ public final class LocalSteps implements Gradients {
     private final LocalDescent descent;
     private final double[] noShift;
     private final Oracle oracle;
+    private final int delay;
+
+    /** Where the last round ended; null without a delay. */
+    private final Local end;
+
     private int first;
 
     /**
@@ -20,6 +29,13 @@ public final class LocalSteps implements Gradients {
      * @param step η &gt; 0
      */
     public LocalSteps(LocalData data, int steps, double step) {
+        this(data, steps, step, 0);
+    }
+
+    /** @param delay τ, from 0 to H */
+    public LocalSteps(LocalData data, int steps, double step, int delay) {
+        this.delay = delay;
+        end = delay == 0 ? null : new Local(new double[data.dimension()]);
         this.data = data;
         this.steps = steps;
         this.step = step;
@@ -45,7 +61,28 @@ public final class LocalSteps implements Gradients {
 
     @Override
     public boolean gradient(double[] x, double[] into) {
-        descent.from(x, noShift, steps, step, oracle, into);
+        descent.from(x, end, delay, noShift, steps, step, oracle, into);
         return true;
+    }
+
+    @Override
+    public void settle(boolean counted) {
+        if (end != null) {
+            end.settle(counted);
+        }
+    }
+
+    @Override
+    public void save(StateWriter out) {
+        if (end != null) {
+            end.save(out);
+        }
+    }
+
+    @Override
+    public void load(StateReader in) throws DecodeException {
+        if (end != null) {
+            end.load(in);
+        }
     }
 }

@@ -8,6 +8,7 @@ import laconic.math.Randomness;
 import laconic.objective.GeneratedProblems;
 import laconic.objective.Loss;
 import laconic.objective.Problem;
+import laconic.process.Rounds;
 import laconic.process.Scripts;
 
 /** The catalogue's problems. */
@@ -35,7 +36,7 @@ final class Problems {
      * @param seed of the run
      * @param randomness of the problem, whatever the run's seed
      * @param peers whether there is no server, so that each node has a model of its own
-     * @param localSteps in the place of each gradient; 0 for gradients
+     * @param rounds the local steps in the place of each gradient
      * @param scripts that may be run here; null for none
      * @param range coordinates that are copied, stored or sent at a time
      * @param sendsModel whether evaluations take a script's model there and back
@@ -47,7 +48,7 @@ final class Problems {
             long seed,
             Randomness randomness,
             boolean peers,
-            int localSteps,
+            Rounds rounds,
             Scripts scripts,
             int range,
             boolean sendsModel) {}

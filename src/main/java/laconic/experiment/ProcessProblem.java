@@ -18,12 +18,14 @@ import laconic.node.Report;
 import laconic.objective.Layer;
 import laconic.objective.Problem;
 import laconic.objective.RemoteObjective;
+import laconic.process.Calibration;
 import laconic.process.LoopNode;
 import laconic.process.Model;
 import laconic.process.ModelLooks;
 import laconic.process.ModelProcess;
 import laconic.process.ModelProcesses;
 import laconic.process.ProcessException;
+import laconic.process.Rounds;
 import laconic.process.Script;
 import laconic.process.Scripts;
 import laconic.process.Setup;
@@ -97,13 +99,16 @@ final class ProcessProblem implements AutoCloseable {
 
     private final ModelProcesses processes;
     private final ModelLooks looks;
-    private final int localSteps;
+    private final Rounds rounds;
     private final double weightDecay;
     private final boolean alone;
 
     private ProcessProblem(ModelProcesses processes, Problems.Given given, Settings s) {
         this.processes = processes;
-        localSteps = given.localSteps();
+        rounds = given.rounds();
+        if (rounds.isAutomatic()) {
+            processes.calibrates();
+        }
         weightDecay = s.get(WEIGHT_DECAY);
         int rows =
                 s.get(LOOK_ROWS) == null ? Integer.MAX_VALUE : s.get(LOOK_ROWS).intValue();
@@ -172,7 +177,7 @@ final class ProcessProblem implements AutoCloseable {
                 given.workers(),
                 s.get(SPLIT),
                 s.get(SampleKeys.DIRICHLET_ALPHA),
-                given.localSteps() > 0,
+                given.rounds().steps() != 0,
                 given.range());
         Long most = s.get(PROCESSES);
         try {
@@ -304,7 +309,12 @@ final class ProcessProblem implements AutoCloseable {
     }
 
     WorkerModel worker(int number) {
-        return new WorkerModel(processes, looks, number, localSteps, weightDecay);
+        return new WorkerModel(processes, looks, number, rounds, weightDecay);
+    }
+
+    /** What chooses the run's settings; null where the experiment says them. */
+    Calibration calibration() {
+        return processes.calibration();
     }
 
     /** A worker's node with what its training loop needs besides the rounds. */

@@ -10,6 +10,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import laconic.compress.Compressor;
 import laconic.compress.Wire;
+import laconic.method.DoubleSqueeze;
 import laconic.method.Optimiser;
 import laconic.method.StepSize;
 import laconic.objective.Layer;
@@ -29,6 +30,7 @@ public final class Recipe {
     private final double fraction;
     private final boolean asynchronous;
     private final Settings local;
+    private final ScriptKind script;
     private final Map<String, Double> used = new LinkedHashMap<>();
     private Settings settings;
 
@@ -37,6 +39,7 @@ public final class Recipe {
      * @param fraction of the workers that a round asks
      * @param asynchronous whether workers are asked at their own pace
      * @param local the section of local steps; null for none
+     * @param script what is known of a script
      */
     Recipe(
             String method,
@@ -45,7 +48,9 @@ public final class Recipe {
             Mixing mixing,
             double fraction,
             boolean asynchronous,
-            Settings local) {
+            Settings local,
+            ScriptKind script) {
+        this.script = script;
         this.fraction = fraction;
         this.asynchronous = asynchronous;
         this.local = local;
@@ -57,7 +62,7 @@ public final class Recipe {
 
     /** The recipe with every number that was computed, for a part of the problem's coordinates. */
     Recipe of(Problem part) {
-        return new Recipe(method, settings, part, mixing, fraction, asynchronous, local);
+        return new Recipe(method, settings, part, mixing, fraction, asynchronous, local, script);
     }
 
     /** n, workers or peers. */
@@ -105,6 +110,24 @@ public final class Recipe {
     /** Local steps a round of a method that takes them itself; without any, a gradient is one of size 1. */
     int localSteps() {
         return local == null ? 1 : local.get(LocalConfig.STEPS).intValue();
+    }
+
+    /** The delay of the {@link #localSteps}. */
+    int localDelay() {
+        return LocalConfig.delay(local);
+    }
+
+    /** Where the workers of double-squeeze keep their residuals. */
+    DoubleSqueeze.Residual residual() {
+        if (!Boolean.TRUE.equals(settings.get(LocalConfig.RESIDUAL_IN_MODEL))) {
+            return DoubleSqueeze.Residual.BESIDE_MODEL;
+        }
+        return script.loop() ? DoubleSqueeze.Residual.IN_LOOP : DoubleSqueeze.Residual.IN_MODEL;
+    }
+
+    /** The compressor that the run chooses itself, if it does. */
+    Compressor chosenOr(Compressor given) {
+        return script.calibration() == null ? given : script.calibration();
     }
 
     /** The size of the {@link #localSteps}. */

@@ -368,7 +368,8 @@ public final class Trial implements Processes {
                 : new LocalSteps(
                         data,
                         steps,
-                        experiment.settings().get(ExperimentKeys.LOCAL).get(LocalConfig.STEP));
+                        experiment.settings().get(ExperimentKeys.LOCAL).get(LocalConfig.STEP),
+                        experiment.localDelay());
     }
 
     @Override

@@ -3,6 +3,7 @@ package laconic.method;
 import java.util.List;
 import laconic.compress.Compressor;
 import laconic.math.Formula;
+import laconic.math.Vectors;
 import laconic.replica.Fold;
 import laconic.replica.Local;
 import laconic.replica.Reader;
@@ -18,9 +19,26 @@ import laconic.replica.Writer;
  * <p>With momentum, which the paper does not have, the optimiser's direction takes the place of mean_i m_i. After local steps that is the
  * outer momentum of DiLoCo (2311.08105).
  *
+ * <p>With the residual in the model, as in CocktailSGD (Wang et al. 2023), worker i takes its local steps from x − e_i.
+ *
  * <p>Symbols (paper → here): x → {@code x}, a replica; δ, e → {@code residual}; γ → {@code optimiser}.
  */
-public record DoubleSqueeze(Optimiser.Sgd optimiser, Stream x, Stream c) implements ServerMethod {
+public record DoubleSqueeze(Optimiser.Sgd optimiser, Stream x, Stream c, Residual residual) implements ServerMethod {
+
+    /** Where a worker keeps what it has not sent. */
+    public enum Residual {
+        /** In a vector of its own, as published. */
+        BESIDE_MODEL,
+        /** In such a vector, which also moves the point at which it asks. */
+        IN_MODEL,
+        /** The same without a vector: a training loop's model has it, and its displacement from x includes it. */
+        IN_LOOP
+    }
+
+    /** With the residual beside the model. */
+    public DoubleSqueeze(Optimiser.Sgd optimiser, Stream x, Stream c) {
+        this(optimiser, x, c, Residual.BESIDE_MODEL);
+    }
 
     /** As published, without momentum. */
     public DoubleSqueeze(int n, double[] x0, StepSize gamma, Compressor up, Compressor down) {
@@ -41,6 +59,16 @@ public record DoubleSqueeze(Optimiser.Sgd optimiser, Stream x, Stream c) impleme
                 Stream.messages("c", n, x0.length, up));
     }
 
+    /** The same with the workers' residuals in another place. */
+    public DoubleSqueeze with(Residual place) {
+        return new DoubleSqueeze(optimiser, x, c, place);
+    }
+
+    @Override
+    public boolean leavesResidual() {
+        return residual == Residual.IN_LOOP;
+    }
+
     @Override
     public List<Stream> streams() {
         return List.of(x, c);
@@ -53,12 +81,19 @@ public record DoubleSqueeze(Optimiser.Sgd optimiser, Stream x, Stream c) impleme
 
     @Override
     public WorkerHalf worker(int worker, WorkerEnds ends) {
+        if (leavesResidual()) {
+            return Messages.worker(ends, x, c);
+        }
         Reader x = ends.down(this.x);
         Writer c = ends.up(this.c);
+        double[] own = this.residual == Residual.IN_MODEL ? new double[this.x.width()] : null;
         Local residual = ends.local(new double[this.x.width()]);
         return (t, oracle) -> {
             double[] v = residual.next();
-            oracle.gradient(x.now(), v);
+            if (own != null) {
+                Vectors.subtract(x.now(), residual.now(), own);
+            }
+            oracle.gradient(own == null ? x.now() : own, v);
             c.write(t, Formula.sum(v, residual.now()), v).addTo(v, -1);
         };
     }

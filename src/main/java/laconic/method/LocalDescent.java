@@ -1,10 +1,13 @@
 package laconic.method;
 
 import laconic.math.Vectors;
+import laconic.replica.Local;
 
 /**
  * Steps that a node takes on its own data: with y_0 = x and y_{h+1} = y_h − η (∇f_i(y_h) + s) for h &lt; H the answer is D_i = x − y_H,
  * which is not divided by η or H. Step h takes the h-th mini-batch of the round.
+ *
+ * <p>With a delay τ the node has taken its first τ steps before x arrived: they go on from where its last round ended.
  */
 public final class LocalDescent {
 
@@ -25,9 +28,35 @@ public final class LocalDescent {
      * @param step η &gt; 0
      */
     public void from(double[] x, double[] shift, int steps, double step, Oracle oracle, double[] into) {
+        from(x, x, 0, shift, steps, step, oracle, into);
+    }
+
+    /**
+     * The same with a delay.
+     *
+     * @param end where the node's last round ended, and then this one; null without a delay
+     * @param delay τ, from 0 to H
+     */
+    public void from(
+            double[] x, Local end, int delay, double[] shift, int steps, double step, Oracle oracle, double[] into) {
+        from(x, end != null && end.known() ? end.now() : x, delay, shift, steps, step, oracle, into);
+        if (end != null) {
+            Vectors.subtract(x, into, end.next());
+        }
+    }
+
+    private void from(
+            double[] x,
+            double[] early,
+            int delay,
+            double[] shift,
+            int steps,
+            double step,
+            Oracle oracle,
+            double[] into) {
         Vectors.zero(into);
         for (int h = 0; h < steps; h++) {
-            Vectors.subtract(x, into, y);
+            Vectors.subtract(h < delay ? early : x, into, y);
             oracle.gradient(y, h, gradient);
             for (int j = 0; j < into.length; j++) {
                 into[j] += step * (gradient[j] + shift[j]);

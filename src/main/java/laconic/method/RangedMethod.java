@@ -54,6 +54,11 @@ public final class RangedMethod implements ServerMethod {
     }
 
     @Override
+    public boolean leavesResidual() {
+        return first().leavesResidual();
+    }
+
+    @Override
     public boolean remembers() {
         return first().remembers();
     }

@@ -4,6 +4,7 @@ import java.util.List;
 import laconic.compress.Identity;
 import laconic.math.Vectors;
 import laconic.replica.Fold;
+import laconic.replica.Local;
 import laconic.replica.Reader;
 import laconic.replica.Stream;
 import laconic.replica.Writer;
@@ -19,8 +20,13 @@ import laconic.replica.Writer;
  * <p>Symbols (paper → here): x → {@code x}; c → {@code c}; c_i → {@code ci}, a replica; Δc_i → {@code delta}; K → {@code steps}; η_l
  * → {@code step}; η_g → {@code optimiser}.
  */
-public record Scaffold(Optimiser optimiser, int steps, double step, Stream x, Stream c, Stream ci)
+public record Scaffold(Optimiser optimiser, int steps, double step, Stream x, Stream c, Stream ci, int delay)
         implements ServerMethod, Method.OfLocalSteps {
+
+    /** As published, without a delay. */
+    public Scaffold(Optimiser optimiser, int steps, double step, Stream x, Stream c, Stream ci) {
+        this(optimiser, steps, step, x, c, ci, 0);
+    }
 
     /**
      * @param n workers
@@ -40,6 +46,11 @@ public record Scaffold(Optimiser optimiser, int steps, double step, Stream x, St
                 Stream.memory("c_i", n, new double[x0.length], Fold.add(1), new Identity()));
     }
 
+    /** The same with a delay of so many steps, see {@link LocalDescent}. */
+    public Scaffold delayed(int by) {
+        return new Scaffold(optimiser, steps, step, x, c, ci, by);
+    }
+
     @Override
     public List<Stream> streams() {
         return List.of(x, c, ci);
@@ -56,11 +67,12 @@ public record Scaffold(Optimiser optimiser, int steps, double step, Stream x, St
         Reader c = ends.down(this.c);
         Writer ci = ends.up(this.ci);
         LocalDescent descent = new LocalDescent(this.x.width());
+        Local end = delay == 0 ? null : ends.local(new double[this.x.width()]);
         double[] correction = new double[this.x.width()];
         double[] delta = new double[this.x.width()];
         return (t, oracle) -> {
             Vectors.subtract(c.now(), ci.now(), correction);
-            descent.from(x.now(), correction, steps, step, oracle, delta);
+            descent.from(x.now(), end, delay, correction, steps, step, oracle, delta);
             Vectors.divide(delta, steps * step);
             Vectors.subtract(delta, c.now(), delta);
             ci.write(t, delta);

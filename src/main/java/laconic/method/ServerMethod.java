@@ -57,6 +57,14 @@ public non-sealed interface ServerMethod extends Method {
         return streams().stream().anyMatch(each -> each.way() == Stream.Way.UP && each.mode() == Stream.Mode.COMMIT);
     }
 
+    /**
+     * Whether what a worker has not sent stays in the model of its training loop. The loop is then told what each uplink has carried. Such
+     * a method has one uplink stream for each of its {@link #modelStreams}.
+     */
+    default boolean leavesResidual() {
+        return false;
+    }
+
     /** The local steps that a worker takes in a round, on average, where the method takes any itself; otherwise 1. */
     default double localSteps() {
         return 1;

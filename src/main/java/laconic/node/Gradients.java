@@ -4,6 +4,7 @@ import laconic.coding.DecodeException;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 import laconic.compress.NonFiniteException;
+import laconic.compress.Payload;
 import laconic.math.Ranges;
 import laconic.math.Vectors;
 import laconic.method.Oracle;
@@ -58,6 +59,18 @@ public interface Gradients extends News {
      */
     default void settle(boolean counted) {
         // What has no state has nothing to settle.
+    }
+
+    /**
+     * For a method that leaves the residual to the source: says what became of a range of the last displacement. It comes before the range
+     * of the model changes, and may come again after that.
+     *
+     * @param from the range's first coordinate
+     * @param x the range of the model
+     * @param counted what the server has counted of it; null for nothing
+     */
+    default void sent(int from, double[] x, Payload counted) {
+        // It keeps no residual.
     }
 
     /** Writes the source's own state, what waits for {@link #settle} included, to its node's; nothing where it has none. */

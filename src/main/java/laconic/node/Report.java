@@ -149,6 +149,9 @@ public sealed interface Report {
      */
     record Script(Kind kind, int worker, long round, int code, String text) implements Report {
 
+        /** Begins the text of a {@link Kind#CHOICE}. */
+        public static final String CHOSEN = "# Laconic has chosen ";
+
         public enum Kind {
             /** Lines that it has printed. */
             OUTPUT,
@@ -157,7 +160,9 @@ public sealed interface Report {
             /** What the reader of the result must know. */
             WARNING,
             /** It has failed, once or for good. */
-            EXIT
+            EXIT,
+            /** The settings that the run has chosen, as lines of an experiment file below a comment. */
+            CHOICE
         }
     }
 

@@ -6,6 +6,7 @@ import laconic.coding.Saved;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 import laconic.compress.NonFiniteException;
+import laconic.compress.Payload;
 import laconic.math.Ranges;
 import laconic.method.Oracle;
 
@@ -140,6 +141,11 @@ public final class StepGradients {
         begun = NONE;
         longWork.ends();
         waiting = false;
+    }
+
+    /** As {@link Gradients#sent}. */
+    public void sent(int from, double[] x, Payload counted) {
+        source.sent(from, x, counted);
     }
 
     /** The node forgets everything, and its source with it: as in a new process. */

@@ -3,6 +3,7 @@ package laconic.node;
 import laconic.coding.DecodeException;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
+import laconic.compress.Payload;
 
 /** Gradients that a host watches, to charge or measure their time: what it does not ask for goes to the source as it is. */
 public interface WatchedGradients extends Gradients {
@@ -38,6 +39,11 @@ public interface WatchedGradients extends Gradients {
     @Override
     default void settle(boolean counted) {
         source().settle(counted);
+    }
+
+    @Override
+    default void sent(int from, double[] x, Payload counted) {
+        source().sent(from, x, counted);
     }
 
     @Override

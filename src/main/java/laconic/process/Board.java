@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import laconic.node.Report;
 
@@ -17,6 +18,9 @@ final class Board {
 
     /** A sentence for the run's reader. */
     record Notice(Report.Script.Kind kind, String text) {}
+
+    /** The steps of a round, and the seconds in which the loop trained and stood still. */
+    record Times(int steps, double trained, double waited) {}
 
     /** A loop that gets no question for so long after a request is not sampled in this round, and will publish nothing. */
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -36,6 +40,7 @@ final class Board {
     private volatile long rounds = -1;
 
     private volatile long idleSince = BUSY;
+    private final AtomicReference<Times> times = new AtomicReference<>();
 
     /** Takes a line that the loop has said before an answer. */
     void take(Lines.Line line) {
@@ -49,6 +54,11 @@ final class Board {
             }
         } else if (fields.has("publish")) {
             values.put(fields.get("publish").textValue(), line.bytes());
+        } else if (fields.has("trained")) {
+            times.set(new Times(
+                    fields.get("steps").intValue(),
+                    fields.get("trained").doubleValue(),
+                    fields.get("waited").doubleValue()));
         } else if (fields.has("understood")) {
             tell(Report.Script.Kind.UNDERSTOOD, fields.get("understood").textValue());
         } else if (fields.has("warning") || fields.has("note")) { // The package of 467f363 says notes.
@@ -56,6 +66,11 @@ final class Board {
                     Report.Script.Kind.WARNING,
                     fields.path(fields.has("note") ? "note" : "warning").textValue());
         }
+    }
+
+    /** Those of the last round; null if they have been taken. */
+    Times takeTimes() {
+        return times.getAndSet(null);
     }
 
     void tell(Report.Script.Kind kind, String text) {

@@ -29,6 +29,9 @@ final class Loop {
     /** Of a worker's output on a cluster. A server stores all that it passes on. */
     private static final long FORWARDED_MAX = 16 << 20;
 
+    /** The key of the one value that is gathered anew in each round. */
+    private static final String WAITING = "waiting";
+
     /** For a worker that is between two rounds. */
     private static final long NEXT_ROUND_SECONDS = 30;
 
@@ -45,6 +48,11 @@ final class Loop {
     private final Map<String, CompletableFuture<byte[]>> gathered = new HashMap<>();
     private final TreeMap<Long, CompletableFuture<byte[]>> trainingMeans = new TreeMap<>();
     private final TreeMap<Long, CompletableFuture<byte[]>> evaluationMeans = new TreeMap<>();
+    private final Calibration calibration;
+
+    /** When the loop reported its last round. */
+    private volatile long reported;
+
     private volatile Calls calls;
     private volatile Newest newest;
     /** Null until this JVM has the run's. */
@@ -54,8 +62,16 @@ final class Loop {
 
     /**
      * @param here the loops of this JVM; null for a worker elsewhere
+     * @param calibration null where the experiment says the settings
      */
-    Loop(int worker, Setup setup, ModelProcess process, int dimension, IntFunction<Loop> here) {
+    Loop(
+            int worker,
+            Setup setup,
+            ModelProcess process,
+            int dimension,
+            IntFunction<Loop> here,
+            Calibration calibration) {
+        this.calibration = calibration;
         this.worker = worker;
         workers = setup.workers();
         range = setup.range();
@@ -88,8 +104,32 @@ final class Loop {
             if (before != null) {
                 before.replaced.complete(null);
             }
+            measure();
+            CompletableFuture<Map<String, Double>> answer = process.ask(question, x, state, into);
+            answer.thenRun(() -> reported = System.nanoTime());
+            return answer;
         }
         return process.ask(question, x, state, into);
+    }
+
+    /** The next model is there, which ends the exchange of the round that the loop reported last. */
+    private void measure() {
+        Board.Times times = board.takeTimes();
+        if (times == null || reported == 0) {
+            return;
+        }
+        double exchange = (System.nanoTime() - reported) / 1e9;
+        if (calibration == null || calibration.hasChosen()) {
+            return;
+        }
+        if (worker == 0) {
+            String choice = calibration.measured(times.steps(), times.trained(), exchange);
+            if (choice != null) {
+                board.tell(Report.Script.Kind.CHOICE, choice);
+            }
+        } else if (here.apply(0) == null) {
+            call(0, "choice", Lines.NO_BYTES).thenAccept(calibration::follow);
+        }
     }
 
     /** What the script asks for in the midst of a round. */
@@ -178,6 +218,7 @@ final class Loop {
             case "mean" -> average(Long.parseLong(words[1]), Boolean.parseBoolean(words[2]));
             case "buffers" -> board.buffers(Long.parseLong(words[1]), Boolean.parseBoolean(words[2]));
             case "state" -> process.state(argument);
+            case "choice" -> CompletableFuture.completedFuture(calibration.bytes());
             case "start" ->
                 CompletableFuture.completedFuture(startRange(Integer.parseInt(words[1]), Integer.parseInt(words[2])));
             default -> CompletableFuture.completedFuture(null);
@@ -186,8 +227,10 @@ final class Loop {
 
     /** All workers' values as a list in JSON. */
     private synchronized CompletableFuture<byte[]> gather(String key, String round) {
+        String which = key.equals(WAITING) ? key + round : key;
+        gathered.remove(WAITING + (Long.parseLong(round) - 2));
         return gathered.computeIfAbsent(
-                key, absent -> all("value " + round + " " + key).thenApply(values -> values.stream()
+                which, absent -> all("value " + round + " " + key).thenApply(values -> values.stream()
                         .map(each -> each == null ? "null" : new String(each, StandardCharsets.UTF_8))
                         .collect(Collectors.joining(",", "[", "]"))
                         .getBytes(StandardCharsets.UTF_8)));

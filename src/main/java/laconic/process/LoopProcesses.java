@@ -28,8 +28,10 @@ final class LoopProcesses implements ModelProcesses.Kind {
      *
      * @param first which stays if it is that of one of these workers
      * @param workers of this JVM
+     * @param calibration null where the experiment says the settings
      */
-    LoopProcesses(Crew crew, ModelProcess first, SortedSet<Integer> workers) throws IOException {
+    LoopProcesses(Crew crew, ModelProcess first, SortedSet<Integer> workers, Calibration calibration)
+            throws IOException {
         this.crew = crew;
         if (!crew.starts() && workers.size() > 1) {
             throw new IOException("the process at " + crew.script().file()
@@ -44,7 +46,7 @@ final class LoopProcesses implements ModelProcesses.Kind {
         for (int worker : workers) {
             Place place = new Place(workers.headSet(worker).size(), workers.size());
             ModelProcess process = worker == firstWorker ? first : crew.loop(worker, place, model);
-            loops.put(worker, new Loop(worker, crew.setup(), process, model.dimension(), loops::get));
+            loops.put(worker, new Loop(worker, crew.setup(), process, model.dimension(), loops::get, calibration));
         }
         forwarder.scheduleWithFixedDelay(
                 () -> loops.values().forEach(Loop::forward), FORWARD_MILLIS, FORWARD_MILLIS, TimeUnit.MILLISECONDS);

@@ -3,6 +3,7 @@ package laconic.process;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
@@ -44,6 +45,8 @@ public final class ModelProcesses implements AutoCloseable {
     private final int most;
     private final ModelProcess first;
     private final TreeSet<Integer> workers = new TreeSet<>();
+    private final Map<Integer, MergeVector> mergeVectors = new HashMap<>();
+    private volatile Calibration calibration;
     private volatile Kind kind;
     private volatile Point last;
     /** Whether a vector is the run's start; null while the first process's is. */
@@ -82,6 +85,22 @@ public final class ModelProcesses implements AutoCloseable {
         workers.add(worker);
     }
 
+    /** The run is to choose its settings. Call it before any question. */
+    public void calibrates() {
+        calibration = new Calibration();
+    }
+
+    /** Null where the experiment says the settings. */
+    public Calibration calibration() {
+        return calibration;
+    }
+
+    /** That of a worker's training loop. It outlives the worker's node, as the loop does. */
+    synchronized MergeVector mergeVector(int worker, boolean residualInModel) {
+        return mergeVectors.computeIfAbsent(
+                worker, absent -> new MergeVector(begun().join().dimension(), residualInModel));
+    }
+
     /** As {@link ModelProcess#ask}, of the process that answers for a worker. */
     synchronized CompletableFuture<Map<String, Double>> ask(
             int worker, Question question, Point x, float[] state, float[] into) {
@@ -109,7 +128,7 @@ public final class ModelProcesses implements AutoCloseable {
         if (kind == null) {
             Model model = first.begun().join();
             kind = model.loop()
-                    ? new LoopProcesses(crew, first, workers)
+                    ? new LoopProcesses(crew, first, workers, calibration)
                     : new ServingProcesses(crew, first, crew.room(model, workers.size(), most));
             if (isStart == null) {
                 hasStart(model.start());
@@ -232,6 +251,9 @@ public final class ModelProcesses implements AutoCloseable {
             first.closeOutput();
         } else {
             kind.close(last);
+        }
+        synchronized (this) {
+            mergeVectors.values().forEach(MergeVector::discard);
         }
         crew.discard();
     }

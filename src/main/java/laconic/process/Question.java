@@ -1,6 +1,7 @@
 package laconic.process;
 
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -45,11 +46,17 @@ public sealed interface Question {
     }
 
     /** x − x′, where x′ is what so many steps of the process's own optimiser make of x. */
-    record Steps(int worker, long round, int count) implements Question {
+    record Steps(int worker, long round, int count, Map<String, Object> further) implements Question {
+
+        public Steps(int worker, long round, int count) {
+            this(worker, round, count, Map.of());
+        }
 
         @Override
         public Map<String, Object> fields() {
-            return Map.of("do", "steps", "worker", worker, "round", round, "count", count);
+            Map<String, Object> fields = new HashMap<>(further);
+            fields.putAll(Map.of("do", "steps", "worker", worker, "round", round, "count", count));
+            return fields;
         }
 
         @Override

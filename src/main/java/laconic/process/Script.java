@@ -67,6 +67,15 @@ public record Script(
         }
     }
 
+    /** Whether a file names {@code laconic.sync}. */
+    public static boolean seemsToSync(Path file) {
+        try {
+            return Files.readString(file, StandardCharsets.ISO_8859_1).contains("laconic.sync(");
+        } catch (IOException e) {
+            return false; // Starting it will say why.
+        }
+    }
+
     /** Starts it; it will come to the socket. */
     Process start(Path socket, Path output) throws IOException {
         List<String> command = new ArrayList<>(python);

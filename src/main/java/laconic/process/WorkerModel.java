@@ -3,19 +3,23 @@ package laconic.process;
 import java.lang.invoke.VarHandle;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import laconic.coding.DecodeException;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 import laconic.compress.NonFiniteException;
+import laconic.compress.Payload;
 import laconic.math.Kernels;
 import laconic.math.Pieces;
 import laconic.math.Ranges;
 import laconic.math.Seen;
+import laconic.math.Vectors;
 import laconic.method.Oracle;
 import laconic.node.DeclinedException;
 import laconic.node.Gradients;
@@ -36,7 +40,11 @@ public final class WorkerModel implements Gradients, Looks {
     private final Model model;
     private final ModelLooks looks;
     private final int worker;
-    private final int localSteps;
+    private final Rounds rounds;
+
+    /** Null where each answer replaces the script's model. */
+    private final MergeVector merged;
+
     private final double weightDecay;
     private final StepState state;
     private final List<Answer> answers = new ArrayList<>();
@@ -94,12 +102,21 @@ public final class WorkerModel implements Gradients, Looks {
      * @param weightDecay λ ≥ 0: gradients are those of f + λ/2 ‖x‖²
      */
     public WorkerModel(ModelProcesses processes, ModelLooks looks, int worker, int localSteps, double weightDecay) {
+        this(processes, looks, worker, new Rounds(localSteps, 0, false), weightDecay);
+    }
+
+    /** The same with all that is known of the local steps. */
+    public WorkerModel(ModelProcesses processes, ModelLooks looks, int worker, Rounds rounds, double weightDecay) {
         this.processes = processes;
         this.looks = looks;
         model = processes.begun().join();
         processes.serves(worker);
         this.worker = worker;
-        this.localSteps = localSteps;
+        this.rounds = rounds;
+        merged = model.loop() && rounds.merges() ? processes.mergeVector(worker, rounds.residualInModel()) : null;
+        if (merged != null) {
+            merged.forget();
+        }
         this.weightDecay = weightDecay;
         state = new StepState(model.state());
     }
@@ -114,7 +131,9 @@ public final class WorkerModel implements Gradients, Looks {
     private void forget() {
         for (Answer answer : answers) {
             spare = answer.there.isDone() && !looks.keeps() ? answer : spare;
-            answer.there.cancel(false);
+            if (merged == null) {
+                answer.there.cancel(false);
+            }
             answer.x.overwritten |= answer.x.array == null;
         }
         answers.clear();
@@ -127,15 +146,20 @@ public final class WorkerModel implements Gradients, Looks {
             return answers.stream()
                     .filter(each -> isAt(point, each))
                     .findFirst()
-                    .orElseGet(() -> ask(copied(point)));
+                    .orElseGet(() -> ask(copied(point), Ranges.of(x)));
         });
         if (answer == null) {
             return false;
         }
+        if (merged != null) {
+            readMerged(answer, 0, into);
+            accept(answer);
+            return true;
+        }
         long seen = Kernels.over(
                 into.length, (kernels, from, count) -> kernels.widen(answer.gradient, into, from, from + count));
         if (!new Seen(seen).finite()) {
-            throw notFinite(answer);
+            throw notFinite(answer, j -> Float.isFinite(answer.gradient[j]));
         }
         decay(answer, 0, into);
         accept(answer);
@@ -145,19 +169,30 @@ public final class WorkerModel implements Gradients, Looks {
     @Override
     public Oracle.Gradient gradient(Ranges x) {
         Answer answer = answer(
-                () -> answers.isEmpty() ? ask(new Asked(processes.runStart().plus(x), null)) : answers.get(0));
+                () -> answers.isEmpty() ? ask(new Asked(processes.runStart().plus(x), null), x) : answers.get(0));
         if (answer == null) {
             return null;
         }
+        if (merged != null) {
+            accept(answer);
+            return (first, into) -> readMerged(answer, first, into);
+        }
         float[] gradient = answer.gradient;
         if (Pieces.sum(gradient.length, (from, to) -> isFinite(gradient, from, to) ? 0 : 1) > 0) {
-            throw notFinite(answer);
+            throw notFinite(answer, j -> Float.isFinite(answer.gradient[j]));
         }
         accept(answer);
         return (first, into) -> {
             Pieces.each(into.length, (from, to) -> widen(gradient, first, into, from, to));
             decay(answer, first, into);
         };
+    }
+
+    private void readMerged(Answer answer, int first, double[] into) {
+        merged.displacement(answer.x, first, into);
+        if (!Vectors.finite(into)) {
+            throw notFinite(answer, j -> j < first || Double.isFinite(into[j - first]));
+        }
     }
 
     private static boolean isFinite(float[] vector, int from, int to) {
@@ -178,6 +213,10 @@ public final class WorkerModel implements Gradients, Looks {
     private Answer answer(Supplier<Answer> findOrAsk) {
         if (!left) {
             if (!asked && !hasStart()) {
+                return null;
+            }
+            if (merged != null && answers.isEmpty() && !merged.question().isDone()) {
+                newest = merged.question();
                 return null;
             }
             Answer answer = awaited && answers.size() == 1 ? answers.get(0) : findOrAsk.get();
@@ -236,16 +275,28 @@ public final class WorkerModel implements Gradients, Looks {
         return new Asked(Point.of(x), x);
     }
 
-    private Answer ask(Asked x) {
+    private Answer ask(Asked x, Ranges z) {
         asked = true;
-        float[] gradient = spare == null ? new float[model.dimension()] : spare.gradient;
+        float[] gradient = spare == null ? new float[merged == null ? model.dimension() : 0] : spare.gradient;
         float[] moved = state.now(spare == null ? new float[model.state()] : spare.state);
         spare = null;
-        Question question =
-                localSteps == 0 ? new Question.Gradient(worker, round) : new Question.Steps(worker, round, localSteps);
+        Question question = rounds.steps() == 0 ? new Question.Gradient(worker, round) : steps(x, z);
         Answer answer = new Answer(question, x, gradient, moved, processes.ask(worker, question, x, moved, gradient));
         answers.add(answer);
+        if (merged != null) {
+            merged.asked(answer.there);
+        }
         return answer;
+    }
+
+    private Question steps(Point x, Ranges z) {
+        Map<String, Object> further = new HashMap<>();
+        if (merged != null) {
+            further.putAll(merged.prepare(x, z));
+            further.put("delay", rounds.delay());
+        }
+        int count = rounds.isAutomatic() ? processes.calibration().choice().steps() : rounds.steps();
+        return new Question.Steps(worker, round, count, further);
     }
 
     /** Adds the weight decay to the gradient's coordinates from {@code first} on. */
@@ -260,9 +311,9 @@ public final class WorkerModel implements Gradients, Looks {
     }
 
     /** Names the first layer that holds an infinity or NaN. */
-    private NonFiniteException notFinite(Answer answer) {
+    private NonFiniteException notFinite(Answer answer, IntPredicate finite) {
         int j = 0;
-        while (Float.isFinite(answer.gradient[j])) {
+        while (finite.test(j)) {
             j++;
         }
         int first = j;
@@ -291,6 +342,11 @@ public final class WorkerModel implements Gradients, Looks {
     }
 
     @Override
+    public void sent(int from, double[] x, Payload counted) {
+        merged.sent(from, x, counted);
+    }
+
+    @Override
     public void save(StateWriter out) {
         if (asked && !awaited) { // else its loop is ahead of this moment
             processes.keep(worker);
@@ -298,12 +354,18 @@ public final class WorkerModel implements Gradients, Looks {
         if (model.state() > 0) {
             state.save(out);
         }
+        if (merged != null) {
+            merged.save(out);
+        }
     }
 
     @Override
     public void load(StateReader in) throws DecodeException {
         if (model.state() > 0) {
             state.load(in);
+        }
+        if (merged != null) {
+            merged.load(in);
         }
     }
 

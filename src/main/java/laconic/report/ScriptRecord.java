@@ -53,6 +53,11 @@ final class ScriptRecord {
                     append(WARNINGS, line + "\n");
                 }
             }
+            case CHOICE -> {
+                if (!Files.readString(directory.resolve("experiment.conf")).contains(Report.Script.CHOSEN)) {
+                    append("experiment.conf", report.text());
+                }
+            }
             case EXIT -> exitCode = exitCode == 0 ? report.code() : exitCode;
         }
     }

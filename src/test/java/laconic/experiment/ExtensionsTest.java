@@ -136,7 +136,15 @@ class ExtensionsTest {
         Entry<MethodMaker> mine =
                 extensions(List.of(entry("mine", List.of(), maker))).methods().get(0);
         Settings settings = Settings.defaults(List.of(), "method");
-        Recipe recipe = new Recipe("mine", settings, GeneratedProblems.counterexample(), null, 1, false, null);
+        Recipe recipe = new Recipe(
+                "mine",
+                settings,
+                GeneratedProblems.counterexample(),
+                null,
+                1,
+                false,
+                null,
+                new ScriptKind(false, null));
 
         assertThatThrownBy(() -> mine.builder().maker().apply(recipe))
                 .isInstanceOf(BadInputException.class)

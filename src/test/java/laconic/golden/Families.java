@@ -90,6 +90,8 @@ final class Families {
         server("artemis", f -> artemis(f, f.number("alpha")));
         server("biqsgd", f -> artemis(f, 0));
         server("doublesqueeze", f -> new DoubleSqueeze(f.n(), f.x0(), f.step("gamma"), f.up(), f.down()));
+        server("inmodel", f -> new DoubleSqueeze(f.n(), f.x0(), f.step("gamma"), f.up(), f.down())
+                .with(DoubleSqueeze.Residual.IN_MODEL));
         server("dore", Families::dore);
         server("ef21p", f -> new Ef21P(f.n(), f.x0(), f.optimiser("gamma"), 0, new Identity(), f.down(), false));
         server("ef21p_diana", Families::ef21pDiana);
@@ -117,7 +119,7 @@ final class Families {
      * steps make no other method.
      */
     static Family of(String name) {
-        String words = name.replaceAll("[^A-Za-z0-9]+", "_").replaceFirst("^local_", "") + "_";
+        String words = name.replaceAll("[^A-Za-z0-9]+", "_").replaceFirst("^(local|delayed)_", "") + "_";
         String longest = "";
         for (String beginning : ALL.keySet()) {
             if (words.startsWith(beginning + "_") && beginning.length() > longest.length()) {

@@ -245,7 +245,7 @@ final class GoldenFile {
         String[] tokens = name.split("[^A-Za-z0-9]+");
         List<String> found = new ArrayList<>();
         for (int k = 0; k < tokens.length; k++) {
-            if (tokens[k].matches("(top\\d|randk|rand\\d|qsgd|sign|natural|perm|identity|indrand|samerand).*")) {
+            if (tokens[k].matches("(top\\d|topk|randk|rand\\d|qsgd|sign|natural|perm|identity|indrand|samerand).*")) {
                 boolean onlyDown = found.isEmpty() && k + 1 < tokens.length && tokens[k + 1].equals("down");
                 found.addAll(onlyDown ? List.of("identity", tokens[k]) : List.of(tokens[k]));
             }

@@ -144,6 +144,8 @@ final class Replay {
     private Gradients data(int worker) {
         LocalData data = new LocalData(problem.local(worker), (int) file.number("batch", 0), randomness, worker);
         int steps = file.localSteps();
-        return steps == 0 ? data : new LocalSteps(data, steps, file.number("local_step"));
+        return steps == 0
+                ? data
+                : new LocalSteps(data, steps, file.number("local_step"), (int) file.number("local_delay", 0));
     }
 }

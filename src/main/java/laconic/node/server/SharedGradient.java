@@ -6,6 +6,7 @@ import laconic.coding.DecodeException;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 import laconic.compress.NonFiniteException;
+import laconic.compress.Payload;
 import laconic.math.Ranges;
 import laconic.method.Oracle;
 import laconic.node.DeclinedException;
@@ -104,6 +105,11 @@ final class SharedGradient {
                     settled = true;
                     source.settle(counted);
                 }
+            }
+
+            @Override
+            public void sent(int from, double[] x, Payload counted) {
+                source.sent(offset + from, x, counted);
             }
 
             @Override

@@ -270,6 +270,9 @@ public final class WorkerNode implements Node {
         lostBits += sent == null || counted ? 0 : sent.payloadBits();
         sent = null;
         farewell = null;
+        if (method.leavesResidual()) {
+            streams.tellSent(method.modelStreams(), counted, gradients);
+        }
         settle(counted);
         gradients.settle(counted);
     }

@@ -1,11 +1,13 @@
 package laconic.node.server;
 
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import laconic.math.Draw;
 import laconic.math.Purpose;
 import laconic.method.ServerMethod;
 import laconic.node.Plan;
+import laconic.node.StepGradients;
 import laconic.replica.Local;
 import laconic.replica.Proposal;
 import laconic.replica.Reader;
@@ -51,6 +53,19 @@ public final class WorkerStreams implements ServerMethod.WorkerEnds {
     /** @param coins of this round, as {@link ServerStreams#coins} says them */
     public void tell(int coins) {
         this.coins = coins;
+    }
+
+    /** Tells the gradients what the open uplink has carried of each range of the model. */
+    void tellSent(List<Stream> model, boolean counted, StepGradients gradients) {
+        int from = 0;
+        Iterator<Stream> ranges = model.iterator();
+        for (Replica end : ends) {
+            if (end instanceof Proposal uplink) {
+                double[] x = down(ranges.next()).now();
+                gradients.sent(from, x, counted ? uplink.pendingPayload() : null);
+                from += x.length;
+            }
+        }
     }
 
     @Override

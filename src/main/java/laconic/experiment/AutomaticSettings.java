@@ -1,0 +1,73 @@
+package laconic.experiment;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigObject;
+import com.typesafe.config.ConfigParseOptions;
+import com.typesafe.config.ConfigValue;
+import java.util.List;
+import laconic.process.Choice;
+
+/** Completes an experiment that leaves its method to the run: that of a script without a method, or with {@code local.steps = auto}. */
+final class AutomaticSettings {
+
+    /** Rounds are short, and an evaluation holds them up. */
+    private static final String KEYS =
+            "local { steps = auto, delay = auto }, evaluate.every = 500\n" + Choice.FIRST.method();
+
+    /** One worker has nobody to exchange with. */
+    private static final String ALONE = "local.steps = 16, method.type = sgd";
+
+    private AutomaticSettings() {}
+
+    /** The file's keys with those that it leaves to the run. */
+    static ConfigObject completed(ConfigObject root, Place place) {
+        Object steps = value(root, "local", "steps");
+        boolean auto = "auto".equals(steps);
+        boolean script = ProcessProblem.NAME.equals(value(root, "problem", "type"));
+        boolean method = value(root, "method") != null;
+        if (!auto && (method || steps != null || !script)) {
+            return root;
+        }
+        Place local = auto ? place.inside("local", root.get("local").origin()) : place;
+        if (!script) {
+            throw local.refuse("steps = auto is for a script's training loop; give a number");
+        }
+        if (method) {
+            throw local.refuse("steps = auto chooses the method, too: leave method out, or give a number");
+        }
+        Object delay = value(root, "local", "delay");
+        if (delay != null && !delay.equals("auto")) {
+            throw place.inside("local", root.get("local").origin())
+                    .refuse("delay = " + delay + " needs a number for local.steps, and a method");
+        }
+        Config file = root.toConfig().withoutPath("method");
+        if (!(value(root, "workers") instanceof Number workers) || workers.longValue() < 2) {
+            return parsed(ALONE).withFallback(file).root();
+        }
+        for (String key : List.of("participation", "mode")) {
+            if (value(root, "slices") == null && value(root, key) != null) {
+                throw place.inside(key, root.get(key).origin())
+                        .refuse(
+                                "needs a method, such as method.type = sgd with local.steps = 16: the automatic settings have slices");
+            }
+        }
+        return (value(root, "slices") == null ? parsed("slices = " + workers).withFallback(file) : file)
+                .withFallback(parsed(KEYS))
+                .root();
+    }
+
+    private static Config parsed(String keys) {
+        return ConfigFactory.parseString(
+                keys, ConfigParseOptions.defaults().setOriginDescription("the automatic settings"));
+    }
+
+    /** Null where the file has none. */
+    private static Object value(ConfigObject root, String... path) {
+        ConfigValue value = root;
+        for (String key : path) {
+            value = value instanceof ConfigObject section ? section.get(key) : null;
+        }
+        return value == null ? null : value.unwrapped();
+    }
+}

@@ -1,0 +1,11 @@
+package laconic.experiment;
+
+import laconic.process.Calibration;
+
+/**
+ * What a method must know of the script that it trains.
+ *
+ * @param loop whether the script has a training loop
+ * @param calibration that chooses the settings; null where the experiment says them, or the script runs elsewhere
+ */
+record ScriptKind(boolean loop, Calibration calibration) {}

@@ -1,0 +1,174 @@
+package laconic.process;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.ToDoubleFunction;
+import laconic.compress.Compressor;
+import laconic.compress.Payload;
+import laconic.compress.Wire;
+import laconic.math.Draw;
+import laconic.node.Report;
+
+/**
+ * Finds a run's {@link Choice} in its first rounds, and compresses as the present one says. A JVM has one. That of worker 0 measures, and
+ * the others follow it. A message says its own format, so they need not change in the same round.
+ *
+ * <p>It sends more and more until the exchanges get clearly longer. Then it measures the smallest messages again, now that the code is
+ * compiled. The rounds train all the while: what is not sent stays in the workers' models.
+ */
+public final class Calibration implements Compressor.Contractive {
+
+    /** Rounds of one ratio that are measured. One more goes before them, in which the other workers hear of it. */
+    private static final int ROUNDS = 3;
+
+    private static final int GROWTH = 4;
+
+    /** Decoding and adding an entry at all its readers takes about twice as long as encoding it. */
+    private static final int WORK_PER_ENCODING = 3;
+
+    private enum Phase {
+        GROWING,
+        SMALLEST,
+        DENSE,
+        CHOSEN
+    }
+
+    /** Medians over the rounds of one ratio, in seconds. */
+    private record Measured(double ratio, double exchange, double encoding) {}
+
+    private final AtomicLong encodingNanos = new AtomicLong();
+    private final List<Measured> rounds = new ArrayList<>();
+    private volatile Choice choice = Choice.FIRST;
+    private Phase phase = Phase.GROWING;
+    private double trainSeconds;
+    private long trainSteps;
+    private double quickest = Double.POSITIVE_INFINITY;
+    private Measured largest;
+    private double fixed;
+    private double perBit;
+
+    /** The present settings. */
+    Choice choice() {
+        return choice;
+    }
+
+    synchronized boolean hasChosen() {
+        return phase == Phase.CHOSEN;
+    }
+
+    /**
+     * Takes a round of worker 0.
+     *
+     * @param seconds that its steps took
+     * @param exchange seconds from its report until the next model was there
+     * @return the text of a {@link Report.Script.Kind#CHOICE} if this round has decided; else null
+     */
+    synchronized String measured(int steps, double seconds, double exchange) {
+        if (phase == Phase.CHOSEN) {
+            return null;
+        }
+        rounds.add(new Measured(choice.ratio(), exchange, encodingNanos.getAndSet(0) / 1e9));
+        if (quickest < Double.POSITIVE_INFINITY || rounds.size() > 1) { // The first step loads libraries.
+            trainSteps += steps;
+            trainSeconds += seconds;
+        }
+        if (rounds.size() <= ROUNDS || trainSteps == 0) {
+            return null;
+        }
+        Measured median = new Measured(choice.ratio(), median(Measured::exchange), median(Measured::encoding));
+        rounds.clear();
+        double step = trainSeconds / trainSteps;
+        return switch (phase) {
+            case GROWING -> grow(median, step);
+            case SMALLEST -> fit(median, step);
+            default -> choose(step, median.exchange);
+        };
+    }
+
+    private double median(ToDoubleFunction<Measured> of) {
+        return rounds.stream()
+                .skip(rounds.size() - ROUNDS)
+                .mapToDouble(of)
+                .sorted()
+                .toArray()[ROUNDS / 2];
+    }
+
+    private String grow(Measured at, double step) {
+        quickest = Math.min(quickest, at.exchange);
+        largest = at;
+        if (at.ratio == Choice.RATIO_MAX || at.exchange - quickest > Math.max(2 * step, quickest)) {
+            phase = Phase.SMALLEST;
+            choice = Choice.FIRST;
+        } else {
+            choice = new Choice(1, Math.min(Choice.RATIO_MAX, GROWTH * at.ratio));
+        }
+        return null;
+    }
+
+    /** Draws a line through the smallest and the largest messages. No compression is tried only where it may be the choice. */
+    private String fit(Measured smallest, double step) {
+        double longer = Math.max(0, largest.exchange - smallest.exchange);
+        perBit = longer / (Choice.bits(largest.ratio) - Choice.bits(smallest.ratio));
+        fixed = Math.max(0, smallest.exchange - perBit * Choice.bits(smallest.ratio));
+        double dense = fixed + perBit * Choice.bits(1);
+        boolean ownWork = WORK_PER_ENCODING * (largest.encoding - smallest.encoding) > longer / 2;
+        if (!ownWork && Choice.of(step, fixed, perBit, dense / 2).ratio() < 1) {
+            return choose(step, dense);
+        }
+        phase = Phase.DENSE;
+        choice = new Choice(1, 1);
+        return null;
+    }
+
+    private String choose(double step, double dense) {
+        phase = Phase.CHOSEN;
+        choice = Choice.of(step, fixed, perBit, dense);
+        double exchange = choice.ratio() == 1 ? dense : fixed + perBit * Choice.bits(choice.ratio());
+        return Report.Script.CHOSEN + choice.explained(step, exchange) + "\n" + choice.keys();
+    }
+
+    /** What the other JVMs {@link #follow}. */
+    synchronized byte[] bytes() {
+        return ByteBuffer.allocate(Integer.BYTES + Double.BYTES + 1)
+                .putInt(choice.steps())
+                .putDouble(choice.ratio())
+                .put((byte) (hasChosen() ? 1 : 0))
+                .array();
+    }
+
+    /** @param leader its {@link #bytes}; null if it has not answered */
+    synchronized void follow(byte[] leader) {
+        if (leader != null && !hasChosen()) {
+            ByteBuffer said = ByteBuffer.wrap(leader);
+            choice = new Choice(said.getInt(), said.getDouble());
+            phase = said.get() == 1 ? Phase.CHOSEN : phase;
+        }
+    }
+
+    @Override
+    public double alpha(int dimension) {
+        return ((Contractive) Choice.FIRST.compressor()).alpha(dimension);
+    }
+
+    @Override
+    public Encoder encoder(int dimension, Wire wire) {
+        return new Encoder() {
+            private Choice of;
+            private Encoder encoder;
+
+            @Override
+            public Payload encode(double[] x, Draw draw) {
+                long began = System.nanoTime();
+                if (of != choice) {
+                    of = choice;
+                    encoder = of.compressor().encoder(dimension, wire);
+                }
+                Payload payload = encoder.encode(x, draw);
+                encodingNanos.addAndGet(System.nanoTime() - began);
+                return payload;
+            }
+        };
+    }
+}

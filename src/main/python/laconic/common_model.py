@@ -1,0 +1,68 @@
+"""Answers Laconic's questions about the common model, which the script's own model holds for that long."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Any, Callable
+
+import torch
+
+from laconic import state, tensorfile
+from laconic.generators import undisturbed
+from laconic.unfit import Unfit
+
+if TYPE_CHECKING:
+    from laconic.loop import Loop
+
+Evaluate = Callable[[], Mapping[str, Any]]
+
+
+class CommonModel:
+    """Each method takes the mean of the workers' buffers."""
+
+    def __init__(self, loop: Loop, evaluate: Evaluate | None) -> None:
+        self._loop, self._evaluate = loop, evaluate
+        self._final: tuple[list[torch.Tensor], bytes] | None = None
+
+    def evaluation(self, buffers: bytes) -> dict[str, Any]:
+        loop = self._loop
+        if self._evaluate is None:
+            return {}
+        modes = [(module, module.training) for module in loop.model.modules()]
+        loop.model.eval()
+        loop.evaluating = True
+        with loop.rounds.own_model_kept(), torch.no_grad(), undisturbed(), loop.buffers.using(buffers):
+            loop.ranges.load()
+            numbers = self._evaluate()
+            if not isinstance(numbers, Mapping):
+                raise Unfit(f"evaluate must return a dict of numbers, it returned a {type(numbers).__name__}")
+            measured = {name: float(value) for name, value in numbers.items()}  # A value may be a view of a buffer.
+        loop.evaluating = False
+        for module, training in modes:
+            module.training = training
+        return measured
+
+    def export(self, path: str, buffers: bytes) -> None:
+        loop = self._loop
+        with loop.rounds.own_model_kept(), loop.buffers.using(buffers) as changed:
+            loop.ranges.load()
+            trained = [*loop.trained.parameters, *changed]
+            tensorfile.write(path, *state.arrays(loop.model, set(map(id, trained))))
+
+    def take_final(self, buffers: bytes) -> None:
+        loop = self._loop
+        if loop.failed:
+            return
+        loop.ranges.load()
+        loop.buffers.load_mean(buffers)
+        if not loop.left and loop.interface == "laconic.sync":  # The script still has to leave its block.
+            self._final = [p.detach().to("cpu", copy=True) for p in loop.trained.parameters], buffers
+
+    @torch.no_grad()
+    def restore_final(self) -> None:
+        """Undoes what the script has done to the model on its way out of the block."""
+        if self._final:
+            for p, final in zip(self._loop.trained.parameters, self._final[0]):
+                p.copy_(final)
+            self._loop.buffers.load_mean(self._final[1])
+            self._final = None

@@ -1,0 +1,36 @@
+"""How long a training loop trains in a round, and how long it stands still."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Iterator
+from contextlib import contextmanager
+
+
+class Times:
+    def __init__(self) -> None:
+        self._seconds = {"trained": 0.0, "waited": 0.0}
+        self._since = time.monotonic()
+        self._waits = 0
+
+    def _count(self) -> None:
+        now = time.monotonic()
+        self._seconds["waited" if self._waits else "trained"] += now - self._since
+        self._since = now
+
+    @contextmanager
+    def waiting(self) -> Iterator[None]:
+        """The block is no training."""
+        self._count()
+        self._waits += 1
+        try:
+            yield
+        finally:
+            self._count()
+            self._waits -= 1
+
+    def take(self) -> dict[str, float]:
+        """The seconds since the last time."""
+        self._count()
+        taken, self._seconds = self._seconds, dict.fromkeys(self._seconds, 0.0)
+        return taken
