@@ -234,9 +234,10 @@ class Loop:
 
     def fail(self, error: BaseException) -> NoReturn:
         """Says what went wrong. The process stays until Laconic hangs up, so that it can still write the newest model."""
-        self.recovery.stop_saving()
-        if self.started and not self._answering:
-            self.next_round()  # An error is an answer, so it needs a question.
+        if self.started:
+            self.recovery.stop_saving()
+            if not self._answering:
+                self.next_round()  # An error is an answer, so it needs a question.
         self.failed = True
         if not self.started or not self.channel.called:
             self.channel.say({"error": sentence(error)})

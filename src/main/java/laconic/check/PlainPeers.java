@@ -104,7 +104,7 @@ public final class PlainPeers {
     private final class Peer {
 
         private final int number;
-        private final Gradients gradients;
+        private Gradients gradients;
         private final TreeMap<Long, double[]> shown = new TreeMap<>();
         /** Of all that its processes have shown after a step. */
         private final Map<Long, Set<Long>> digests = new HashMap<>();
@@ -115,7 +115,6 @@ public final class PlainPeers {
 
         Peer(int number) {
             this.number = number;
-            gradients = data.apply(number);
             boot();
             show(NEVER);
         }
@@ -130,6 +129,7 @@ public final class PlainPeers {
         }
 
         void boot() {
+            gradients = data.apply(number);
             own = new Outlet(method.stream(), number, plan.n(), plan.randomness(), plan.wire(), 1);
             half = method.peer(number, () -> own);
         }

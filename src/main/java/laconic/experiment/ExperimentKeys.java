@@ -46,7 +46,7 @@ final class ExperimentKeys {
     static final Key<Part<MethodMaker>> METHOD = Key.required(
             "method",
             Part.kind(Methods::entries, part -> {}),
-            "the training method; a script's run without one chooses its settings");
+            "the training method; a training loop without it and without local.steps gets the automatic settings");
     static final Key<Settings> LOCAL =
             Key.optional("local", Settings.kind(LocalConfig.KEYS, "local"), "local steps in place of each gradient");
     static final Key<Settings> PARTICIPATION = Settings.section(

@@ -37,6 +37,7 @@
  * start {}                      → {}; it writes its parameters before any training
  *
  * {progress, copy: "read", range}, {progress, copy: "rounded", range}, {progress, copy: "write", range}
+ * {progress, steps, trained, waited}; the steps and seconds of the round
  * {progress, understood: a sentence}, {progress, warning: a sentence}
  * {progress, publish: key, bytes}, {progress, publish: "buffers", round, bytes}
  * {progress, ask: "gather", key, round}, {progress, ask: "mean", round}, {progress, ask: "state", worker, bytes}
@@ -45,6 +46,9 @@
  * A loop that has said a {@code range} length maps two ranges in place of the vectors; range k has the place k mod 2. With {@code copy} it
  * has a range of x put there, says to what its parameters have rounded that range, or gives its parameters after the steps. The reply to
  * each is an empty object. A loop without {@code range}, as that of release 467f363, maps whole vectors.
+ *
+ * <p>With a {@link laconic.process.MergeVector}, {@code steps} names its file as {@code vector}. It also has the {@code delay}, whether the
+ * vector holds a change to {@code merge}, and whether the model keeps the {@code residual}. The loop writes its parameters there.
  *
  * <p>The reply to {@code ask} is a line without {@code do}. Questions for its {@code state} may come before it.
  */
