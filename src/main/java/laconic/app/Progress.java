@@ -85,7 +85,7 @@ final class Progress implements Consumer<Report> {
 
     @Override
     public synchronized void accept(Report report) {
-        if (over || report instanceof Report.Script) {
+        if (over || report instanceof Report.Script || report instanceof Report.TimeShares) {
             return;
         }
         long now = System.nanoTime();

@@ -195,7 +195,16 @@ public enum Metric {
             "node.behind",
             "",
             "Rounds since the node's uplink last counted",
-            "node = 0 … metrics.nodes-max − 1");
+            "node = 0 … metrics.nodes-max − 1"),
+    NODE_TIME(
+            Where.SERVER,
+            Kind.GAUGE,
+            "node.time.share",
+            "",
+            "Share of its last seconds in which a training loop trained, waited for the link, or waited for other "
+                    + "workers; absent for other runs",
+            "node = 0 … metrics.nodes-max − 1",
+            "state = train, link_wait, peer_wait");
 
     /** Who has the meter. */
     public enum Where {

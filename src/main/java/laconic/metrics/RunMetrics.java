@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
@@ -15,12 +16,14 @@ import java.util.function.LongSupplier;
 import java.util.function.ToDoubleFunction;
 import laconic.node.Column;
 import laconic.node.Report;
+import laconic.node.Report.TimeShares.Share;
 import laconic.node.Row;
 
 /** Turns the reports of runs into meters. Any thread may report or scrape. */
 public final class RunMetrics implements Consumer<Report> {
 
     private static final Row NOTHING = new Row();
+    private static final Share UNKNOWN = new Share(Double.NaN, Double.NaN, Double.NaN);
     private static final int BITS = 8;
     private static final double RATE_MEMORY = 0.98;
 
@@ -73,8 +76,12 @@ public final class RunMetrics implements Consumer<Report> {
     private final Map<Report.Incident.Kind, Counter> incidents = new EnumMap<>(Report.Incident.Kind.class);
     private final Map<String, Counter> rejoins = new HashMap<>();
     private final List<NodeState> nodes = new ArrayList<>();
+    /** Nodes that have gauges of {@link Metric#NODE_TIME}. */
+    private final BitSet timed = new BitSet();
+
     private volatile RunOutline outline = RunOutline.unknown(0, false);
     private volatile Row row = NOTHING;
+    private volatile Map<Integer, Share> shares = Map.of();
     private volatile long newestRound;
     private volatile int participants;
     private volatile int responders;
@@ -176,6 +183,7 @@ public final class RunMetrics implements Consumer<Report> {
     public synchronized void begins(RunOutline of) {
         outline = of;
         row = NOTHING;
+        shares = Map.of();
         newestRound = 0;
         participants = 0;
         responders = 0;
@@ -208,9 +216,28 @@ public final class RunMetrics implements Consumer<Report> {
             evaluated(evaluated.row());
         } else if (report instanceof Report.Incident incident) {
             incident(incident);
+        } else if (report instanceof Report.TimeShares time) {
+            timeShares(time.workers());
         } else if (report instanceof Report.Finished finished) {
             finished(finished);
         }
+    }
+
+    private void timeShares(Map<Integer, Share> newest) {
+        shares = newest;
+        for (int node : newest.keySet()) {
+            if (node < nodesMax && !timed.get(node)) {
+                timed.set(node);
+                timeShare(node, "train", Share::train);
+                timeShare(node, "link_wait", Share::linkWait);
+                timeShare(node, "peer_wait", Share::peerWait);
+            }
+        }
+    }
+
+    private void timeShare(int node, String state, ToDoubleFunction<Share> part) {
+        Metric.NODE_TIME.gauge(
+                registry, () -> part.applyAsDouble(shares.getOrDefault(node, UNKNOWN)), Integer.toString(node), state);
     }
 
     private void active() {

@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import laconic.coding.Chunks;
 import laconic.math.Ranges;
@@ -159,6 +160,13 @@ public sealed interface Report {
             /** It has failed, once or for good. */
             EXIT
         }
+    }
+
+    /** How the training loops have spent their last seconds, by worker. Only for meters: it is neither stored nor sent. */
+    record TimeShares(Map<Integer, Share> workers) implements Report {
+
+        /** Shares of one worker's time, whose sum is 1. */
+        public record Share(double train, double linkWait, double peerWait) {}
     }
 
     /**

@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
@@ -45,6 +46,7 @@ final class Loop {
     private final Map<String, CompletableFuture<byte[]>> gathered = new HashMap<>();
     private final TreeMap<Long, CompletableFuture<byte[]>> trainingMeans = new TreeMap<>();
     private final TreeMap<Long, CompletableFuture<byte[]>> evaluationMeans = new TreeMap<>();
+    private final AtomicReference<TimeSpent> unreported = new AtomicReference<>(TimeSpent.NONE);
     private volatile Calls calls;
     private volatile Newest newest;
     /** Null until this JVM has the run's. */
@@ -90,6 +92,17 @@ final class Loop {
             }
         }
         return process.ask(question, x, state, into);
+    }
+
+    /**
+     * Counts one round for the hub's {@link TimeMeter}. Any thread may call this.
+     *
+     * @param trainSeconds the script's own time
+     * @param waitSeconds in which the loop stood still, copies included
+     * @param exchangeSeconds from this worker's report until the next model was there; may overlap with training
+     */
+    void spent(double trainSeconds, double waitSeconds, double exchangeSeconds) {
+        unreported.accumulateAndGet(new TimeSpent(1, trainSeconds, waitSeconds, exchangeSeconds), TimeSpent::plus);
     }
 
     /** What the script asks for in the midst of a round. */
@@ -178,6 +191,9 @@ final class Loop {
             case "mean" -> average(Long.parseLong(words[1]), Boolean.parseBoolean(words[2]));
             case "buffers" -> board.buffers(Long.parseLong(words[1]), Boolean.parseBoolean(words[2]));
             case "state" -> process.state(argument);
+            case TimeMeter.SPENT ->
+                CompletableFuture.completedFuture(
+                        unreported.getAndSet(TimeSpent.NONE).bytes());
             case "start" ->
                 CompletableFuture.completedFuture(startRange(Integer.parseInt(words[1]), Integer.parseInt(words[2])));
             default -> CompletableFuture.completedFuture(null);

@@ -54,6 +54,7 @@ public final class LoopHub implements Node {
     private final Node hub;
     private final Plan plan;
     private final Calls calls;
+    private final TimeMeter meter;
     private final boolean everyModel;
     private long rounds;
     private long modelRound;
@@ -74,6 +75,7 @@ public final class LoopHub implements Node {
         this.hub = hub;
         this.plan = plan;
         calls = new Calls(plan, plan.hub(), process, this::answer);
+        meter = new TimeMeter(plan.n(), worker -> calls.call(worker, TimeMeter.SPENT, Lines.NO_BYTES));
     }
 
     private CompletableFuture<byte[]> answer(String topic, byte[] argument) {
@@ -93,6 +95,7 @@ public final class LoopHub implements Node {
     @Override
     public void onStart(Outbox out) {
         calls.onStart(out);
+        meter.onStart(out);
         on(out, () -> hub.onStart(watched));
     }
 
@@ -108,7 +111,9 @@ public final class LoopHub implements Node {
     @Override
     public void onTimer(Timer timer, Outbox out) {
         on(out, () -> {
-            if (!calls.onTimer(timer, out) && end == null) {
+            if (timer.equals(TimeMeter.POLL) && end == null) {
+                meter.onTimer(out);
+            } else if (!calls.onTimer(timer, out) && end == null) {
                 hub.onTimer(timer, watched);
             }
         });
@@ -137,6 +142,8 @@ public final class LoopHub implements Node {
         }
         if (report instanceof Report.ModelFile file) {
             modelRound = file.round();
+        } else if (report instanceof Report.Evaluated evaluated) {
+            meter.fill(evaluated.row());
         } else if (report instanceof Report.RoundClosed closed) {
             rounds = closed.round() + 1;
             if (closed.missed()
@@ -269,7 +276,10 @@ public final class LoopHub implements Node {
 
         @Override
         public void send(int to, Message message) {
-            held = message instanceof Message.Look look ? look.x().length == 0 : held;
+            if (message instanceof Message.Look look) {
+                held = look.x().length == 0;
+                meter.poll(); // The answers come while the worker evaluates, in time for the row.
+            }
             host.send(to, message);
         }
 

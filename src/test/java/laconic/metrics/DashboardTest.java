@@ -41,6 +41,7 @@ class DashboardTest {
             metrics.sent(10);
             runs.begins(RunOutline.unknown(4, false));
             RunMetricsTest.run(runs, () -> {});
+            runs.accept(new Report.TimeShares(Map.of(0, new Report.TimeShares.Share(1, 0, 0))));
             runs.accept(new Report.Finished(Report.Outcome.STOPPED, "rounds", new double[1]));
             scrape = metrics.scrape();
         }

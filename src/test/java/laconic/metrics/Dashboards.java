@@ -240,6 +240,12 @@ final class Dashboards {
                         "max(laconic_compression_ratio)",
                         "payoff {{instance}}",
                         "min by (instance) (laconic_payoff_ratio)")
+                .series(
+                        "Time of training loops",
+                        "Mean share of time that workers train, wait for the link, and wait for other workers.",
+                        "percentunit",
+                        "{{state}}",
+                        "avg by (state) (laconic_node_time_share >= 0)")
                 .dashboard;
     }
 

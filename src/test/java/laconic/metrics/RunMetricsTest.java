@@ -154,6 +154,21 @@ class RunMetricsTest {
     }
 
     @Test
+    void sharesOfTimeAreThoseOfTheNewestReport() {
+        Report.TimeShares.Share share = new Report.TimeShares.Share(0.5, 0.375, 0.125);
+        metrics.begins(RunOutline.unknown(4, false));
+        metrics.accept(new Report.TimeShares(Map.of(0, share, 2, share, 3, share)));
+        metrics.accept(new Report.TimeShares(Map.of(2, share, 3, share)));
+        assertThat(value("laconic_node_time_share{node=\"2\",state=\"train\"}")).isEqualTo(0.5);
+        assertThat(value("laconic_node_time_share{node=\"2\",state=\"link_wait\"}"))
+                .isEqualTo(0.375);
+        assertThat(value("laconic_node_time_share{node=\"2\",state=\"peer_wait\"}"))
+                .isEqualTo(0.125);
+        assertThat(value("laconic_node_time_share{node=\"0\",state=\"train\"}")).isNaN();
+        assertThat(values(registry.scrape()).keySet()).noneMatch(line -> line.contains("node=\"3\""));
+    }
+
+    @Test
     void repairsHaveTheCauseThatTheWorkerGave() {
         metrics.begins(RunOutline.unknown(3, false));
         metrics.accept(new Report.Incident(Report.Incident.Kind.GAP, 1, 4, "version 3"));

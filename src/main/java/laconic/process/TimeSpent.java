@@ -1,0 +1,36 @@
+package laconic.process;
+
+import java.nio.ByteBuffer;
+
+/** A training loop's seconds in some rounds. {@link Loop#spent} says what each of them counts. */
+record TimeSpent(long rounds, double train, double waiting, double exchange) {
+
+    static final TimeSpent NONE = new TimeSpent(0, 0, 0, 0);
+
+    private static final int BYTES = Integer.BYTES + 3 * Float.BYTES;
+
+    TimeSpent plus(TimeSpent other) {
+        return new TimeSpent(
+                rounds + other.rounds, train + other.train, waiting + other.waiting, exchange + other.exchange);
+    }
+
+    boolean isEmpty() {
+        return !(rounds > 0 && train + waiting > 0);
+    }
+
+    byte[] bytes() {
+        return isEmpty()
+                ? Lines.NO_BYTES
+                : ByteBuffer.allocate(BYTES)
+                        .putInt((int) rounds)
+                        .putFloat((float) train)
+                        .putFloat((float) waiting)
+                        .putFloat((float) exchange)
+                        .array();
+    }
+
+    static TimeSpent of(byte[] bytes) {
+        ByteBuffer in = ByteBuffer.wrap(bytes);
+        return bytes.length < BYTES ? NONE : new TimeSpent(in.getInt(), in.getFloat(), in.getFloat(), in.getFloat());
+    }
+}
