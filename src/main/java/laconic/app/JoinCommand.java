@@ -1,6 +1,8 @@
 package laconic.app;
 
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigValueFactory;
 import java.net.BindException;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
@@ -147,6 +149,8 @@ final class JoinCommand extends Subcommand {
 
     private ClusterMember member(MemberConfig.Role role, String host, int port, String seed, Scripts scripts)
             throws ClusterException, InterruptedException {
+        Config transport =
+                tls != null ? AkkaSettings.tls(tls) : plaintext ? AkkaSettings.plaintext() : ConfigFactory.empty();
         MemberConfig config = new MemberConfig(
                 role,
                 host,
@@ -157,7 +161,7 @@ final class JoinCommand extends Subcommand {
                 new MemberConfig.Metrics("127.0.0.1", 0, NodeMetrics.Limits.DEFAULT),
                 new MemberConfig.Recovery(null, Duration.ZERO),
                 scripts,
-                tls != null ? AkkaSettings.tls(tls) : plaintext ? AkkaSettings.plaintext() : ConfigFactory.empty());
+                transport.withValue(AkkaSettings.SHARE_PAGE, ConfigValueFactory.fromAnyRef(false)));
         ClusterMember member = ClusterMember.start(
                 config,
                 Version.text(),

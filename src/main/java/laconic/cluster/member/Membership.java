@@ -146,6 +146,7 @@ final class Membership {
             if (remembers()) {
                 context.spawn(KnownMembers.create(states, seeds, contact), "known-members");
             }
+            Adapter.actorOf(context, FastGossip.props(), "fast-gossip");
             context.spawn(OtherNames.called(contact), "other-names");
             context.spawn(OtherNames.calling(seeds, names::add), ClientSystem.ACTOR);
             if (config.role() != MemberConfig.Role.SERVER) {

@@ -73,6 +73,9 @@ final class StageActor extends AbstractBehavior<Commands.Stage>
     record Speech(FrameCodec codec, NodeKeys keys, FrameVersions wires) {}
 
     private static final Duration TICK = Duration.ofSeconds(1);
+    /** Without a page, news only check that a member still hosts its slots, once in so many ticks. */
+    private static final int TICKS_WITHOUT_PAGE = 10;
+
     private static final Comparator<ActorRef<?>> BY_ADDRESS =
             Comparator.<ActorRef<?>, String>comparing(Addresses::hostName).thenComparing(Addresses::port);
 
@@ -81,6 +84,8 @@ final class StageActor extends AbstractBehavior<Commands.Stage>
     private final ActorRef<Commands.Node> hub;
     private final Placement<ActorRef<Commands.Member>, ActorRef<Commands.Node>> placement;
     private final Map<String, Members> members = new HashMap<>();
+    private final boolean sharesPage;
+    private long ticks;
     private boolean begun;
     private boolean over;
     private boolean ended;
@@ -89,6 +94,7 @@ final class StageActor extends AbstractBehavior<Commands.Stage>
         super(context);
         this.play = play;
         program = play.run().program();
+        sharesPage = context.getSystem().settings().config().getBoolean(AkkaSettings.SHARE_PAGE);
         hub = context.spawn(play.hub(), "hub", AkkaSettings.HUB_DISPATCHER);
         Placement.Terms terms = new Placement.Terms(
                 program.n(),
@@ -263,7 +269,10 @@ final class StageActor extends AbstractBehavior<Commands.Stage>
                         .collect(Collectors.toMap(task -> Addresses.name(task.member()), task -> new int[] {
                             task.slots().get(0), task.slots().get(task.slots().size() - 1)
                         })));
-        String run = LivePage.json(play.live());
+        if (!sharesPage && ++ticks % TICKS_WITHOUT_PAGE != 0) {
+            return;
+        }
+        String run = sharesPage ? LivePage.json(play.live()) : "null";
         String told = run.length() <= Control.EXPERIMENT_MAX ? run : "null";
         placement
                 .hosts()

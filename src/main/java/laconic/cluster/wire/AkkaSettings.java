@@ -28,6 +28,9 @@ public final class AkkaSettings {
     /** Whether a member calls itself ready only while it takes part in a run. */
     public static final String READY_WHEN_TRAINING = "laconic.ready-when-training";
 
+    /** Whether a server sends the page of its run to the members that host nodes. */
+    public static final String SHARE_PAGE = "laconic.share-page";
+
     /** An object with the oldest and the newest of {@link FrameVersions}, which narrows {@link FrameVersions#OURS}. */
     static final String WIRE = "laconic.wire";
 
