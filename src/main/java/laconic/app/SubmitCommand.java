@@ -105,7 +105,7 @@ final class SubmitCommand extends Subcommand {
                 members == null ? 0 : members,
                 trial.experiment().text(),
                 tied,
-                trial.experiment().hasLoop() ? first : "",
+                trial.experiment().hasScript() ? first : "",
                 notices);
     }
 

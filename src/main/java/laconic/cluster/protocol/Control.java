@@ -75,7 +75,7 @@ public sealed interface Control {
      * @param members on how many members that host nodes; 0: on all that are free, one at least
      * @param tied whether the run is to end with the client
      * @param wires what the client speaks
-     * @param first the member that is to host worker 0, because it has started that worker's script; empty for any
+     * @param first the member that is to host worker 0, which evaluates a script's model; empty for any
      */
     record Submit(
             String experiment,
