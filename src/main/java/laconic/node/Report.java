@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import laconic.coding.Chunks;
 import laconic.math.Ranges;
@@ -164,6 +165,13 @@ public sealed interface Report {
             /** The settings that the run has chosen, as lines of an experiment file below a comment. */
             CHOICE
         }
+    }
+
+    /** How the training loops have spent their last seconds, by worker. Only for meters: it is neither stored nor sent. */
+    record TimeShares(Map<Integer, Share> workers) implements Report {
+
+        /** Shares of one worker's time, whose sum is 1. */
+        public record Share(double train, double linkWait, double peerWait) {}
     }
 
     /**

@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
@@ -53,6 +54,7 @@ final class Loop {
     /** When the loop reported its last round. */
     private volatile long reported;
 
+    private final AtomicReference<TimeSpent> unreported = new AtomicReference<>(TimeSpent.NONE);
     private volatile Calls calls;
     private volatile Newest newest;
     /** Null until this JVM has the run's. */
@@ -119,6 +121,7 @@ final class Loop {
             return;
         }
         double exchange = (System.nanoTime() - reported) / 1e9;
+        unreported.accumulateAndGet(new TimeSpent(1, times.trained(), times.waited(), exchange), TimeSpent::plus);
         if (calibration == null || calibration.hasChosen()) {
             return;
         }
@@ -219,6 +222,9 @@ final class Loop {
             case "buffers" -> board.buffers(Long.parseLong(words[1]), Boolean.parseBoolean(words[2]));
             case "state" -> process.state(argument);
             case "choice" -> CompletableFuture.completedFuture(calibration.bytes());
+            case TimeMeter.SPENT ->
+                CompletableFuture.completedFuture(
+                        unreported.getAndSet(TimeSpent.NONE).bytes());
             case "start" ->
                 CompletableFuture.completedFuture(startRange(Integer.parseInt(words[1]), Integer.parseInt(words[2])));
             default -> CompletableFuture.completedFuture(null);
