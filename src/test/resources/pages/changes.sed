@@ -5,7 +5,7 @@
 /\bmvn |target\/\S+\.jar/d            # "mvn verify" tests the program, and builds the projects of docs/examples.
 /^curl -O https:/,$d                  # It takes 170 MB from the Internet, and most of a day.
 /wikitext-2|\/gpt2-/d                 # It downloads GPT-2 and its text. Gpt2ExampleTest trains a smaller model.
-/\/race\.sh /d                        # It takes 25 minutes.
+/\/(race|letters)\.sh /d              # They take 25 minutes, and hours.
 / # zsh$/d                            # It is for another shell.
 
 # Shorter, because they take a minute or more.

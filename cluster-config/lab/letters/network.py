@@ -1,0 +1,77 @@
+"""Four hosts on a switch, as network namespaces. Their names have this process's id, so several runs can go at once."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import signal
+import subprocess
+from collections.abc import Iterator
+
+from terms import HOSTS
+
+BURST, QUEUE = "4kb", "300kb"
+PREFIX = f"letters-{os.getpid()}"
+SWITCH = f"{PREFIX}-switch"
+
+
+def namespace(rank: int) -> str:
+    return f"{PREFIX}-{rank}"
+
+
+def address(rank: int) -> str:
+    return f"10.99.0.{10 + rank}"
+
+
+def _call(command: str) -> str:
+    return subprocess.run(command.split(), check=True, stdout=subprocess.PIPE, text=True, timeout=60).stdout
+
+
+def _remove(name: str) -> None:
+    """Ends the processes that the run has started in this namespace, too."""
+    for pid in _call(f"ip netns pids {name}").split():
+        with contextlib.suppress(ProcessLookupError):
+            os.kill(int(pid), signal.SIGKILL)
+    _call(f"ip netns del {name}")
+
+
+@contextlib.contextmanager
+def hosts() -> Iterator[None]:
+    with contextlib.ExitStack() as stack:
+        for name in (SWITCH, *map(namespace, range(HOSTS))):
+            _call(f"ip netns add {name}")
+            stack.callback(_remove, name)
+        _call(f"ip -n {SWITCH} link add name bridge up type bridge")
+        for rank in range(HOSTS):
+            host = namespace(rank)
+            _call(f"ip link add port-{rank} netns {SWITCH} type veth peer name eth0 netns {host}")
+            _call(f"ip -n {SWITCH} link set port-{rank} master bridge up")
+            _call(f"ip -n {host} address add {address(rank)}/24 dev eth0")
+            _call(f"ip -n {host} link set eth0 up")
+            _call(f"ip -n {host} link set lo up")
+            # Linux's default, whatever the machine has. With BBR gloo's all-reduce leaves a quarter of the link idle.
+            _call(f"ip -n {host} route replace 10.99.0.0/24 dev eth0 src {address(rank)} congctl cubic")
+        yield
+
+
+def _link_ends() -> Iterator[tuple[str, str]]:
+    for rank in range(HOSTS):
+        yield namespace(rank), "eth0"
+        yield SWITCH, f"port-{rank}"
+
+
+def limit(bits_a_second: int) -> None:
+    """Limits every link both ways."""
+    for name, device in _link_ends():
+        _call(f"tc -n {name} qdisc replace dev {device} root tbf rate {bits_a_second}bit burst {BURST} limit {QUEUE}")
+
+
+def lift_limit() -> list[int]:
+    """Returns the bytes that each host has sent under the limit, with all headers."""
+    sent = [
+        json.loads(_call(f"tc -n {namespace(rank)} -s -j qdisc show dev eth0"))[0]["bytes"] for rank in range(HOSTS)
+    ]
+    for name, device in _link_ends():
+        _call(f"tc -n {name} qdisc del dev {device} root")
+    return sent

@@ -1,0 +1,62 @@
+"""The runs of the whole race. A line has side, link, budget of steps, and settings."""
+
+from __future__ import annotations
+
+from record import Order
+from terms import PROBE_SEED, SEEDS, TUNING_SEED
+
+PROBES = """
+blocking 0.04 2 rounds=1
+blocking 0.2 6 rounds=3
+blocking 2 16 rounds=8
+torchft 0.04 2 rounds=1
+torchft 0.2 4 rounds=2
+torchft 2 8 rounds=4
+power-sgd 0.04 8 rank=2
+power-sgd 0.04 8 rank=4
+power-sgd 0.2 12 rank=2
+power-sgd 0.2 12 rank=4
+power-sgd 2 60 rank=2
+power-sgd 2 60 rank=4
+"""
+
+TUNING = """
+blocking free 1600 rounds=1
+blocking free 1600 rounds=2
+blocking free 1600 rounds=2 momentum=0.3
+blocking free 1200 rounds=4
+blocking free 720 rounds=12 momentum=0.5
+overlapped free 1800 rounds=2 delay=660
+overlapped free 1400 rounds=4 delay=135
+overlapped free 1200 rounds=8 delay=130
+overlapped free 1350 rounds=10 delay=133
+overlapped free 1350 rounds=10 delay=133 momentum=0.3
+overlapped free 720 rounds=45 delay=14 momentum=0.5
+power-sgd free 560 rank=2
+power-sgd free 520 rank=4
+"""
+
+# The best rival of each link, and Laconic. The budget is a first guess.
+RACE = """
+blocking 0.04 1800 rounds=2
+overlapped 0.2 1700 rounds=12 delay=133 momentum=0.3
+power-sgd 2 520 rank=4
+laconic 0.04 1000
+laconic 0.2 750
+laconic 2 550
+"""
+
+
+def _orders(lines: str, seed: int) -> list[Order]:
+    return [
+        Order(side, link, seed, int(steps), dict(setting.split("=") for setting in settings))
+        for side, link, steps, *settings in map(str.split, lines.strip().splitlines())
+    ]
+
+
+def preparation() -> list[Order]:
+    return _orders(PROBES, PROBE_SEED) + _orders(TUNING, TUNING_SEED)
+
+
+def race() -> list[Order]:
+    return [order for seed in SEEDS for order in _orders(RACE, seed)]
