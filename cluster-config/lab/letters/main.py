@@ -36,7 +36,7 @@ def reach(order: Order, arguments: argparse.Namespace) -> None:
         records = record.read_all(arguments.out)
         runs = [each for each in records if dataclasses.replace(each.order, steps=order.steps) == order]
         slope = target.slope(records, order.side)
-        if (seconds := target.seconds_to_target(runs, slope)) is not None:
+        if (seconds := target.seconds_to_target(target.retimed(runs), slope)) is not None:
             print(f"{order.side} on {order.link} bits, seed {order.seed}: {seconds:.1f} s to {TARGET}", flush=True)
             return
         if runs:

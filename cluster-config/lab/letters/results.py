@@ -47,7 +47,8 @@ def _variants(records: list[Record], side: str, link: str) -> dict[str, list[Rec
 def measured(records: list[Record], side: str, link: str) -> Iterator[Result]:
     slope = target.slope(records, side)
     for variant, runs in _variants(records, side, link).items():
-        times = {seed: target.seconds_to_target([r for r in runs if r.order.seed == seed], slope) for seed in SEEDS}
+        of_seed = {seed: target.retimed([run for run in runs if run.order.seed == seed]) for seed in SEEDS}
+        times = {seed: target.seconds_to_target(of_seed[seed], slope) for seed in SEEDS}
         if by_seed := {seed: seconds for seed, seconds in times.items() if seconds is not None}:
             yield Result(side, variant, by_seed)
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import math
 from collections import defaultdict
+from dataclasses import replace
 from itertools import combinations
 
 from record import Record
@@ -36,6 +37,28 @@ def steps_to_target(run: Record, side_slope: float) -> float:
     return run.order.steps * math.exp((TARGET - run.loss) / side_slope)
 
 
+def _step_seconds(run: Record) -> float:
+    """What a further step costs. With a fixed number of rounds it brings no further exchange."""
+    if "rounds" in run.order.settings:
+        return STEP_SECONDS
+    return run.late_step_seconds if run.order.side == "power-sgd" else run.seconds / run.order.steps
+
+
+def retimed(runs: list[Record]) -> list[Record]:
+    """Of runs that differ only in budget. A rival's least disturbed run times all, so a busy machine costs it nothing.
+
+    Its losses do not depend on time. Laconic's do, so its runs stay as they are.
+    """
+    if not runs or runs[0].order.side == "laconic":
+        return runs
+    timed = min(runs, key=lambda run: run.late_step_seconds if run.order.side == "power-sgd" else run.overrun)
+    steps, step = timed.order.steps, _step_seconds(timed)
+    return [
+        replace(timed, order=run.order, loss=run.loss, seconds=timed.seconds + step * (run.order.steps - steps))
+        for run in runs
+    ]
+
+
 def seconds_to_target(runs: list[Record], side_slope: float | None, near: float = NEAR) -> float | None:
     """Of runs that differ only in budget: between two that bracket the target, or from one that is near it."""
     above, below = [run for run in runs if run.loss > TARGET], [run for run in runs if run.loss <= TARGET]
@@ -45,6 +68,4 @@ def seconds_to_target(runs: list[Record], side_slope: float | None, near: float 
     if not runs or side_slope is None or abs(nearest(runs).loss - TARGET) > near:
         return None
     run = nearest(runs)
-    # With a fixed number of rounds, a further step brings no further exchange.
-    step_seconds = STEP_SECONDS if "rounds" in run.order.settings else run.seconds / run.order.steps
-    return run.seconds + step_seconds * (steps_to_target(run, side_slope) - run.order.steps)
+    return run.seconds + _step_seconds(run) * (steps_to_target(run, side_slope) - run.order.steps)
