@@ -38,8 +38,8 @@ power-sgd free 520 rank=4
 
 # The best rival of each link, and Laconic. The budget is a first guess.
 RACE = """
-blocking 0.04 1800 rounds=2
-overlapped 0.2 1700 rounds=12 delay=133 momentum=0.3
+blocking 0.04 2000 rounds=2
+overlapped 0.2 1800 rounds=12 delay=133 momentum=0.3
 power-sgd 2 520 rank=4
 laconic 0.04 1000
 laconic 0.2 750
