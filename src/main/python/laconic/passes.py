@@ -137,8 +137,7 @@ class Passes:
         parts = [
             f"{loop.sharing.workers} worker{'s' * (loop.sharing.workers > 1)}",
             _batches(shard) if shard else "each draws its own batches",
-            f"{exchanged} of {total} tensors are exchanged, after every {loop.rounds.steps} {steps}"
-            + ("" if not loop.rounds.delay else ", while the loop goes on" if loop.rounds.delay > 0 else " or more, while the loop goes on"),
+            f"{exchanged} of {total} tensors are exchanged, {loop.rounds.in_words(steps)}",
             "buffers are averaged if they change" if buffers else "",
             f"saved for a restart: {', '.join(self._recovery.objects)}" if self._recovery.objects else "",
             end,

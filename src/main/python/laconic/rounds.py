@@ -46,6 +46,12 @@ class Rounds:
             self.merging = Merging(self._loop.trained, question["vector"])
         self._open(question, merges=False)
 
+    def in_words(self, steps: str) -> str:
+        """steps: what a round counts."""
+        if self.delay == AUTO:
+            return f"while the loop goes on; rounds count {steps}, and follow the link"
+        return f"after every {self.steps} {steps}" + (f"; the answer is merged {self.delay} later" if self.delay else "")
+
     def start_clock(self) -> None:
         self._times = Times()
 

@@ -309,7 +309,7 @@ public final class Trial implements Processes {
                     elsewhere == null || workers == 0 ? MemoryPlan.Scripts.NONE : elsewhere.scripts(workers);
             memory.check(hub, workers, isAlone(), scripts, Runtime.getRuntime().maxMemory(), Machine.MEMORY);
             if (memory.ranged() && dimension() > Ranging.LARGE) {
-                Machine.keepHeapSmall(memory.transientShare(hub, workers, isAlone()));
+                Machine.keepHeapSmall(memory.transientShare(hub, workers, isAlone()), experiment.localDelay() != 0);
             }
         }
     }

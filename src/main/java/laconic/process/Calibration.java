@@ -74,6 +74,9 @@ public final class Calibration implements Compressor.Contractive {
             trainSteps += steps;
             trainSeconds += seconds;
         }
+        if (phase == Phase.DENSE && !suitsDense(trainSeconds / trainSteps, exchange)) {
+            return choose(trainSeconds / trainSteps, exchange); // Further such rounds would hold up the loops.
+        }
         if (rounds.size() <= ROUNDS || trainSteps == 0) {
             return null;
         }
@@ -113,13 +116,18 @@ public final class Calibration implements Compressor.Contractive {
         perBit = longer / (Choice.bits(largest.ratio) - Choice.bits(smallest.ratio));
         fixed = Math.max(0, smallest.exchange - perBit * Choice.bits(smallest.ratio));
         double dense = fixed + perBit * Choice.bits(1);
-        boolean ownWork = WORK_PER_ENCODING * (largest.encoding - smallest.encoding) > longer / 2;
-        if (!ownWork && Choice.of(step, fixed, perBit, dense / 2).ratio() < 1) {
+        boolean ownWork = WORK_PER_ENCODING * (largest.encoding - smallest.encoding) > longer;
+        if (!ownWork && !suitsDense(step, dense)) {
             return choose(step, dense);
         }
         phase = Phase.DENSE;
         choice = new Choice(1, 1);
         return null;
+    }
+
+    /** Whether no compression may be the choice, if its exchange is half as long as it seems. */
+    private boolean suitsDense(double step, double dense) {
+        return Choice.of(step, fixed, perBit, dense / 2).ratio() == 1;
     }
 
     private String choose(double step, double dense) {

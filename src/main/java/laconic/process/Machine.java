@@ -20,12 +20,13 @@ public final class Machine {
      * large model these are gigabytes that the scripts lack. Options that the user has given stay.
      *
      * @param transientShare of the heap that each round allocates and frees. That stays reserved, because new memory is slow
+     * @param busy whether scripts train while this JVM waits, so that a collection takes their processor time
      */
-    public static void keepHeapSmall(double transientShare) {
+    public static void keepHeapSmall(double transientShare, boolean busy) {
         HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
         set(jvm, "MinHeapFreeRatio", 2);
         set(jvm, "MaxHeapFreeRatio", 2 + Math.round(Math.min(68, 100 * transientShare)));
-        set(jvm, "G1PeriodicGCInterval", 500);
+        set(jvm, "G1PeriodicGCInterval", busy ? 10_000 : 500);
     }
 
     private static void set(HotSpotDiagnosticMXBean jvm, String option, long value) {

@@ -1,5 +1,9 @@
 package laconic.process;
 
+import java.util.concurrent.atomic.AtomicBoolean;
+import laconic.math.Kernels;
+import laconic.math.Seen;
+
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -28,7 +32,7 @@ import laconic.store.TemporaryFolder;
  */
 final class MergeVector {
 
-    private static final int BLOCK = Transfer.BLOCK;
+    
 
     /** Of a checkpoint's vectors. */
     private static final int SAVED = 1 << 20;
@@ -38,8 +42,9 @@ final class MergeVector {
 
     private final int dimension;
     private final boolean residualInModel;
+private final Kernels kernels;
 
-    /** The first coordinates of the ranges that hold c − x in place of y. */
+    /** The first coordinates of the ranges that hold x − c in place of y. */
     private final Set<Integer> settled = new TreeSet<>();
 
     private Path file;
@@ -56,6 +61,7 @@ final class MergeVector {
     MergeVector(int dimension, boolean residualInModel) {
         this.dimension = dimension;
         this.residualInModel = residualInModel;
+kernels = Kernels.of(dimension);
     }
 
     private SharedMemory memory() {
@@ -69,7 +75,7 @@ final class MergeVector {
                 file = Files.createTempFile(folder, "merge-", "");
                 try (OutputStream zeros =
                         Files.newOutputStream(file)) { // A full disk is to show here, and not in a mapping.
-                    byte[] block = new byte[Float.BYTES * BLOCK];
+                    byte[] block = new byte[Float.BYTES * Transfer.BLOCK];
                     for (long left = bytes; left > 0; left -= block.length) {
                         zeros.write(block, 0, (int) Math.min(left, block.length));
                     }
@@ -101,22 +107,6 @@ final class MergeVector {
         settled.clear();
     }
 
-    /** Work on consecutive coordinates, with an array of their length. */
-    @FunctionalInterface
-    private interface Pass {
-        void over(int from, int count, float[] numbers, float[] other);
-    }
-
-    private static void inBlocks(int first, int length, Pass pass) {
-        Pieces.each(length, (start, end) -> {
-            float[] numbers = new float[Math.min(BLOCK, end - start)];
-            float[] other = new float[numbers.length];
-            for (int from = start; from < end; from += BLOCK) {
-                pass.over(first + from, Math.min(BLOCK, end - from), numbers, other);
-            }
-        });
-    }
-
     /**
      * Writes what the loop must add to its model.
      *
@@ -128,47 +118,45 @@ final class MergeVector {
         SharedMemory shared = memory();
         boolean merges = known && !question.isCompletedExceptionally();
         if (merges) {
-            inBlocks(0, dimension, (from, count, sum, next) -> {
-                if (aside == null) {
-                    shared.get(from, sum, 0, count);
-                } else {
-                    System.arraycopy(aside, from, sum, 0, count);
-                }
+            Block.inParallel(dimension, (block, from, count) -> {
                 if (residualInModel) {
-                    z.each(from, from + count, (array, first, some, at) -> narrow(array, first, next, at - from, some));
+                    z.each(from, from + count, (array, first, some, at) -> System.arraycopy(array, first, block.wide, at - from, some));
+                    block.round(kernels, count);
                 } else {
-                    x.read(from, count, next, 0);
+                    read(x, from, count, block);
                 }
-                addTo(next, residualInModel ? 1 : -1, sum, count);
-                shared.put(from, next, 0, count);
+                if (aside == null) {
+                    shared.get(from, block.other, 0, count);
+                } else {
+                    System.arraycopy(aside, from, block.other, 0, count);
+                }
+                block.subtractOther(count);
+                shared.put(from, block.narrow, 0, count);
             });
         }
         forget();
         return Map.of("vector", file.toString(), "merge", merges, "residual", residualInModel);
     }
 
-    private static void narrow(double[] z, int from, float[] into, int at, int count) {
-        for (int j = 0; j < count; j++) {
-            into[at + j] = (float) z[from + j];
-        }
+    /** A point may use the block itself, so it writes to an array that it leaves alone. */
+    private static void read(Point x, int from, int count, Block block) {
+        x.read(from, count, block.other, 0);
+        System.arraycopy(block.other, 0, block.narrow, 0, count);
     }
 
-    private static void addTo(float[] sum, float sign, float[] other, int count) {
-        for (int j = 0; j < count; j++) {
-            sum[j] += sign * other[j];
-        }
-    }
-
-    /** Fills {@code into} with x − y, from the coordinate {@code first} on. */
-    void displacement(Point x, int first, double[] into) {
-        inBlocks(first, into.length, (from, count, way, y) -> {
-            x.read(from, count, way, 0);
-            memory.get(from, y, 0, count);
-            addTo(way, -1, y, count);
-            for (int j = 0; j < count; j++) {
-                into[from - first + j] = way[j];
+    /** Fills {@code into} with x − y, from the coordinate {@code first} on. Returns whether all of it is finite. */
+    boolean displacement(Point x, int first, double[] into) {
+        AtomicBoolean finite = new AtomicBoolean(true);
+        Block.inParallel(into.length, (block, from, count) -> {
+            read(x, first + from, count, block);
+            memory.get(first + from, block.other, 0, count);
+            block.subtractOther(count);
+            if (!new Seen(kernels.widen(block.narrow, block.wide, 0, count)).finite()) {
+                finite.set(false);
             }
+            System.arraycopy(block.wide, 0, into, from, count);
         });
+        return finite.get();
     }
 
     /** As {@link Gradients#sent}. */
@@ -181,31 +169,20 @@ final class MergeVector {
         }
         settled.add(first);
         boolean byParts = counted != null && counted.hasParts();
-        double[] whole = counted == null || byParts ? null : new double[z.length];
-        if (whole != null) {
-            counted.addTo(whole, 1);
+        double[] rest = counted == null || byParts ? z : z.clone();
+        if (rest != z) {
+            counted.addTo(rest, -1);
         }
-        Pieces.each(z.length, (start, end) -> {
-            double[] part = new double[Math.min(BLOCK, end - start)];
-            float[] numbers = new float[part.length];
-            for (int from = start; from < end; from += BLOCK) {
-                int count = Math.min(BLOCK, end - from);
-                if (whole == null) {
-                    Arrays.fill(part, 0);
-                } else {
-                    System.arraycopy(whole, from, part, 0, count);
-                }
-                if (byParts) {
-                    counted.addTo(part, 0, 1, from, from + count);
-                }
-                for (int j = 0; j < count; j++) {
-                    numbers[j] = (float) (part[j] - z[from + j]);
-                }
-                if (aside == null) {
-                    memory.put(first + from, numbers, 0, count);
-                } else {
-                    System.arraycopy(numbers, 0, aside, first + from, count);
-                }
+        Block.inParallel(z.length, (block, from, count) -> {
+            System.arraycopy(rest, from, block.wide, 0, count);
+            if (byParts) {
+                counted.addTo(block.wide, 0, -1, from, from + count);
+            }
+            block.round(kernels, count);
+            if (aside == null) {
+                memory.put(first + from, block.narrow, 0, count);
+            } else {
+                System.arraycopy(block.narrow, 0, aside, first + from, count);
             }
         });
     }
@@ -242,7 +219,7 @@ final class MergeVector {
             double[] exact = new double[(int) Math.min(SAVED, dimension - from)];
             in.vector(exact);
             float[] numbers = new float[exact.length];
-            narrow(exact, 0, numbers, 0, exact.length);
+            kernels.narrow(numbers, exact, numbers, 0, exact.length);
             memory().put(from, numbers, 0, numbers.length);
         }
     }

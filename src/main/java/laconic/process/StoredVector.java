@@ -1,5 +1,7 @@
 package laconic.process;
 
+import laconic.math.Kernels;
+
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import laconic.math.Pieces;
@@ -75,10 +77,14 @@ public final class StoredVector implements Point {
         });
     }
 
-    private static void add(double[] z, int from, float[] x, int at, int count) {
-        for (int j = 0; j < count; j++) {
-            x[at + j] = (float) (x[at + j] + z[from + j]);
-        }
+    private void add(double[] z, int first, float[] x, int at, int length) {
+        Kernels kernels = Kernels.of(this.length);
+        Block.each(0, length, (block, from, count) -> {
+            System.arraycopy(z, first + from, block.wide, 0, count);
+            System.arraycopy(x, at + from, block.narrow, 0, count);
+            block.addWide(kernels, count);
+            System.arraycopy(block.narrow, 0, x, at + from, count);
+        });
     }
 
     /** The same for a z of float32. */

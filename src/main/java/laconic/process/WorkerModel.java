@@ -189,8 +189,7 @@ public final class WorkerModel implements Gradients, Looks {
     }
 
     private void readMerged(Answer answer, int first, double[] into) {
-        merged.displacement(answer.x, first, into);
-        if (!Vectors.finite(into)) {
+        if (!merged.displacement(answer.x, first, into)) {
             throw notFinite(answer, j -> j < first || Double.isFinite(into[j - first]));
         }
     }
