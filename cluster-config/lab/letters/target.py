@@ -10,7 +10,7 @@ from itertools import combinations
 from record import Record
 from terms import PROBE_SEED, STEP_SECONDS, TARGET
 
-NEAR = 0.015
+NEAR = 0.035
 
 
 def slope(records: list[Record], side: str) -> float | None:

@@ -1,9 +1,5 @@
 package laconic.process;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-import laconic.math.Kernels;
-import laconic.math.Seen;
-
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -14,12 +10,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import laconic.coding.DecodeException;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 import laconic.compress.Payload;
-import laconic.math.Pieces;
+import laconic.math.Kernels;
 import laconic.math.Ranges;
+import laconic.math.Seen;
 import laconic.node.DeclinedException;
 import laconic.store.TemporaryFolder;
 
@@ -32,8 +30,6 @@ import laconic.store.TemporaryFolder;
  */
 final class MergeVector {
 
-    
-
     /** Of a checkpoint's vectors. */
     private static final int SAVED = 1 << 20;
 
@@ -42,7 +38,7 @@ final class MergeVector {
 
     private final int dimension;
     private final boolean residualInModel;
-private final Kernels kernels;
+    private final Kernels kernels;
 
     /** The first coordinates of the ranges that hold x − c in place of y. */
     private final Set<Integer> settled = new TreeSet<>();
@@ -61,7 +57,7 @@ private final Kernels kernels;
     MergeVector(int dimension, boolean residualInModel) {
         this.dimension = dimension;
         this.residualInModel = residualInModel;
-kernels = Kernels.of(dimension);
+        kernels = Kernels.of(dimension);
     }
 
     private SharedMemory memory() {
@@ -120,7 +116,10 @@ kernels = Kernels.of(dimension);
         if (merges) {
             Block.inParallel(dimension, (block, from, count) -> {
                 if (residualInModel) {
-                    z.each(from, from + count, (array, first, some, at) -> System.arraycopy(array, first, block.wide, at - from, some));
+                    z.each(
+                            from,
+                            from + count,
+                            (array, first, some, at) -> System.arraycopy(array, first, block.wide, at - from, some));
                     block.round(kernels, count);
                 } else {
                     read(x, from, count, block);

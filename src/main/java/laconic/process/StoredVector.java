@@ -1,9 +1,8 @@
 package laconic.process;
 
-import laconic.math.Kernels;
-
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import laconic.math.Kernels;
 import laconic.math.Pieces;
 import laconic.math.Ranges;
 import laconic.math.Vectors;

@@ -19,7 +19,6 @@ import laconic.math.Kernels;
 import laconic.math.Pieces;
 import laconic.math.Ranges;
 import laconic.math.Seen;
-import laconic.math.Vectors;
 import laconic.method.Oracle;
 import laconic.node.DeclinedException;
 import laconic.node.Gradients;

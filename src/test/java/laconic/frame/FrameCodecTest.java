@@ -203,7 +203,9 @@ class FrameCodecTest {
                                 Arrays.stream(Message.Gossip.class.getPermittedSubclasses()))
                         .collect(Collectors.toSet()));
         assertThat(reports().stream().map(Object::getClass).collect(Collectors.toSet()))
-                .containsExactlyInAnyOrder(Report.class.getPermittedSubclasses());
+                .isEqualTo(Arrays.stream(Report.class.getPermittedSubclasses())
+                        .filter(kind -> kind != Report.TimeShares.class) // It stays with the hub.
+                        .collect(Collectors.toSet()));
     }
 
     /** A frame that comes in pieces means the same, wherever they end. */
