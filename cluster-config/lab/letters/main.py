@@ -12,7 +12,7 @@ import figure
 import plan
 import record
 import results
-import target
+import rule
 from record import Order, Record
 from run import RunFailed, run
 from terms import FREE, LINKS, SIDES, TARGET
@@ -35,13 +35,13 @@ def reach(order: Order, arguments: argparse.Namespace) -> None:
     for tried in range(MOST_BUDGETS + 1):
         records = record.read_all(arguments.out)
         runs = [each for each in records if dataclasses.replace(each.order, steps=order.steps) == order]
-        slope = target.slope(records, order.side)
-        if (seconds := target.seconds_to_target(target.retimed(runs), slope)) is not None:
+        slope = rule.slope(records, order.side)
+        if (seconds := rule.seconds_to_target(rule.retimed(runs), slope)) is not None:
             print(f"{order.side} on {order.link} bits, seed {order.seed}: {seconds:.1f} s to {TARGET}", flush=True)
             return
         if runs:
-            last = target.nearest(runs)
-            steps = target.steps_to_target(last, slope or USUAL_SLOPE) * (
+            last = rule.nearest(runs)
+            steps = rule.steps_to_target(last, slope or USUAL_SLOPE) * (
                 1 + BEYOND if last.loss > TARGET else 1 - BEYOND
             )
             multiple = int(order.settings["rounds"]) if order.side == "torchft" else 1

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 import extrapolate
-import target
+import rule
 from record import Record
 from terms import FREE, LINKS, RIVALS, SEEDS, SIDES, TUNING_SEED
 
@@ -45,10 +45,10 @@ def _variants(records: list[Record], side: str, link: str) -> dict[str, list[Rec
 
 
 def measured(records: list[Record], side: str, link: str) -> Iterator[Result]:
-    slope = target.slope(records, side)
+    slope = rule.slope(records, side)
     for variant, runs in _variants(records, side, link).items():
-        of_seed = {seed: target.retimed([run for run in runs if run.order.seed == seed]) for seed in SEEDS}
-        times = {seed: target.seconds_to_target(of_seed[seed], slope) for seed in SEEDS}
+        of_seed = {seed: rule.retimed([run for run in runs if run.order.seed == seed]) for seed in SEEDS}
+        times = {seed: rule.seconds_to_target(of_seed[seed], slope) for seed in SEEDS}
         if by_seed := {seed: seconds for seed, seconds in times.items() if seconds is not None}:
             yield Result(side, variant, by_seed)
 
@@ -59,11 +59,11 @@ def extrapolated(records: list[Record], side: str, link: str) -> Iterator[Result
     if side == "torchft":
         for variant, runs in _variants(records, "blocking", FREE).items():
             variants[variant] = [dataclasses.replace(run, exchange_bytes=2 * run.exchange_bytes) for run in runs]
-    slope = target.slope(records, "blocking" if side == "torchft" else side)
+    slope = rule.slope(records, "blocking" if side == "torchft" else side)
     for variant, runs in variants.items():
         times = ((run, extrapolate.seconds(run, link, records)) for run in runs if run.order.seed == TUNING_SEED)
         on_link = [dataclasses.replace(run, seconds=seconds) for run, seconds in times if seconds is not None]
-        if (seconds := target.seconds_to_target(on_link, slope, NEAR_FOR_TUNING)) is not None:
+        if (seconds := rule.seconds_to_target(on_link, slope, NEAR_FOR_TUNING)) is not None:
             yield Result(side, variant, {TUNING_SEED: seconds})
 
 
