@@ -170,7 +170,10 @@ class Loop:
         self.channel.say(answer)
 
     def next_round(self, wait: bool = True) -> dict[str, Any] | None:
-        """Laconic's question for steps, after the answers to all before it. None when the run is over, or without `wait` if it is not there."""
+        """Answers questions until Laconic asks for steps, and returns that question.
+
+        None when the run is over, or without `wait` if the question is not there yet.
+        """
         while not self._question and not self.over and (wait or self.channel.has_line()):
             question = self.receive()
             if question["do"] != "steps":
