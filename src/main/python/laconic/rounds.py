@@ -38,6 +38,7 @@ class Rounds:
         self._update: str | None = None  # the hash of the first one
         self._unfrozen: dict[str, torch.Tensor] = {}  # as they were reported
         self._waiting: dict[str, Any] = {}
+        self._logged: dict[str, float] = {}
         self._times = Times()
 
     def begin(self, question: dict[str, Any]) -> None:
@@ -156,7 +157,9 @@ class Rounds:
             loop.peers.publish("waiting", {"round": loop.round, **self._waiting})
         loop.channel.say({"progress": True, "steps": self.taken, **self._times.take()})
         self.taken, self._ahead = 0, True
-        loop.reply(loop.logged.take())
+        # Such a round may be too short for the script to log anything, or have no steps at all.
+        self._logged = {**(self._logged if self.delay == AUTO else {}), **loop.logged.take()}
+        loop.reply(self._logged)
 
     def _merge(self, wait: bool = True) -> None:
         """Opens the next round with the answer, unless the run is over."""

@@ -29,17 +29,17 @@ final class AutomaticSettings {
         if (!auto && (method || steps != null || !script)) {
             return root;
         }
-        Place local = auto ? place.inside("local", root.get("local").origin()) : place;
+
         if (!script) {
-            throw local.refuse("steps = auto is for a script's training loop; give a number");
+            throw inLocal(root, place, "steps").refuse("= auto is for a script's training loop; give a number");
         }
         if (method) {
-            throw local.refuse("steps = auto chooses the method, too: leave method out, or give a number");
+            throw inLocal(root, place, "steps")
+                    .refuse("= auto chooses the method, too: leave method out, or give a number");
         }
         Object delay = value(root, "local", "delay");
         if (delay != null && !delay.equals("auto")) {
-            throw place.inside("local", root.get("local").origin())
-                    .refuse("delay = " + delay + " needs a number for local.steps, and a method");
+            throw inLocal(root, place, "delay").refuse("= " + delay + " needs a number for local.steps, and a method");
         }
         Config file = root.toConfig().withoutPath("method");
         if (!(value(root, "workers") instanceof Number workers) || workers.longValue() < 2) {
@@ -55,6 +55,11 @@ final class AutomaticSettings {
         return (value(root, "slices") == null ? parsed("slices = " + workers).withFallback(file) : file)
                 .withFallback(parsed(KEYS))
                 .root();
+    }
+
+    private static Place inLocal(ConfigObject root, Place place, String key) {
+        ConfigObject local = (ConfigObject) root.get("local");
+        return place.inside("local", local.origin()).inside(key, local.get(key).origin());
     }
 
     private static Config parsed(String keys) {

@@ -213,10 +213,13 @@ class OverlapRunTest {
     /** One worker is slower, so the two take different numbers of steps in a round. */
     @Test
     void aScriptWithoutAMethodChoosesItsSettingsOnACluster() throws Exception {
-        Cli ran = submit(EPOCHS.replace("INSIDE", "torch.randn(1 + 1500 * rank, 1500).sort()"), List.of());
+        String inside = "torch.randn(1 + 1500 * rank, 1500).sort(); laconic.log(answer=42.0)";
+
+        Cli ran = submit(EPOCHS.replace("INSIDE", inside), List.of());
 
         assertTookEveryStepAndAgreed();
         assertThat(ran.out()).contains("Laconic has chosen ");
+        assertThat(run.resolve("summary.json")).content().containsPattern("\"answer\" ?: 42");
         Experiment chosen = Experiment.read(run.resolve("experiment.conf"), List.of());
         assertThat(chosen.isAutomatic()).isFalse();
         assertThat(chosen.text()).contains("delay = auto", "residual-in-model = true", "slices = 2");
