@@ -159,7 +159,7 @@ class PrometheusTest {
         return JSON.readTree(response.body());
     }
 
-    /** All expressions, by where they stand, but for those about certificates, which nobody has here, and what excludes data. */
+    /** All expressions, by where they stand, but for those about certificates and training loops, which nobody has here, and what excludes data. */
     private static Map<String, String> expressions() throws Exception {
         Map<String, String> expressions = new TreeMap<>();
         try (Stream<Path> files = Files.list(Path.of("dashboards"))) {
@@ -188,7 +188,10 @@ class PrometheusTest {
                                 .replaceAll("$1 bool $2"));
             }
         }
-        expressions.values().removeIf(it -> it.contains("laconic_certificate_left_seconds"));
+        expressions
+                .values()
+                .removeIf(it ->
+                        it.contains("laconic_certificate_left_seconds") || it.contains("laconic_node_time_share"));
         return expressions;
     }
 
