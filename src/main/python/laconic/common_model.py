@@ -53,6 +53,9 @@ class CommonModel:
         loop = self._loop
         if loop.failed:
             return
+        warning = loop.rounds.unsent and loop.rounds.unsent.warning(loop.sharing.worker)
+        if warning:
+            loop.warn(warning)
         loop.ranges.load()
         loop.buffers.load_mean(buffers)
         if not loop.left and loop.interface == "laconic.sync":  # The script still has to leave its block.

@@ -25,8 +25,8 @@ class Merging:
 
     def __init__(self, trained: Trained, path: str) -> None:
         with open(path, "r+b") as file:
-            self._vector = np.frombuffer(mmap.mmap(file.fileno(), 0), np.float32)
-        self._parameters, self._parts = trained.parameters, trained.parts(self._vector)
+            self.vector = np.frombuffer(mmap.mmap(file.fileno(), 0), np.float32)
+        self._parameters, self._parts = trained.parameters, trained.parts(self.vector)
         self._lost: dict[int, torch.Tensor] = {}
         """What a parameter of 16 bits has rounded away. Without it, that would count as this worker's progress."""
         self._aside = False
@@ -57,7 +57,7 @@ class Merging:
 
     def digest(self) -> str:
         """Of what was reported."""
-        return hashlib.sha1(self._vector.data, usedforsecurity=False).hexdigest()
+        return hashlib.sha1(self.vector.data, usedforsecurity=False).hexdigest()
 
     def merge(self) -> None:
         """Adds the vector to the model. A GPU is not waited for."""
@@ -74,7 +74,7 @@ class Merging:
         model: calls its argument with the position and the numbers of each of its ranges.
         keep_residual: whether this worker's difference to it waits in the vector, for `put_back`.
         """
-        vector = torch.from_numpy(self._vector)
+        vector = torch.from_numpy(self.vector)
         if keep_residual:
             self.report()
         self._aside = keep_residual

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any
 
 from laconic.merging import Merging
 from laconic.times import Times
+from laconic.unsent import Unsent
 
 if TYPE_CHECKING:
     import torch
@@ -32,6 +33,8 @@ class Rounds:
         self.delay = 0
         self.merging: Merging | None = None
         """None where each answer replaces the model."""
+        self.unsent: Unsent | None = None
+        """None unless the model has the residual, and this process began with the run."""
         self._question: dict[str, Any] = {}
         self._ahead = False  # whether the loop has reported a round, and not merged its answer
         self._averaging = self._averaged = False
@@ -45,6 +48,8 @@ class Rounds:
         """Opens this process's first round."""
         if "vector" in question:
             self.merging = Merging(self._loop.trained, question["vector"])
+            if question["residual"] and self._loop.round == self._loop.first_round:
+                self.unsent = Unsent(self._loop.trained.size, self._loop.ranges)
         self._open(question, merges=False)
 
     def in_words(self, steps: str) -> str:
@@ -142,6 +147,8 @@ class Rounds:
         compared = loop.round == loop.first_round and loop.sharing.workers > 1 and loop.ranges.differ()
         if self.merging:
             self.merging.report()
+            if self.unsent:
+                self.unsent.reported(self.merging.vector)
             digest = self.merging.digest() if compared else ""
         else:
             digest = loop.ranges.send(compared)

@@ -42,7 +42,10 @@ final class AutomaticSettings {
             throw inLocal(root, place, "delay").refuse("= " + delay + " needs a number for local.steps, and a method");
         }
         Config file = root.toConfig().withoutPath("method");
-        if (!(value(root, "workers") instanceof Number workers) || workers.longValue() < 2) {
+        long workers = root.containsKey("workers")
+                ? Hocon.as(ExperimentKeys.WORKERS.kind(), root.get("workers")).orElse(1L)
+                : 1;
+        if (workers == 1) { // Or the key is wrong, which reading it says.
             return parsed(ALONE).withFallback(file).root();
         }
         for (String key : List.of("participation", "mode")) {

@@ -110,7 +110,7 @@ public final class Calibration implements Compressor.Contractive {
         return null;
     }
 
-    /** Draws a line through the smallest and the largest messages. No compression is tried only where it may be the choice. */
+    /** Draws a line through the smallest and the largest messages. Dense messages are tried only where they may be the choice. */
     private String fit(Measured smallest, double step) {
         double longer = Math.max(0, largest.exchange - smallest.exchange);
         perBit = longer / (Choice.bits(largest.ratio) - Choice.bits(smallest.ratio));
@@ -125,7 +125,7 @@ public final class Calibration implements Compressor.Contractive {
         return null;
     }
 
-    /** Whether no compression may be the choice, if its exchange is half as long as it seems. */
+    /** Whether dense messages would be chosen if their exchange took half as long. */
     private boolean suitsDense(double step, double dense) {
         return Choice.of(step, fixed, perBit, dense / 2).ratio() == 1;
     }

@@ -30,7 +30,7 @@ public record Choice(int steps, double ratio) {
     private static final double FULL = 0.9;
 
     /** Rounds may be so many times as long if that makes compression needless. */
-    static final int LONGER_IF_DENSE = 2;
+    private static final int LONGER_IF_DENSE = 2;
 
     /** Of an entry, besides log₂(1 / ratio): the rest of its position, its sign and its exponent. */
     private static final double ENTRY_BITS = 4;

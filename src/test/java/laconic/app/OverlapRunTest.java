@@ -172,7 +172,7 @@ class OverlapRunTest {
     void aClusterWithSlicesAndRangesTrainsTheSimulatorsBits() throws Exception {
         String script = EPOCHS.replace("INSIDE", "");
         List<String> keys = keys(3, "3", true, "slices=2", "range=16", "evaluate.every=2");
-        train(script, keys, "simulate");
+        assertThat(train(script, keys, "simulate").err()).doesNotContain("unsent");
         assertTookEveryStepAndAgreed();
         Path simulated = modelOfEarlierRun("simulated");
 
@@ -208,6 +208,16 @@ class OverlapRunTest {
         assertThat(Files.readAllLines(directory.resolve("epochs-1.txt")))
                 .last()
                 .isEqualTo(Files.readAllLines(directory.resolve("epochs-0.txt")).get(3));
+    }
+
+    @Test
+    void aRunThatEndsWithMostOfItsTrainingUnsentSaysSo() throws Exception {
+        String method = "method={ type = double-squeeze, residual-in-model = true, up { type = top-k, k = 1 } }";
+
+        Cli ran = train(QUADRATIC, List.of("local={ steps = 20, delay = 2 }", method), "run");
+
+        assertThat(ran.err()).contains("of its training unsent");
+        assertThat(run.resolve("summary.json")).content().contains("of its training unsent");
     }
 
     /** One worker is slower, so the two take different numbers of steps in a round. */

@@ -30,14 +30,18 @@ import java.util.stream.Stream;
 import laconic.Ports;
 import laconic.cluster.member.ClusterMember;
 import laconic.cluster.member.Members;
+import laconic.experiment.Experiment;
+import laconic.experiment.Trial;
+import laconic.process.PythonScripts;
+import laconic.process.Scripts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A real Prometheus that scrapes a real cluster of a server and two members, while a run with a server and one of peers
- * go on: every expression of every panel and alert has data. Skipped where there is no {@code prometheus} on the PATH
+ * A real Prometheus that scrapes a real cluster of a server and two members, while a run with a server, a training loop and
+ * peers go on: every expression of every panel and alert has data. Skipped where there is no {@code prometheus} on the PATH
  * and no system property of that name.
  */
 class PrometheusTest {
@@ -68,10 +72,18 @@ class PrometheusTest {
             stop { seconds = 60 }
             """;
 
+    /** It trains until the run is stopped. */
+    private static final String LOOP = """
+            import laconic, torch
+            model = torch.nn.Linear(20, 1)
+            for _ in laconic.steps(model, range(100)):
+                model.weight.data += torch.randn(1, 20)
+            """;
+
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final HttpClient client = HttpClient.newHttpClient();
-    private final Members members = new Members(new ClusterProgram(true, false, null));
+    private final Members members = new Members(new ClusterProgram(false, false, null));
     private final List<Thread> submissions = new ArrayList<>();
     private Process prometheus;
 
@@ -95,13 +107,21 @@ class PrometheusTest {
     @Tag("long")
     void everyExpressionOfPanelsAndAlertsHasData() throws Exception {
         Path binary = prometheusBinary();
-        int port = start(binary, List.of(members.server(), members.worker(), members.worker()));
+        PythonScripts.assumePython("torch");
+        Path loop = Files.writeString(directory.resolve("loop.py"), LOOP);
+        Scripts scripts = Scripts.only(String.join(" ", PythonScripts.PYTHON), directory);
+        int port = start(
+                binary,
+                List.of(
+                        members.server(),
+                        members.worker(new ClusterProgram(true, false, scripts)),
+                        members.worker(new ClusterProgram(true, false, scripts))));
         Map<String, String> missing = expressions();
         assertThat(missing).hasSizeGreaterThan(60);
         // On a busy machine a run may be over before all that it reports has been scraped twice.
         long end = System.nanoTime() + PATIENCE.toNanos();
         for (int k = 0; !missing.isEmpty() && System.nanoTime() < end; k++) {
-            CompletableFuture<Void> run = submit(k % 2 == 0 ? WITH_A_SERVER : WITH_PEERS);
+            CompletableFuture<Void> run = submit(k % 3 == 1 ? ofLoop(loop) : k % 3 == 0 ? WITH_A_SERVER : WITH_PEERS);
             look(port, missing, () -> run.isDone() || missing.isEmpty());
             run.getNow(null); // throws what a run failed with
         }
@@ -111,6 +131,15 @@ class PrometheusTest {
                 .hasSizeGreaterThan(10)
                 .allMatch(rule -> rule.get("health").asText().equals("ok"));
         assertThat(firing(rules)).as("alerts that fire in a healthy cluster").isEmpty();
+    }
+
+    /** A cluster takes a script's experiment with the model's layers. */
+    private static String ofLoop(Path script) {
+        String keys =
+                "workers = 2, local.steps = 4, method.type = sgd, stop.seconds = 25, problem { type = process, script = loop.py }";
+        try (Trial trial = Trial.of(Experiment.parse(keys, "the loop", script.getParent(), List.of()))) {
+            return trial.experiment().text().replace(script.toString(), "loop.py");
+        }
     }
 
     private static List<String> firing(JsonNode rules) {
@@ -159,7 +188,7 @@ class PrometheusTest {
         return JSON.readTree(response.body());
     }
 
-    /** All expressions, by where they stand, but for those about certificates and training loops, which nobody has here, and what excludes data. */
+    /** All expressions, by where they stand, but for those about certificates, which nobody has here, and what excludes data. */
     private static Map<String, String> expressions() throws Exception {
         Map<String, String> expressions = new TreeMap<>();
         try (Stream<Path> files = Files.list(Path.of("dashboards"))) {
@@ -188,10 +217,7 @@ class PrometheusTest {
                                 .replaceAll("$1 bool $2"));
             }
         }
-        expressions
-                .values()
-                .removeIf(it ->
-                        it.contains("laconic_certificate_left_seconds") || it.contains("laconic_node_time_share"));
+        expressions.values().removeIf(it -> it.contains("laconic_certificate_left_seconds"));
         return expressions;
     }
 
