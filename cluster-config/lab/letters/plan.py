@@ -42,8 +42,8 @@ blocking 0.04 2000 rounds=2
 overlapped 0.2 1800 rounds=12 delay=133 momentum=0.3
 power-sgd 2 520 rank=4
 laconic 0.04 1600
-laconic 0.2 800
-laconic 2 570
+laconic 0.2 740
+laconic 2 520
 """
 
 

@@ -109,11 +109,11 @@ class Channel:
         self.hung_up = True
         return None
 
-    def has_line(self) -> bool:
-        """Whether `receive` would not wait. Laconic says one line at a time, so none is left in the buffer."""
+    def has_line(self, within: float = 0) -> bool:
+        """Whether `receive` would not wait, at the latest after so many seconds. Laconic says one line at a time, so none is left in the buffer."""
         readable = select.poll()
         readable.register(self._connection, select.POLLIN)
-        return bool(readable.poll(0))
+        return bool(readable.poll(1000 * within))
 
     def say(self, reply: dict[str, Any], data: bytes = b"") -> None:
         self._answering = "progress" in reply

@@ -8,6 +8,7 @@ from __future__ import annotations
 from contextlib import AbstractContextManager, nullcontext
 from typing import TYPE_CHECKING, Any
 
+from laconic.grace import Grace
 from laconic.merging import Merging
 from laconic.times import Times
 from laconic.unsent import Unsent
@@ -21,7 +22,7 @@ AUTO = -1
 """The delay of a loop that merges an answer when it is there."""
 
 AHEAD_ROUNDS, AHEAD_STEPS = 4, 32
-"""Such a loop waits only when it is ahead by the steps of so many rounds, and so many more."""
+"""Such a loop waits only when it is ahead by the steps of so many rounds, and so many more, unless Laconic says otherwise."""
 
 
 class Rounds:
@@ -42,7 +43,7 @@ class Rounds:
         self._unfrozen: dict[str, torch.Tensor] = {}  # as they were reported
         self._waiting: dict[str, Any] = {}
         self._logged: dict[str, float] = {}
-        self._times = Times()
+        self._times, self._grace = Times(), Grace()
 
     def begin(self, question: dict[str, Any]) -> None:
         """Opens this process's first round."""
@@ -59,10 +60,11 @@ class Rounds:
         return f"after every {self.steps} {steps}" + (f"; the answer is merged {self.delay} later" if self.delay else "")
 
     def start_clock(self) -> None:
-        self._times = Times()
+        self._times, self._grace = Times(), Grace()
 
     def count_step(self) -> None:
         self.before_step()
+        self._grace.end_step()
         self.taken += 1
 
     def before_step(self) -> None:
@@ -79,11 +81,15 @@ class Rounds:
     def exchange(self) -> None:
         """Merges the last answer if its time has come, and reports the open round if it has its steps."""
         with self._times.waiting():
-            self._merge(wait=self.delay != AUTO or self.taken >= AHEAD_ROUNDS * self.steps + AHEAD_STEPS)
+            if self.delay == AUTO and self._ahead and self.taken == self.steps:
+                self._grace.wait(self._loop.channel.has_line)
+            ahead_max = self._question.get("ahead", AHEAD_ROUNDS * self.steps + AHEAD_STEPS)
+            self._merge(wait=self.delay != AUTO or self.taken >= ahead_max)
             if not self._ahead and self.taken >= self.steps:
                 self._report()
                 if not self.delay:
                     self._merge()
+        self._grace.begin_step()
 
     def exchange_now(self) -> None:
         """Reports the steps so far, and waits for the answer."""

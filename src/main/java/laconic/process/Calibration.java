@@ -16,7 +16,8 @@ import laconic.node.Report;
  * the others follow it. A message says its own format, so they need not change in the same round.
  *
  * <p>It sends more and more until the exchanges get clearly longer. Then it measures the smallest messages again, now that the code is
- * compiled. The rounds train all the while: what is not sent stays in the workers' models.
+ * compiled. The rounds train all the while: what is not sent stays in the workers' models. The loops are at most one step ahead in
+ * them. So they report together, and a message that is too large costs time, but no loss.
  */
 public final class Calibration implements Compressor.Contractive {
 
@@ -101,7 +102,7 @@ public final class Calibration implements Compressor.Contractive {
     private String grow(Measured at, double step) {
         quickest = Math.min(quickest, at.exchange);
         largest = at;
-        if (at.ratio == Choice.RATIO_MAX || at.exchange - quickest > Math.max(2 * step, quickest)) {
+        if (at.ratio == Choice.RATIO_MAX || at.exchange - quickest > Math.max(step, quickest / 2)) {
             phase = Phase.SMALLEST;
             choice = Choice.FIRST;
         } else {

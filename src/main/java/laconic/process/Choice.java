@@ -2,7 +2,9 @@ package laconic.process;
 
 import java.math.BigDecimal;
 import java.math.MathContext;
+import java.util.Comparator;
 import java.util.Locale;
+import java.util.stream.DoubleStream;
 import laconic.compress.Compressor;
 import laconic.compress.ExponentialRounding;
 import laconic.compress.Identity;
@@ -10,7 +12,7 @@ import laconic.compress.Size;
 import laconic.compress.TopK;
 
 /**
- * The settings that a run chooses itself: the shortest rounds and the mildest compression that keep a training loop busy.
+ * The settings that a run chooses itself: rounds and compression with which a step's progress reaches the other workers soonest.
  *
  * @param steps of a round
  * @param ratio the share of the entries that a message has; 1 for no compression
@@ -23,11 +25,14 @@ public record Choice(int steps, double ratio) {
     /** Above it the positions hardly save anything. */
     static final double RATIO_MAX = 0.5;
 
-    /** Below it an entry waits too long for its turn, and longer rounds are better. */
-    private static final double RATIO_MIN = 0.01;
+    /**
+     * An entry waits for its turn in 1 / ratio rounds, and for the answer in one more. This one harms the training as much as so many of
+     * the others. The race's settings by hand allow 11 to 20.
+     */
+    private static final double DELAY_WEIGHT = 16;
 
-    /** The share of a round that its exchange may take. */
-    private static final double FULL = 0.9;
+    /** By so many steps a round is longer than planned, on average. That weighs most on the shortest rounds. */
+    private static final double OVERRUN_STEPS = 0.25;
 
     /** Rounds may be so many times as long if that makes compression needless. */
     private static final int LONGER_IF_DENSE = 2;
@@ -44,25 +49,23 @@ public record Choice(int steps, double ratio) {
      * @param dense of an exchange without compression
      */
     public static Choice of(double step, double fixed, double perBit, double dense) {
-        // The link is to work for half of a round at least.
-        int steps = Math.max(steps(2 * FULL * fixed, step), steps(fixed + perBit * bits(RATIO_MIN), step));
-        if (steps(dense, step) <= LONGER_IF_DENSE * steps) {
-            return new Choice(steps(dense, step), 1);
-        }
-        double ratio = RATIO_MAX;
-        while (ratio > RATIO_MIN && fixed + perBit * bits(ratio) > FULL * steps * step) {
-            ratio *= 0.98;
-        }
-        return new Choice(
-                steps,
-                BigDecimal.valueOf(Math.max(ratio, RATIO_MIN))
-                        .round(new MathContext(2))
-                        .doubleValue());
+        Choice best = DoubleStream.iterate(RATIO_MAX, ratio -> ratio >= FIRST.ratio, ratio -> 0.98 * ratio)
+                .map(ratio ->
+                        BigDecimal.valueOf(ratio).round(new MathContext(2)).doubleValue())
+                .mapToObj(ratio -> new Choice(steps(fixed + perBit * bits(ratio), step), ratio))
+                .min(Comparator.comparingDouble(Choice::lateness))
+                .orElseThrow();
+        return steps(dense, step) <= LONGER_IF_DENSE * best.steps ? new Choice(steps(dense, step), 1) : best;
+    }
+
+    /** How many steps an entry waits, weighted by their harm. */
+    private double lateness() {
+        return (steps + OVERRUN_STEPS) * (DELAY_WEIGHT + 1 / ratio);
     }
 
     /** The least steps of a round whose exchange takes so long. */
     private static int steps(double exchange, double step) {
-        return (int) Math.max(1, Math.min(1_000_000, Math.ceil(exchange / (FULL * step) - 1e-9)));
+        return (int) Math.max(1, Math.min(1_000_000, Math.ceil(exchange / step - 1e-9)));
     }
 
     /** About how many bits a message has for each parameter. */

@@ -293,6 +293,9 @@ public final class WorkerModel implements Gradients, Looks {
             further.putAll(merged.prepare(x, z));
             further.put("delay", rounds.delay());
         }
+        if (rounds.isAutomatic() && !processes.calibration().hasChosen()) {
+            further.put("ahead", 1);
+        }
         int count = rounds.isAutomatic() ? processes.calibration().choice().steps() : rounds.steps();
         return new Question.Steps(worker, round, count, further);
     }

@@ -10,25 +10,29 @@ class CalibrationTest {
     /** Top-k with a ratio r has r (4 + log₂(1 / r)) bits a parameter: 0.106 at 1 %, 0.272 at 3 %, 2.5 at 50 %. */
     @ParameterizedTest
     @CsvSource({
-        // Two steps leave 0.9 × 0.2 − 0.08 = 0.1 s for the link, which carries 0.27 bits in that time.
-        "0.1, 0.08, 0.367, 2, 0.03",
-        // Top-1 % takes 0.08 + 1.06 s, which is 90 % of 12.7 steps.
-        "0.1, 0.08, 10, 13, 0.01",
-        // Laconic's own work takes 4 s, and the link gets at least as long.
-        "0.25, 4, 0.5, 32, 0.5",
-        // 32 bits take 0.08 + 0.16 s, which is 90 % of 2.7 steps.
-        "0.1, 0.08, 0.005, 3, 1",
+        // One step leaves 0.02 s for the link, or Top-0.46 %; two carry 3.7 %, three 7.8 %. An entry waits 1.25 (16 +
+        // 217) = 291,
+        // 2.25 (16 + 27) = 97 and 3.25 (16 + 12.8) = 94 steps; with four 4.25 (16 + 8.3) = 103.
+        "0.1, 0.08, 0.367, 3, 0.078",
+        // Top-1.5 % takes 0.08 + 1.51 s: 16.25 (16 + 66.7) = 1343 steps. Top-1.3 % in 15 steps has 1417, Top-1.7 % in
+        // 18 has 1365.
+        "0.1, 0.08, 10, 16, 0.015",
+        // Laconic's own work takes 16 steps, and the link four more: 20.25 (16 + 2.8) = 380. With three it is 19.25 (16
+        // + 4) = 385.
+        "0.25, 4, 0.5, 20, 0.36",
+        // 32 bits take 0.08 + 0.096 s, which is twice as many steps as Top-50 %.
+        "0.1, 0.08, 0.003, 2, 1",
         "0.1, 0.001, 0, 1, 1"
     })
-    void aChoiceFillsTheShortestRound(double step, double fixed, double perBit, int steps, double ratio) {
+    void aChoiceMakesEntriesWaitLeast(double step, double fixed, double perBit, int steps, double ratio) {
         assertThat(Choice.of(step, fixed, perBit, fixed + 32 * perBit)).isEqualTo(new Choice(steps, ratio));
     }
 
     @ParameterizedTest
     @CsvSource({
-        "0.367, Top-3 % after every 2 steps, 0.5",
-        "10, Top-1 % after every 13 steps, 0.04",
-        "0.005, no compression after every 3 steps, 1"
+        "0.367, Top-7.8 % after every 3 steps, 0.16",
+        "10, Top-1.5 % after every 16 steps, 0.01",
+        "0.003, no compression after every 2 steps, 1"
     })
     void theFirstRoundsFindItInSpiteOfASlowStart(double perBit, String chosen, double largestTried) {
         Calibration leader = new Calibration();
