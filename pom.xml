@@ -476,6 +476,9 @@
               junit.jupiter.execution.parallel.config.fixed.parallelism = 2
             </configurationParameters>
           </properties>
+          <environmentVariables>
+            <XDG_STATE_HOME>${project.build.directory}/state</XDG_STATE_HOME>
+          </environmentVariables>
           <trimStackTrace>false</trimStackTrace>
         </configuration>
       </plugin>

@@ -1,7 +1,24 @@
 #!/usr/bin/env bash
+# Trains train.py, which is in this folder, on three nodes: sbatch train.sbatch
 #SBATCH --job-name=train
 #SBATCH --nodes=3
 #SBATCH --ntasks-per-node=1
-# Trains train.py, which is in this folder, on three nodes: sbatch train.sbatch
-# This script runs on the first of them, which is the server, too. Jobs that share a node have ports of their own.
-srun laconic join --server "$SLURMD_NODENAME:$((10000 + SLURM_JOB_ID % 10000))" --members "$SLURM_JOB_NUM_NODES" --plaintext train.py
+#SBATCH --cpus-per-task=8
+#SBATCH --mem=32G
+#SBATCH --gpus-per-node=1
+#SBATCH --time=24:00:00
+# A node that fails does not end the job, and a job that Slurm starts again continues the run.
+#SBATCH --no-kill
+#SBATCH --requeue
+#SBATCH --open-mode=append
+# Two minutes before the time limit this script gets a signal, and puts the job back into the queue.
+#SBATCH --signal=B:USR1@120
+trap 'scontrol requeue "$SLURM_JOB_ID"' USR1
+
+# The next job may get other nodes. So this folder, and the workers' state in it, must be on a file system that all nodes share.
+export LACONIC_STATE=$PWD/laconic-state
+
+# This script runs on the first node, which is the server, too. Jobs that share a node have ports of their own.
+srun --cpus-per-task="$SLURM_CPUS_PER_TASK" --no-kill --kill-on-bad-exit=0 --wait=0 \
+    laconic join --server "$SLURMD_NODENAME:$((10000 + SLURM_JOB_ID % 10000))" --members "$SLURM_JOB_NUM_NODES" --plaintext train.py &
+wait $!

@@ -9,6 +9,16 @@ spec:
   publishNotReadyAddresses: true
   selector: {app: train}
 ---
+# For the run directory and the workers' state. All pods mount it, so its storage class must offer ReadWriteMany.
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: train
+spec:
+  accessModes: [ReadWriteMany]
+  resources:
+    requests: {storage: 100Gi}
+---
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -17,13 +27,22 @@ spec:
   completionMode: Indexed
   completions: 3
   parallelism: 3
-  backoffLimit: 0
+  # A pod that fails is replaced, and the others go on. A drained node costs no retry. An error of the script, or bad input, ends the job.
+  backoffLimit: 30
+  podReplacementPolicy: Failed
+  podFailurePolicy:
+    rules:
+      - action: Ignore
+        onPodConditions: [{type: DisruptionTarget}]
+      - action: FailJob
+        onExitCodes: {containerName: train, operator: In, values: [1, 2]}
   template:
     metadata:
       labels: {app: train}
     spec:
       subdomain: train
       restartPolicy: Never
+      terminationGracePeriodSeconds: 120
       automountServiceAccountToken: false
       securityContext:
         runAsNonRoot: true
@@ -34,15 +53,34 @@ spec:
       containers:
         - name: train
           image: train
-          command: [laconic, join, --server, "train-0.train:2551", --members, "3", --plaintext, --out, /run/train/run, train.py]
+          # The first pod finds its full name in its own /etc/hosts, and need not wait for DNS to learn its new address.
+          command: [laconic, join, --server, "train-0.train.$(NAMESPACE).svc.cluster.local:2551", --members, "3", --plaintext,
+                    --out, /run/train/run, train.py]
+          env:
+            - {name: NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
+            - {name: LACONIC_STATE, value: /run/train/state}
+            - {name: LACONIC_METRICS_HOST, value: 0.0.0.0}
+            - {name: LACONIC_METRICS_PORT, value: "9551"}
+            # For the caches of PyTorch and Hugging Face. PyTorch asks for a user's name, which this user has not.
+            - {name: HOME, value: /home/train}
+            - {name: USER, value: train}
+          ports:
+            - {name: metrics, containerPort: 9551}
+          resources:
+            requests: {cpu: "8", memory: 32Gi}
+            limits: {memory: 32Gi, nvidia.com/gpu: 1}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: run, mountPath: /run/train}
+            - {name: home, mountPath: /home/train}
+            - {name: shm, mountPath: /dev/shm}
             - {name: tmp, mountPath: /tmp}
       volumes:
-        # A persistent volume instead keeps the run directory.
-        - {name: run, emptyDir: {}}
+        - {name: run, persistentVolumeClaim: {claimName: train}}
+        - {name: home, emptyDir: {}}
+        # A container has 64 MB there, too little for a model or a data loader. This counts as the pod's memory.
+        - {name: shm, emptyDir: {medium: Memory, sizeLimit: 8Gi}}
         - {name: tmp, emptyDir: {}}

@@ -42,7 +42,8 @@ class Trainer:
         letters = torch.frombuffer(bytearray(text.read_bytes()), dtype=torch.uint8)
         alphabet, tokens = letters.unique(return_inverse=True)
         self._train, self._test = tokens.tensor_split([len(tokens) * 9 // 10])
-        self._batches = torch.Generator().manual_seed(100 * seed + rank)
+        self._batch_seed = 100 * seed + rank
+        self._batches = torch.Generator().manual_seed(self._batch_seed)
         torch.manual_seed(seed)
         self.budget = budget
         self.model = Gpt(len(alphabet))
@@ -52,6 +53,10 @@ class Trainer:
 
     def _rate(self, step: int) -> float:
         return min((step + 1) / WARM_UP, (1 + math.cos(math.pi * min(1, step / self.budget))) / 2)
+
+    def seek(self, step: int) -> None:
+        """Makes the next batch depend only on the step and the host, so that a new process repeats none."""
+        self._batches.manual_seed(self._batch_seed + 1000 * step)
 
     def loss(self) -> torch.Tensor:
         """The forward pass of the next batch."""

@@ -28,11 +28,24 @@ def _call(command: str) -> str:
     return subprocess.run(command.split(), check=True, stdout=subprocess.PIPE, text=True, timeout=60).stdout
 
 
-def _remove(name: str) -> None:
-    """Ends the processes that the run has started in this namespace, too."""
-    for pid in _call(f"ip netns pids {name}").split():
+def processes(name: str) -> list[int]:
+    """All that the run has started in a namespace."""
+    return [int(pid) for pid in _call(f"ip netns pids {name}").split()]
+
+
+def kill(name: str) -> None:
+    for pid in processes(name):
         with contextlib.suppress(ProcessLookupError):
-            os.kill(int(pid), signal.SIGKILL)
+            os.kill(pid, signal.SIGKILL)
+
+
+def plug(rank: int, connected: bool) -> None:
+    """Takes a host off the switch, or puts it back. It notices nothing but the silence."""
+    _call(f"ip -n {SWITCH} link set port-{rank} {'master bridge' if connected else 'nomaster'}")
+
+
+def _remove(name: str) -> None:
+    kill(name)
     _call(f"ip netns del {name}")
 
 

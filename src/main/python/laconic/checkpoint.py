@@ -140,8 +140,11 @@ class Files:
         """The file is there whole or not at all. If it cannot be written, the training goes on."""
         aside = f"{self._path}.new"
         try:
-            os.makedirs(os.path.dirname(path), exist_ok=True)
-            torch.save(saved, aside)
+            os.makedirs(os.path.dirname(path), 0o700, exist_ok=True)
+            with open(aside, "wb") as file:
+                torch.save(saved, file)
+                file.flush()
+                os.fsync(file.fileno())
             os.replace(aside, path)
         except Exception as error:  # noqa: BLE001 (a full disk, or any error of an object that cannot be pickled)
             self._warn(f"What the training loop needs after a crash cannot be saved: {error}.")

@@ -126,7 +126,7 @@ class Loop:
         if question:
             with self.refusing():
                 self.rounds.begin(question)
-                self.recovery.join(question.get("returning", False))
+                self.recovery.join(question.get("returning", False), question.get("folder"))
             self.rounds.start_clock()
 
     def count_step(self) -> None:

@@ -158,9 +158,10 @@ class Recovery:
         if self._is_in_place():
             self._files.save_periodically(self._saved)
 
-    def save_beside_checkpoint(self) -> None:
+    def save_beside_checkpoint(self, with_model: bool = True) -> None:
+        """with_model: false if the checkpoint has only the common model."""
         if self._is_in_place():
-            own = {"round": self._loop.round, "model": self._loop.rounds.saved()}
+            own = {"round": self._loop.round, "model": self._loop.rounds.saved() if with_model else None}
             self._files.save_beside_checkpoint({**self._saved(), **own})
             self._save_again = own if self.position.unfinished == "epoch" else None
 
@@ -183,10 +184,12 @@ class Recovery:
             return peers.offer({"digests": digests, "values": self.buffers.values(differing)}, asked["asker"])
         if "end" in asked:
             return transfer.encode({"end": self._loop.round if self._loop.left else None})
-        if self._loop.left or not self._is_in_place():
+        on_its_way = self.target and self._restored["round"] == self._loop.round  # as when all workers begin again
+        if self._loop.left or not (self._is_in_place() or on_its_way):
             return transfer.encode({"left": True}) if self._loop.left else b""
-        saved: Saved = {**self._saved(), "drawn": None}
-        of_optimizers = [name for name, each in self.objects.items() if isinstance(each, Optimizer)]
+        saved: Saved = {**(self._restored if on_its_way else self._saved()), "drawn": None, "model": None}
+        saved["states"] = dict(saved["states"])
+        of_optimizers = [name for name, each in self.objects.items() if isinstance(each, Optimizer) and name in saved["states"]]
         if not asked["moments"]:
             saved["without_moments"] = of_optimizers
             saved["states"].update({name: {**saved["states"][name], "state": {}} for name in of_optimizers})
@@ -197,13 +200,15 @@ class Recovery:
         self._sampled = sampled
         self._missed |= self._joined and not sampled and round > self._loop.round
 
-    def join(self, returning: bool) -> None:
+    def join(self, returning: bool, folder: str | None) -> None:
         """Continues where the run is, in the first round of this process.
 
-        returning: whether this process replaces one that has died during the run.
+        returning: whether this process replaces one that has died during the run. folder: of the run's states on a cluster.
         """
         loop = self._loop
         worker, round = loop.sharing.worker, loop.round
+        if folder:
+            self._files = Files(os.path.join(folder, f"worker-{worker}.state"), loop.warn)
         generators.seed_all(loop.sharing.seed, worker, round)
         own = self._files.newest(round) if round > loop.first_round else None
         exact = round == loop.first_round or bool(own and own["round"] == round) or self._sampled and not returning

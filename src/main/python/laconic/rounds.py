@@ -187,6 +187,8 @@ class Rounds:
                 since = {name: loop.buffers[name].detach() - value for name, value in self._unfrozen.items()}
                 loop.buffers.load_mean(loop.peers.mean(), only_trained=True)
                 loop.buffers.load({name: loop.buffers[name].detach() + change for name, change in since.items()})
+            if question.get("keep"):
+                loop.recovery.save_beside_checkpoint(with_model=False)
 
     def _open(self, question: dict[str, Any], merges: bool) -> None:
         self._question, self._ahead = question, False

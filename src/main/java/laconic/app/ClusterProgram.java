@@ -10,11 +10,13 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import laconic.cluster.host.Mishaps;
 import laconic.cluster.host.Program;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import laconic.experiment.Trial;
+import laconic.experiment.WorkerStorage;
 import laconic.method.GossipMethod;
 import laconic.metrics.RunOutline;
 import laconic.node.Report;
@@ -48,6 +50,7 @@ final class ClusterProgram implements Program.Assembler {
     private volatile WeakReference<Trial> hosted = new WeakReference<>(null);
     private Optional<Report.ModelFile> interrupted;
     private volatile boolean besideServer;
+    private volatile String firstMember = "";
 
     /**
      * @param hosts whether it hosts workers or peers
@@ -63,6 +66,16 @@ final class ClusterProgram implements Program.Assembler {
     /** The server is in this JVM, too, and shares its memory. */
     void besideServer() {
         besideServer = true;
+    }
+
+    /** For a server whose JVM has a member with workers, too: worker 0 is to be there. */
+    void beside(String member) {
+        firstMember = member;
+    }
+
+    @Override
+    public String firstMember() {
+        return firstMember;
     }
 
     /** What is wrong is told without a line: that would be one of the completed text, which its author does not know. */
@@ -149,7 +162,12 @@ final class ClusterProgram implements Program.Assembler {
 
     @Override
     public Program assemble(String text, List<Integer> nodes) {
-        Trial stateless = trialFor(text, nodes);
+        return assemble(text, nodes, () -> null);
+    }
+
+    @Override
+    public Program assemble(String text, List<Integer> nodes, Supplier<Path> folder) {
+        Trial stateless = trialFor(text, nodes).storing(WorkerStorage.in(folder));
         try {
             stateless.planMemory(nodes.isEmpty() || besideServer, nodes.size());
         } catch (BadInputException e) {
@@ -177,6 +195,6 @@ final class ClusterProgram implements Program.Assembler {
                 RunOutline.of(trial),
                 new Mishaps(trial.experiment().faults(), trial.experiment().seed()),
                 trial.durability().mode(),
-                trial.slices() == null && (!(trial.method() instanceof GossipMethod gossip) || gossip.survives()));
+                !(trial.method() instanceof GossipMethod gossip) || gossip.survives());
     }
 }

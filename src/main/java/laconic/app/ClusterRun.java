@@ -50,6 +50,8 @@ record ClusterRun(long session, String cluster) {
     /** The run has ended, or cannot go on: there is nothing to resume. */
     static void forget(RunFolder folder) throws IOException {
         Files.deleteIfExists(folder.checkpoint().resolve(NAME));
-        Files.deleteIfExists(folder.checkpoint());
+        if (!JoinState.isIn(folder)) {
+            Files.deleteIfExists(folder.checkpoint());
+        }
     }
 }

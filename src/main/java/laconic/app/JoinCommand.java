@@ -1,27 +1,24 @@
 package laconic.app;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigValueFactory;
 import java.net.BindException;
 import java.net.DatagramSocket;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import laconic.cluster.client.ClientSystem;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import laconic.cluster.client.ClusterSubmission;
 import laconic.cluster.member.ClusterMember;
 import laconic.cluster.member.MemberConfig;
 import laconic.cluster.protocol.ClusterException;
-import laconic.cluster.wire.AkkaSettings;
+import laconic.cluster.protocol.Control;
 import laconic.experiment.BadInputException;
-import laconic.metrics.NodeMetrics;
+import laconic.experiment.Experiment;
 import laconic.process.Scripts;
 import laconic.report.Version;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -29,17 +26,20 @@ import picocli.CommandLine.Parameters;
 
 /**
  * {@code laconic join}: a cluster for one run, by the same line on each machine. Each process hosts workers. The one that gets the
- * server's address is the server, too, and submits the run; when that has ended it has all others leave.
+ * server's address is the server, too, and submits the run, or continues an unfinished one. When that has ended it has all others
+ * leave, with the run's exit code.
  */
 @Command(
         name = "join",
         description = "Trains on several machines. The same command on each machine starts the cluster and the run, "
-                + "and ends both.",
+                + "and ends both. After a failure the same command continues the run.",
         mixinStandardHelpOptions = true)
 final class JoinCommand extends Subcommand {
 
-    /** For machines that start later, and for a server that is gone. */
-    private static final Duration PATIENCE = Duration.ofMinutes(10);
+    /** A run that fails at once waits so long for the other machines, to tell them. */
+    private static final Duration LATECOMERS = Duration.ofSeconds(20);
+
+    private static final long POLL_MILLIS = 200;
 
     @Mixin
     private ExperimentOptions experiment;
@@ -75,156 +75,189 @@ final class JoinCommand extends Subcommand {
     @Option(
             names = "--out",
             paramLabel = "DIR",
-            description = "On the server: the run directory, new or empty; by default runs/NAME-TIMESTAMP.")
+            description =
+                    "On the server: the run directory: new, empty, or of this command's unfinished run; by default runs/NAME-TIMESTAMP.")
     private Path out;
 
     @Option(names = "--strict", description = ShowOptions.STRICT)
     private boolean strict;
 
+    @Option(
+            names = "--new",
+            description = "On the server: begins a new run even if this command has an unfinished one.")
+    private boolean anew;
+
+    private final long started = System.nanoTime();
+    private Consumer<String> notices;
+    private JoinMembers settings;
+
     /** Of this process's workers. */
     private ClusterProgram workers;
-
-    private volatile boolean isServer;
 
     @Override
     public Integer call() throws Exception {
         if (members < 1) {
             throw new BadInputException("--members " + members + " is not allowed; it must be at least 1");
         }
-        experiment.readForCluster(); // Each machine finds its own mistakes.
-        Scripts scripts = !isFile()
-                ? null
-                : Scripts.only(
-                        String.join(" ", Scripts.beside(Path.of("")).python()),
-                        Path.of(experiment.file()).getParent());
-        workers = new ClusterProgram(true, false, scripts);
-        InetSocketAddress door = door();
-        String address = door.getAddress().getHostAddress();
-        String seed = address + ":" + door.getPort();
-        if (tls == null && !plaintext && !door.getAddress().isLoopbackAddress()) {
-            throw new BadInputException(
-                    "--server " + server + " is reached over a network: --tls DIR has all machines show"
-                            + " certificates, --plaintext trusts whoever reaches them");
-        }
+        Experiment checked = experiment(); // Each machine finds its own mistakes.
+        notices = Progress.notices(false, err());
+        settings = new JoinMembers(server, tls, plaintext, notices);
+        workers = new ClusterProgram(true, false, scripts(checked));
         // On one machine several processes may have the server's address, and one of them gets this port of another
         // protocol.
         try (DatagramSocket elected = new DatagramSocket(null)) {
             try {
-                elected.bind(door);
+                elected.bind(settings.door());
             } catch (BindException e) {
-                return stay(member(MemberConfig.Role.WORKER, ClientSystem.localHost(door), 0, seed, scripts));
+                return stay(ClusterMember.start(settings.worker(), Version.text(), workers));
             }
-            workers.besideServer();
-            ClusterMember hub = member(MemberConfig.Role.SERVER, address, door.getPort(), seed, null);
-            try {
-                ClusterMember own = member(MemberConfig.Role.WORKER, address, 0, seed, scripts);
-                CommandLine line = Main.commandLine();
-                line.getSubcommands()
-                        .get("submit")
-                        .<SubmitCommand>getCommand()
-                        .beside(address + ":" + own.port(), workers::newestModel);
-                isServer = true;
-                return Main.execute(line, out(), err(), submission(seed));
-            } finally {
-                isServer = false;
-                hub.dismissAll();
-                hub.await();
+            try (JoinState state = JoinState.open(checked, members, out, anew)) {
+                return serve(checked, state);
             }
         }
     }
 
-    /** A machine that starts later may have no name yet, as pods. */
-    private InetSocketAddress door() throws ClusterException, InterruptedException {
-        long began = System.nanoTime();
-        InetSocketAddress door = ClientSystem.contact("--server", server);
-        while (door.isUnresolved()) {
-            if (System.nanoTime() - began > PATIENCE.toNanos()) {
-                throw new BadInputException("--server " + server + ": there is no host " + door.getHostString());
-            }
-            Thread.sleep(1000);
-            door = ClientSystem.contact("--server", server);
+    private Experiment experiment() {
+        List<String> overrides = new ArrayList<>();
+        if (experiment.named() && ExperimentOptions.isScript(experiment.file())) {
+            overrides.add("workers=" + members);
         }
-        return door;
+        if (!arguments.isEmpty()) {
+            overrides.add(ExperimentOptions.scriptArguments(arguments));
+        }
+        overrides.addAll(experiment.overrides());
+        return ExperimentOptions.of(experiment.file(), overrides).readForCluster();
     }
 
-    private ClusterMember member(MemberConfig.Role role, String host, int port, String seed, Scripts scripts)
-            throws ClusterException, InterruptedException {
-        Config transport =
-                tls != null ? AkkaSettings.tls(tls) : plaintext ? AkkaSettings.plaintext() : ConfigFactory.empty();
-        MemberConfig config = new MemberConfig(
-                role,
-                host,
-                port,
-                List.of(seed),
-                PATIENCE,
-                PATIENCE,
-                new MemberConfig.Metrics("127.0.0.1", 0, NodeMetrics.Limits.DEFAULT),
-                new MemberConfig.Recovery(null, Duration.ZERO),
-                scripts,
-                transport.withValue(AkkaSettings.SHARE_PAGE, ConfigValueFactory.fromAnyRef(false)));
-        ClusterMember member = ClusterMember.start(
-                config,
-                Version.text(),
-                role == MemberConfig.Role.SERVER ? new ClusterProgram(false, false, null) : workers);
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> leave(member), "laconic-leave"));
-        return member;
+    /** Those in the experiment's folder, or in the script's own if it lies elsewhere. Null for a built-in experiment. */
+    private Scripts scripts(Experiment checked) {
+        if (settings.worker().scripts() != null || !experiment.named() || !Files.exists(Path.of(experiment.file()))) {
+            return settings.worker().scripts();
+        }
+        Path folder = Path.of(experiment.file()).getParent();
+        Path script = checked.script();
+        return Scripts.only(
+                String.join(" ", Scripts.beside(folder).python()),
+                script == null || script.startsWith(folder) ? folder : script.getParent());
+    }
+
+    /** Is the server, and has workers, too. */
+    private int serve(Experiment checked, JoinState state) throws Exception {
+        workers.besideServer();
+        // The script starts while the cluster forms.
+        CompletableFuture<Experiment> complete = CompletableFuture.supplyAsync(
+                () -> completed(checked, state), task -> new Thread(task, "laconic-script").start());
+        ClusterProgram hubs = new ClusterProgram(false, settings.keepsState(), null);
+        ClusterMember hub = ClusterMember.start(settings.server(state.server()), Version.text(), hubs);
+        Thread interruption = new Thread(() -> interrupted(hub), "laconic-leave");
+        Runtime.getRuntime().addShutdownHook(interruption);
+        ClusterMember own = null;
+        int code = Exit.UNFINISHED;
+        try {
+            MemberConfig beside = settings.workerBesideServer();
+            own = ClusterMember.start(beside, Version.text(), workers);
+            hubs.beside(beside.host() + ":" + own.port());
+            code = train(complete.join(), state);
+        } catch (Exception e) {
+            code = Main.failed(
+                    e instanceof CompletionException && e.getCause() instanceof Exception cause ? cause : e, err());
+            awaitLatecomers(hub);
+        } finally {
+            hub.dismissAll(new Control.Dismiss(
+                    code,
+                    code == Exit.DONE
+                            ? ""
+                            : "the run has ended with exit code " + code + "; the server's machine says why"));
+            if (own != null) {
+                own.leave();
+                own.await();
+            }
+            hub.await();
+            Training.removed(interruption);
+        }
+        return code;
+    }
+
+    /** With what only the script can say of its model; for a run that continues, as it began. */
+    private Experiment completed(Experiment checked, JoinState state) {
+        if (state.continues()) {
+            notices.accept("continuing the run in " + state.folder().path() + "; --new would begin another");
+            return Experiment.read(state.folder().file("experiment.conf"), List.of());
+        }
+        if (!checked.needsScript()) {
+            return checked;
+        }
+        notices.accept("starting the script and waiting for its first answer");
+        return Experiment.parse(
+                workers.resolve(checked.textForScript()), "the script's answer", Path.of(""), List.of());
+    }
+
+    private int train(Experiment complete, JoinState state) throws Exception {
+        Training training =
+                new Training(complete, state.folder(), ShowOptions.of(strict), this).beside(workers::newestModel);
+        ClusterSubmission.Client client =
+                new ClusterSubmission.Client(settings.worker().certificates(), null);
+        String cluster = settings.seed();
+        if (state.continues()) {
+            long session = ClusterRun.of(state.folder()).session();
+            return training.resumeOnCluster(
+                    round -> ClusterSubmission.resume(cluster, client, session, round, notices));
+        }
+        if (members > complete.workers()) {
+            notices.accept("at most " + complete.workers() + " of the members get a worker or peer");
+        }
+        return training.onCluster(
+                cluster,
+                trial -> ClusterSubmission.submit(
+                        cluster, client, members, trial.experiment().text(), !settings.keepsState(), notices));
+    }
+
+    private void awaitLatecomers(ClusterMember hub) throws InterruptedException {
+        long until = started + LATECOMERS.toNanos();
+        while (hub.clusterSize() <= members && System.nanoTime() < until) {
+            Thread.sleep(POLL_MILLIS);
+        }
     }
 
     /** After a signal. The run directory gets the newest model, so the script must write that before it is ended. */
-    private void leave(ClusterMember member) {
-        if (isServer) {
-            workers.newestModel();
-        }
-        member.leave();
+    private void interrupted(ClusterMember hub) {
+        workers.newestModel();
+        hub.dismissAll(new Control.Dismiss(
+                Exit.UNFINISHED,
+                "the server's member was stopped"
+                        + (settings.keepsState() ? ", and the run with it; " + JoinState.HOW_TO_GO_ON : "")));
+        hub.await();
     }
 
     /** Hosts workers until the server has this member leave, or is gone for too long. */
     private int stay(ClusterMember member) throws Exception {
-        CompletableFuture<Integer> end = CompletableFuture.supplyAsync(member::await);
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> leave(member), "laconic-leave"));
+        CompletableFuture<Control.Dismiss> dismissal = member.dismissal();
+        CompletableFuture<Integer> end =
+                CompletableFuture.supplyAsync(member::await, task -> new Thread(task, "laconic-member").start());
+        Duration patience = settings.worker().recovery().serverTimeout();
         long served = System.nanoTime();
-        while (!end.isDone()) {
+        while (!end.isDone() && !dismissal.isDone()) {
             if (member.isReady()) {
                 served = System.nanoTime();
-            } else if (System.nanoTime() - served > PATIENCE.toNanos()) {
-                member.leave();
-                end.join();
-                throw new ClusterException(
-                        ClusterException.NOT_FINISHED,
-                        "there has been no server for " + PATIENCE.toMinutes() + " minutes");
+            } else if (System.nanoTime() - served > patience.plusSeconds(1).toNanos()) {
+                dismissal.complete(new Control.Dismiss(
+                        Exit.UNFINISHED, "there has been no server for " + patience.toSeconds() + " s"));
             }
-            Thread.sleep(200);
+            Thread.sleep(POLL_MILLIS);
         }
-        return end.join();
+        member.leave();
+        int code = end.join();
+        if (dismissal.isDone() && dismissal.join().exitCode() != Exit.DONE) {
+            throw new ClusterException(
+                    dismissal.join().exitCode(), dismissal.join().reason());
+        }
+        return code;
     }
 
-    /** Whether a file was named, and no built-in experiment. */
-    private boolean isFile() {
-        return experiment.named() && Files.exists(Path.of(experiment.file()));
-    }
-
-    /** The command line that brings the run to this cluster. */
-    private String[] submission(String cluster) {
-        List<String> words = new ArrayList<>(List.of("submit", "--cluster", cluster, "--tied"));
-        words.addAll(List.of("--members", Integer.toString(members)));
-        if (experiment.named()) {
-            words.add(experiment.file());
-        }
-        if (isFile() && ExperimentOptions.isScript(experiment.file())) {
-            words.addAll(List.of("--set", "workers=" + members));
-        }
-        if (!arguments.isEmpty()) {
-            words.addAll(List.of("--set", ExperimentOptions.scriptArguments(arguments)));
-        }
-        experiment.overrides().forEach(each -> words.addAll(List.of("--set", each)));
-        if (tls != null) {
-            words.addAll(List.of("--tls", tls.toString()));
-        }
-        if (strict) {
-            words.add("--strict");
-        }
-        if (out != null) {
-            words.addAll(List.of("--out", out.toString()));
-        }
-        return words.toArray(String[]::new);
+    /** After a signal. The others go on at once if they hear that this member leaves. */
+    private static void leave(ClusterMember member) {
+        member.leave();
+        member.await();
     }
 }

@@ -102,7 +102,8 @@ public final class Main {
         }
     }
 
-    private static int failed(Exception e, PrintWriter err) {
+    /** Says what went wrong; the exit code. */
+    static int failed(Exception e, PrintWriter err) {
         if (e instanceof BadInputException || e instanceof InvalidRunException || e instanceof CheckpointException) {
             err.println("laconic: " + e.getMessage());
             return Exit.BAD_INPUT;

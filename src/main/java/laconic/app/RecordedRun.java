@@ -76,7 +76,7 @@ final class RecordedRun {
         }
         if (experiment.slices() > 0) {
             throw new BadInputException(
-                    directory + " is of a run in slices, in which everybody counts in every round: laconic"
+                    directory + " is of a run in slices, which records no participation: if it had no faults, laconic"
                             + " simulate " + directory.resolve("experiment.conf") + " computes it again");
         }
         if (experiment.faults().serverCrashes() > 0) {

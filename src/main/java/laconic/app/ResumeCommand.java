@@ -1,8 +1,11 @@
 package laconic.app;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import laconic.cluster.client.ClusterSubmission;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
@@ -19,6 +22,9 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true)
 final class ResumeCommand extends Subcommand {
 
+    /** The run directory itself, {@code runs}, and the folder of that. */
+    private static final int FOLDERS_SOUGHT = 3;
+
     @Parameters(index = "0", paramLabel = "DIR", description = "The run directory.")
     private Path directory;
 
@@ -28,6 +34,13 @@ final class ResumeCommand extends Subcommand {
             description = "Changes when the run ends, such as --set stop.rounds=2000, also for a run that has ended. "
                     + "Accepts the keys of stop and keep, and method.step for later rounds; repeatable.")
     private List<String> changes = new ArrayList<>();
+
+    @Option(
+            names = "--script",
+            paramLabel = "FILE",
+            description =
+                    "The run's script, if it was moved; by default it is sought in the run directory and two folders above it.")
+    private Path script;
 
     @Option(
             names = "--cluster",
@@ -44,28 +57,53 @@ final class ResumeCommand extends Subcommand {
     @Override
     public Integer call() throws Exception {
         RunFolder folder = RunFolder.interrupted(directory, !changes.isEmpty());
+        if (JoinState.isIn(folder)) {
+            throw new BadInputException(directory + " is of a run of laconic join: " + JoinState.HOW_TO_GO_ON);
+        }
         if (!changes.isEmpty()) {
             if (ClusterRun.isIn(folder)) {
                 throw new BadInputException("--set " + changes.get(0)
                         + ": the run is on a cluster, whose members have agreed on its experiment, and keeps to it");
             }
             Prolongation longer = Prolongation.of(folder, changes);
-            return new Training(longer.experiment(), folder, options, this).resume(longer::begin);
+            return new Training(withMovedScript(longer.experiment()), folder, options, this).resume(longer::begin);
         }
         Experiment experiment = Experiment.read(folder.file("experiment.conf"), List.of());
-        Training training = new Training(experiment, folder, options, this);
         if (!ClusterRun.isIn(folder)) {
             if (cluster != null) {
                 throw new BadInputException("--cluster: the run of " + directory + " was not on a cluster");
             }
-            return training.resume(() -> {});
+            return new Training(withMovedScript(experiment), folder, options, this).resume(() -> {});
         }
         ClusterRun run = ClusterRun.of(folder);
-        return training.resumeOnCluster(newest -> ClusterSubmission.resume(
-                cluster == null ? run.cluster() : cluster,
-                client.client(),
-                run.session(),
-                newest,
-                Progress.notices(options.quiet(), err())));
+        return new Training(experiment, folder, options, this)
+                .resumeOnCluster(newest -> ClusterSubmission.resume(
+                        cluster == null ? run.cluster() : cluster,
+                        client.client(),
+                        run.session(),
+                        newest,
+                        Progress.notices(options.quiet(), err())));
+    }
+
+    /** Trying the script shows whether it is the run's: its model and its start must be the same. */
+    private Experiment withMovedScript(Experiment experiment) {
+        Path recorded = experiment.script();
+        if (recorded == null && script != null) {
+            throw new BadInputException("--script: the run of " + directory + " has no script");
+        }
+        if (recorded == null || script == null && Files.exists(recorded)) {
+            return experiment;
+        }
+        Path found = script != null
+                ? script.toAbsolutePath().normalize()
+                : Stream.iterate(directory.toAbsolutePath().normalize(), Objects::nonNull, Path::getParent)
+                        .limit(FOLDERS_SOUGHT)
+                        .map(each -> each.resolve(recorded.getFileName()))
+                        .filter(Files::isRegularFile)
+                        .findFirst()
+                        .orElseThrow(() -> new BadInputException("the run's script " + recorded
+                                + " is not there any more; --script FILE says where it is now"));
+        Progress.notices(options.quiet(), err()).accept("the run's script was " + recorded + ", and is now " + found);
+        return experiment.withScript(found);
     }
 }

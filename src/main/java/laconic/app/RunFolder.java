@@ -6,6 +6,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Clock;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -13,10 +14,15 @@ import java.util.List;
 import java.util.stream.Stream;
 import laconic.experiment.BadInputException;
 import laconic.node.Report;
+import laconic.process.Script;
 import laconic.report.RunDirectory;
+import laconic.store.TemporaryFolder;
 
 /** The directory of one run, made before any work so that a place that cannot be written to is found at once. */
 record RunFolder(Path path, boolean made, boolean fresh) {
+    /** Where run directories are made that nobody has named. */
+    static final Path RUNS = Path.of("runs");
+
     private static final DateTimeFormatter STAMP = DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss");
 
     /**
@@ -127,14 +133,27 @@ record RunFolder(Path path, boolean made, boolean fresh) {
 
     /** What training loops have saved is for going on only. */
     void forgetLoops() throws IOException {
-        if (Files.isDirectory(state())) {
-            return;
+        if (!Files.isDirectory(state()) && Files.isDirectory(file(Script.STATES))) {
+            TemporaryFolder.remove(file(Script.STATES));
         }
+    }
+
+    /** Moves the states that release 467f363 has left in the run directory itself into their private folder. */
+    void gatherLoops() throws IOException {
         try (DirectoryStream<Path> saved = Files.newDirectoryStream(path, "worker-*.state*")) {
             for (Path each : saved) {
-                Files.delete(each);
+                Files.move(
+                        each,
+                        makePrivate(file(Script.STATES)).resolve(each.getFileName()),
+                        StandardCopyOption.REPLACE_EXISTING);
             }
         }
+    }
+
+    /** Makes a folder that only its owner may read, unless it is there. */
+    static Path makePrivate(Path folder) throws IOException {
+        return Files.createDirectories(
+                folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     }
 
     /** Where the run's state is kept until it has ended. */
@@ -145,9 +164,9 @@ record RunFolder(Path path, boolean made, boolean fresh) {
     /** A new directory {@code runs/NAME-TIMESTAMP}. */
     static RunFolder named(String name, Clock clock) {
         String stem = name + "-" + STAMP.format(clock.instant().atZone(ZoneOffset.UTC));
-        Path path = Path.of("runs", stem);
+        Path path = RUNS.resolve(stem);
         for (int k = 2; Files.exists(path); k++) {
-            path = Path.of("runs", stem + "-" + k);
+            path = RUNS.resolve(stem + "-" + k);
         }
         return at(path);
     }
@@ -183,7 +202,7 @@ record RunFolder(Path path, boolean made, boolean fresh) {
     /** Likewise, with the files that a recorder has begun for a run that was refused. */
     void abandonRecorded() {
         try (Stream<Path> inside = Files.list(path)) {
-            for (Path each : fresh ? inside.toList() : List.<Path>of()) {
+            for (Path each : fresh ? inside.filter(Files::isRegularFile).toList() : List.<Path>of()) {
                 Files.delete(each);
             }
         } catch (IOException e) {

@@ -112,7 +112,7 @@ final class RunsCommand extends Subcommand {
         try (ClusterSubmission there = ClusterSubmission.resume(cluster, client.client(), session, -1, notices)) {
             Experiment experiment = Experiment.parse(there.experiment(), "the server's answer", Path.of(""), List.of());
             return new Training(experiment, output.folder(experiment.name()), output, this)
-                    .onCluster(cluster, trial -> there, () -> null);
+                    .onCluster(cluster, trial -> there);
         }
     }
 }

@@ -123,13 +123,17 @@ final class SeedSweep {
                 "optimum=none",
                 "stop={ rounds = 1 }"));
         overrides.addAll(variant);
+        boolean sliced = options.read().slices() > 0;
+        if (sliced) {
+            overrides.add("slices=2");
+        }
         Trial trial = Trial.of(read(overrides));
         if (trial.method() instanceof GossipMethod gossip) {
             boolean free = gossip.needsTicks() == null && trial.mixing().period() == 1;
             return new Swarm.Abilities(true, gossip.survives(), free, false);
         }
         ServerMethod method = (ServerMethod) trial.method();
-        return new Swarm.Abilities(false, true, method.runsAsynchronously(), !method.needsEveryone());
+        return new Swarm.Abilities(false, true, method.runsAsynchronously(), !method.needsEveryone(), sliced);
     }
 
     private List<String> overrides(long seed, List<String> variant, Swarm.Abilities can) {

@@ -22,6 +22,13 @@ class ShowOptions {
     @Option(names = "--strict", description = STRICT)
     private boolean strict;
 
+    /** For a command that has only {@code --strict}. */
+    static ShowOptions of(boolean strict) {
+        ShowOptions options = new ShowOptions();
+        options.strict = strict;
+        return options;
+    }
+
     boolean strict() {
         return strict;
     }

@@ -5,12 +5,10 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import laconic.cluster.client.ClusterSubmission;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import laconic.experiment.Trial;
-import laconic.node.Report;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -54,18 +52,6 @@ final class SubmitCommand extends Subcommand {
     /** The member that is to host worker 0, as host:port; empty for any. */
     private String first = "";
 
-    private Supplier<Report.ModelFile> newestModel = () -> null;
-
-    /**
-     * For a command that is also a member: rank 0 runs on this machine.
-     *
-     * @param newest gives the newest model here after an interruption; null for none
-     */
-    void beside(String member, Supplier<Report.ModelFile> newest) {
-        first = member;
-        newestModel = newest;
-    }
-
     @Override
     public Integer call() throws Exception {
         if (members != null && members < 1) {
@@ -92,7 +78,7 @@ final class SubmitCommand extends Subcommand {
             return detached(checked, notices);
         }
         return new Training(checked, output.folder(checked.name()), output, this)
-                .onCluster(cluster, trial -> submit(trial, notices), newestModel);
+                .onCluster(cluster, trial -> submit(trial, notices));
     }
 
     private ClusterSubmission submit(Trial trial, Consumer<String> notices) throws Exception {

@@ -87,6 +87,12 @@ final class Training {
         }
     }
 
+    /** For a command that is also a member: what gives its newest model after an interruption, or null. */
+    Training beside(Supplier<Report.ModelFile> newest) {
+        newestModel = newest;
+        return this;
+    }
+
     /** How a run on a cluster is reached. */
     @FunctionalInterface
     interface Reaching {
@@ -99,10 +105,8 @@ final class Training {
      * Follows a run on a cluster to the end; what {@link #resumeOnCluster} needs stays until then.
      *
      * @param cluster a member, as host:port
-     * @param newest gives the newest model after an interruption; null for none
      */
-    int onCluster(String cluster, Reaching how, Supplier<Report.ModelFile> newest) throws Exception {
-        newestModel = newest;
+    int onCluster(String cluster, Reaching how) throws Exception {
         return interruptible(() -> {
             Trial trial = trial(null);
             ClusterSubmission run;
@@ -172,8 +176,8 @@ final class Training {
 
     /** Where its server keeps the run. */
     private void sayHowToGoOn(String sentence) {
-        if (ClusterRun.isIn(folder)) {
-            err.println(sentence);
+        if (ClusterRun.isIn(folder) && !interrupted) {
+            err.println(JoinState.isIn(folder) ? JoinState.HOW_TO_GO_ON : sentence);
             err.flush();
         }
     }
@@ -204,6 +208,7 @@ final class Training {
             int code;
             try (Trial trial = trial(here())) {
                 preparation.make();
+                folder.gatherLoops();
                 code = resumed(trial);
             }
             folder.forgetLoops();
@@ -368,6 +373,9 @@ final class Training {
     private String howToGoOn() {
         if (!Files.isDirectory(folder.checkpoint())) {
             return "";
+        }
+        if (JoinState.isIn(folder)) {
+            return "; " + JoinState.HOW_TO_GO_ON;
         }
         String resume = " laconic resume " + folder.path();
         if (ClusterRun.isIn(folder)) {

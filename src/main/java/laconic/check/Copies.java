@@ -90,9 +90,18 @@ final class Copies {
     /** A worker has a server for each slice. */
     private void check(SlicedNode worker, int i) {
         for (int slice = 0; slice < trial.slices().count(); slice++) {
-            SlicedNode host = (SlicedNode) nodes[trial.slices().host(slice)];
-            for (int s = 0; s < trial.slices().methods().get(slice).streams().size(); s++) {
-                compare("worker " + i + " in slice " + slice, host.shared(s, i), worker.replica(slice, s));
+            SlicedNode host = (SlicedNode) nodes[worker.host(slice).worker()];
+            boolean together = host.host(slice).equals(worker.host(slice))
+                    && host.server(slice) != null
+                    && worker.worker(slice) != null;
+            for (int s = 0;
+                    together
+                            && s < trial.slices().methods().get(slice).streams().size();
+                    s++) {
+                compare(
+                        "worker " + i + " in slice " + slice,
+                        host.server(slice).shared(s, i),
+                        worker.worker(slice).replica(s));
             }
         }
     }

@@ -22,6 +22,7 @@ import laconic.node.Processes;
 import laconic.node.Report;
 import laconic.node.Timer;
 import laconic.node.server.ServerNode;
+import laconic.node.server.SlicedNode;
 
 /**
  * The invariants of a simulated run. After every message two copies of a vector with equal versions have equal
@@ -39,6 +40,7 @@ public final class Invariants implements Processes, Consumer<Report> {
     private final Node[] nodes;
     private ServerShadow plain;
     private final PeerShadow gossip;
+    private final SliceShadows sliced;
     private final Copies copies;
     private final List<String> violations = new ArrayList<>();
     private long round = -1;
@@ -72,6 +74,9 @@ public final class Invariants implements Processes, Consumer<Report> {
         boolean served = trial.method() instanceof ServerMethod;
         nodes = new Node[trial.n() + 1];
         plain = served && trial.slices() == null ? new ServerShadow(trial) : null;
+        sliced = trial.slices() == null
+                ? null
+                : new SliceShadows(trial.sliceSetup(), violations::add, () -> closed = now);
         copies = new Copies(trial, nodes, what -> violations.add("after round " + round + ", " + what));
         gossip = !served && copies.exist() ? new PeerShadow(trial, violations::add) : null;
     }
@@ -80,7 +85,14 @@ public final class Invariants implements Processes, Consumer<Report> {
     public Node start(int number, long process, boolean returning, UnaryOperator<Gradients> watch) {
         Node node = gossip != null && number < trial.n()
                 ? gossip.start(number, process, returning, watch)
-                : trial.start(number, process, returning, watch);
+                : trial.start(
+                        number,
+                        process,
+                        returning,
+                        sliced == null ? watch : data -> sliced.recording(number, watch.apply(data)));
+        if (node instanceof SlicedNode worker) {
+            worker.observe(sliced);
+        }
         nodes[number] = node;
         boolean again = returning && number == trial.n();
         term = again ? (int) process : term;
@@ -138,7 +150,7 @@ public final class Invariants implements Processes, Consumer<Report> {
             if (returning) {
                 knows = true;
                 backTo(round);
-            } else {
+            } else if (sliced == null) {
                 follow(closed);
                 checkQuorum(closed);
             }
@@ -259,16 +271,20 @@ public final class Invariants implements Processes, Consumer<Report> {
         List<String> all = new ArrayList<>(violations);
         long servers = config.serverCrashes();
         long returns = config.crashes().size() - servers;
+        // After a slice has moved, each worker may need its state.
+        long forgotten = sliced == null ? this.forgotten : trial.n() * sliced.moves();
         if (joined > 2 * (returns + forgotten)) {
             all.add(joined + " joins after " + returns + " returns and " + servers + " of the server, which forgot "
                     + forgotten);
         }
+        long explained =
+                injected + joined + 2 * (returns + forgotten) + trial.n() * (servers + askedAgain + 4 * returned);
         if (injected < Long.MAX_VALUE
                 && resyncs
-                        > injected
-                                + joined
-                                + 2 * (returns + forgotten)
-                                + trial.n() * (servers + askedAgain + 4 * returned)) {
+                        > explained
+                                * (sliced == null || returns == 0
+                                        ? 1
+                                        : trial.slices().count())) {
             all.add(resyncs + " repairs, more than " + injected + " faults explain");
         }
         if (finished == null) {

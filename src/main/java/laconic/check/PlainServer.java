@@ -69,6 +69,11 @@ public final class PlainServer {
         asked = Sampling.everyone(plan.n()).sample(0);
     }
 
+    /** Continues from a worker's replicas, as the server of a slice does that replaces a lost one. */
+    void takeOver(List<Replica> replicas) {
+        server.adopt(replicas);
+    }
+
     /** The model after the rounds so far, shape (d). */
     public double[] model() {
         return half.model();

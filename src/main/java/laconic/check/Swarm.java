@@ -24,12 +24,19 @@ public final class Swarm {
      * @param survives whether it bears the loss of a node
      * @param asynchronous whether it can do without a barrier, as every third seed then does
      * @param leaving whether lost workers can leave its means, as they do in half of the seeds then
+     * @param sliced whether its server is in slices, of which each seed then draws the number
      */
-    public record Abilities(boolean gossips, boolean survives, boolean asynchronous, boolean leaving) {}
+    public record Abilities(boolean gossips, boolean survives, boolean asynchronous, boolean leaving, boolean sliced) {
+
+        public Abilities(boolean gossips, boolean survives, boolean asynchronous, boolean leaving) {
+            this(gossips, survives, asynchronous, leaving, false);
+        }
+    }
 
     private final SplittableRandom random;
     private final boolean faults;
     private final boolean gossips;
+    private final boolean sliced;
     private final boolean barrier;
     private final boolean dying;
     private final String lost;
@@ -38,13 +45,14 @@ public final class Swarm {
         random = new SplittableRandom(SeededRandomness.mix(seed));
         faults = seed % 5 != 0;
         gossips = method.gossips;
-        barrier = !method.asynchronous || seed % 3 != 0;
+        sliced = method.sliced;
+        barrier = !method.asynchronous || sliced || seed % 3 != 0;
         dying = method.survives;
         lost = "lost = " + (method.leaving && seed / 2 % 2 == 0 ? "leave" : "stand-in");
     }
 
     public List<String> overrides() {
-        int n = (gossips ? 2 : 1) + random.nextInt(1 + random.nextInt(WORKERS_MAX - 1));
+        int n = (gossips || sliced ? 2 : 1) + random.nextInt(1 + random.nextInt(WORKERS_MAX - 1));
         int d = 2 + random.nextInt(1 + random.nextInt(DIMENSION_MAX - 1));
         List<String> drawn = new ArrayList<>(List.of(
                 "workers=" + n,
@@ -65,6 +73,9 @@ public final class Swarm {
             drawn.add("participation=" + participation());
         }
         drawn.add("durability={ mode = " + pick("strict", "relaxed") + ", every = " + pick("1", "5", "20") + " }");
+        if (sliced) {
+            drawn.add("slices=" + (2 + random.nextInt(Math.min(n, d) - 1)));
+        }
         return drawn;
     }
 

@@ -147,7 +147,8 @@ final class Assembly {
                 experiment.hasScript() ? MemoryPlan.of(experiment, recipe, problem, method, mixing) : null,
                 retry(problem, experiment.faults()),
                 Durable.Policy.NONE,
-                new AtomicBoolean());
+                new AtomicBoolean(),
+                WorkerStorage.NONE);
     }
 
     private static Place place(Experiment experiment, Key<?> key) {

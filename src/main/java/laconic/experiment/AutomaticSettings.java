@@ -13,7 +13,8 @@ final class AutomaticSettings {
 
     /** Rounds are short, and an evaluation holds them up. */
     private static final String KEYS =
-            "local { steps = auto, delay = auto }, evaluate.every = 500\n" + Choice.FIRST.method();
+            "local { steps = auto, delay = auto }, evaluate.every = 500, durability.every = 20\n"
+                    + Choice.FIRST.method();
 
     /** One worker has nobody to exchange with. */
     private static final String ALONE = "local.steps = 16, method.type = sgd";
@@ -48,11 +49,12 @@ final class AutomaticSettings {
         if (workers == 1) { // Or the key is wrong, which reading it says.
             return parsed(ALONE).withFallback(file).root();
         }
-        for (String key : List.of("participation", "mode")) {
-            if (value(root, "slices") == null && value(root, key) != null) {
-                throw place.inside(key, root.get(key).origin())
+        for (String key : List.of("participation.fraction", "participation.deadline", "mode")) {
+            String section = key.replaceFirst("\\..*", "");
+            if (value(root, "slices") == null && value(root, key.split("\\.")) != null) {
+                throw place.inside(key, root.get(section).origin())
                         .refuse(
-                                "needs a method, such as method.type = sgd with local.steps = 16: the automatic settings have slices");
+                                "needs a method, such as method.type = sgd with local.steps = 16: the automatic settings wait for all workers");
             }
         }
         return (value(root, "slices") == null ? parsed("slices = " + workers).withFallback(file) : file)

@@ -43,7 +43,6 @@ public final class Experiment {
         Slicing.check(settings);
         network = NetworkConfig.of(settings.get(ExperimentKeys.NETWORK));
         faults = FaultsConfig.of(settings.get(ExperimentKeys.FAULTS), workers());
-        Slicing.check(settings, faults);
         stop = StopConfig.of(settings.get(ExperimentKeys.STOP), gossips());
         KeepConfig.check(settings.get(ExperimentKeys.KEEP), evaluateEvery());
     }
@@ -186,7 +185,9 @@ public final class Experiment {
                 ? all.without(ExperimentKeys.PARTICIPATION)
                 : all.without(ExperimentKeys.TOPOLOGY).without(ExperimentKeys.MEMBERSHIP);
         written = isAutomatic() ? written.without(ExperimentKeys.METHOD) : written;
-        return (slices() > 0 ? written.without(ExperimentKeys.PARTICIPATION) : written).text();
+        // Earlier releases refuse the section beside slices.
+        boolean left = slices() > 0 && !settings.given(ExperimentKeys.PARTICIPATION);
+        return (left ? written.without(ExperimentKeys.PARTICIPATION) : written).text();
     }
 
     public String name() {
@@ -248,6 +249,21 @@ public final class Experiment {
     /** Whether each evaluation sends a script's model to a worker, and its file back. Known once the experiment is assembled. */
     boolean sendsModel() {
         return !Boolean.FALSE.equals(settings.get(ExperimentKeys.EVALUATE).get(ExperimentKeys.SEND_MODEL));
+    }
+
+    /** The file of its script on this machine; null if it has none. */
+    public Path script() {
+        return hasScript()
+                ? directory
+                        .resolve(problem().settings().get(ProcessProblem.SCRIPT))
+                        .normalize()
+                : null;
+    }
+
+    /** The same experiment, whose script is another file. */
+    public Experiment withScript(Path file) {
+        Settings moved = problem().settings().with(ProcessProblem.SCRIPT, file.toString(), null);
+        return with(settings.with(ExperimentKeys.PROBLEM, problem().with(moved), null));
     }
 
     public String methodName() {

@@ -109,8 +109,11 @@ final class ExperimentKeys {
             Kind.choice(Durability.class),
             "strict: each round is saved before its result is sent, the default on a cluster; relaxed: "
                     + "snapshots, the default elsewhere");
-    private static final Key<Long> DURABILITY_EVERY =
-            Key.of("every", Kind.whole(1, Long.MAX_VALUE), 100L, "relaxed: rounds between snapshots");
+    private static final Key<Long> DURABILITY_EVERY = Key.of(
+            "every",
+            Kind.whole(1, Long.MAX_VALUE),
+            100L,
+            "relaxed: rounds between snapshots; with slices, between the workers' checkpoints");
     static final Key<Settings> DURABILITY =
             Settings.section("durability", List.of(DURABILITY_MODE, DURABILITY_EVERY), "checkpoints");
 

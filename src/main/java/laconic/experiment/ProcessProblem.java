@@ -37,7 +37,7 @@ final class ProcessProblem implements AutoCloseable {
 
     static final String NAME = "process";
 
-    private static final Key<String> SCRIPT = Key.required(
+    static final Key<String> SCRIPT = Key.required(
             "script",
             Kind.text("the name of a script, such as train.py", "\\S(.*\\S)?"),
             "script with laconic.sync, laconic.steps or laconic.serve; or the socket of "

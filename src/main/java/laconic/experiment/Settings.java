@@ -52,6 +52,12 @@ public final class Settings {
         return read(root, Place.whole(root), keys, owner);
     }
 
+    /** The same for a text, which has this name in messages. */
+    public static Settings parse(String text, String source, List<Key<?>> keys, String owner) {
+        ConfigObject root = Hocon.parse(text, source, List.of());
+        return read(root, Place.whole(root), keys, owner);
+    }
+
     /**
      * Reads a section.
      *
@@ -152,7 +158,7 @@ public final class Settings {
     }
 
     /** Whether the file, not the default, says the value. */
-    boolean given(Key<?> key) {
+    public boolean given(Key<?> key) {
         return places.containsKey(key.name());
     }
 

@@ -23,7 +23,7 @@ import laconic.objective.Problem;
 
 /**
  * Checks whether an experiment's server can be cut in slices, and makes them. The method must treat all coordinates alike and take one
- * gradient a round. Compressors must work on a part of a vector. Every worker takes part in every round.
+ * gradient a round. Compressors must work on a part of a vector.
  */
 final class Slicing {
 
@@ -57,11 +57,6 @@ final class Slicing {
         }
         if (ExperimentKeys.asynchronous(experiment.get(ExperimentKeys.MODE))) {
             throw place.refuse("= " + slices + " contradicts mode.type = asynchronous: slices share their rounds");
-        }
-        if (experiment.given(ExperimentKeys.PARTICIPATION)) {
-            throw experiment
-                    .place(ExperimentKeys.PARTICIPATION)
-                    .refuse("contradicts slices = " + slices + ": every worker counts in every round");
         }
         checkCompressors(experiment, "slices");
     }
@@ -117,15 +112,6 @@ final class Slicing {
         }
         if (settings.has(CompressorKeys.THEN) && settings.get(CompressorKeys.THEN) != null) {
             check(settings.get(CompressorKeys.THEN), settings.place(CompressorKeys.THEN), whole);
-        }
-    }
-
-    /** The same for faults. */
-    static void check(Settings experiment, FaultsConfig faults) {
-        if (experiment.get(ExperimentKeys.SLICES) != null && !faults.crashes().isEmpty()) {
-            throw experiment
-                    .place(ExperimentKeys.FAULTS)
-                    .refuse("crash: with slices nobody else holds what a worker and the server beside it have lost");
         }
     }
 

@@ -40,6 +40,7 @@ import laconic.node.server.Buffer;
 import laconic.node.server.Closing;
 import laconic.node.server.Sampling;
 import laconic.node.server.ServerNode;
+import laconic.node.server.SliceSetup;
 import laconic.node.server.SlicedHubNode;
 import laconic.node.server.SlicedNode;
 import laconic.node.server.Slices;
@@ -75,6 +76,7 @@ public final class Trial implements Processes {
     private final AtomicBoolean cancelled;
     private final Retry retry;
     private final Durable.Policy durability;
+    private final WorkerStorage storage;
 
     Trial(
             Experiment experiment,
@@ -89,7 +91,9 @@ public final class Trial implements Processes {
             MemoryPlan memory,
             Retry retry,
             Durable.Policy durability,
-            AtomicBoolean cancelled) {
+            AtomicBoolean cancelled,
+            WorkerStorage storage) {
+        this.storage = storage;
         this.memory = memory;
         this.cancelled = cancelled;
         this.experiment = experiment;
@@ -162,7 +166,16 @@ public final class Trial implements Processes {
                 experiment.gossips() || slices != null ? new Durable.Policy(Durable.Mode.STRICT, said.every()) : said);
     }
 
+    /** The same trial whose workers keep what their next processes need. */
+    public Trial storing(WorkerStorage where) {
+        return with(retry, durability, where);
+    }
+
     private Trial with(Retry again, Durable.Policy policy) {
+        return with(again, policy, storage);
+    }
+
+    private Trial with(Retry again, Durable.Policy policy, WorkerStorage where) {
         return new Trial(
                 experiment,
                 problem,
@@ -176,7 +189,8 @@ public final class Trial implements Processes {
                 memory,
                 again,
                 policy,
-                cancelled);
+                cancelled,
+                where);
     }
 
     /** Whether the state at the run's end is to be kept, if the host can do so. */
@@ -390,7 +404,14 @@ public final class Trial implements Processes {
                 node,
                 number,
                 plan(),
-                new LoopNode.Terms(process, returning, sampled, firstRound, durability.keeps() && keepsEnd()));
+                new LoopNode.Terms(
+                        process,
+                        returning,
+                        sampled,
+                        firstRound,
+                        durability.keeps() && keepsEnd(),
+                        slices != null,
+                        storage.folder().get()));
     }
 
     private Node node(int number, long process, boolean returning, UnaryOperator<Gradients> watch) {
@@ -398,7 +419,13 @@ public final class Trial implements Processes {
             Gradients own = own(number);
             Gradients data = watch.apply(weighed(number, own));
             Node node = slices != null
-                    ? sliced(number, returning, data)
+                    ? new SlicedNode(
+                            sliceSetup(),
+                            number,
+                            data,
+                            process,
+                            returning,
+                            storage.disks().apply(number))
                     : method instanceof ServerMethod server
                             ? new WorkerNode(server, plan(), number, data, process, returning)
                             : peer((GossipMethod) method, number, process, returning, data);
@@ -406,7 +433,8 @@ public final class Trial implements Processes {
         }
         Plan plan = plan();
         if (slices != null) {
-            return new SlicedHubNode(slices, plan, schedule(), slicesSendModel() ? problem.start() : new double[0]);
+            SliceSetup setup = sliceSetup();
+            return new SlicedHubNode(setup, schedule(), setup.sendsModel() ? problem.start() : new double[0]);
         }
         if (method instanceof ServerMethod server) {
             return server(server, plan, returning ? Math.toIntExact(process) : 0);
@@ -427,21 +455,19 @@ public final class Trial implements Processes {
                 : new PeerNode(method, plan(), mixing, number, data, which);
     }
 
-    private Node sliced(int number, boolean returning, Gradients data) {
-        return new SlicedNode(
+    /** What the nodes of a run in slices agree on. */
+    public SliceSetup sliceSetup() {
+        boolean held = experiment.participation().fraction() == 1
+                && !slices.methods().get(0).modelStreams().isEmpty();
+        return new SliceSetup(
                 slices,
                 plan(),
                 slice -> plan(new SeededRandomness(SeededRandomness.mix(experiment.seed()) + slice, n())),
-                number,
-                data,
-                returning,
+                experiment.participation().of(n(), randomness),
                 experiment.evaluateEvery(),
                 experiment.stop().rounds(),
-                slicesSendModel());
-    }
-
-    private boolean slicesSendModel() {
-        return experiment.sendsModel() || slices.methods().get(0).modelStreams().isEmpty();
+                experiment.durability(Durable.Mode.RELAXED).every(),
+                experiment.sendsModel() || !held);
     }
 
     private Node server(ServerMethod method, Plan plan, int term) {

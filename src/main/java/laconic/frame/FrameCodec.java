@@ -7,6 +7,7 @@ import laconic.coding.Chunks;
 import laconic.coding.DecodeException;
 import laconic.node.Message;
 import laconic.node.Report;
+import laconic.node.SliceMessage;
 
 /**
  * The bytes of what nodes say, canonical: one byte string per value, and no other string decodes.
@@ -58,7 +59,9 @@ public final class FrameCodec {
         UPDATED,
         FETCH,
         FILE_CHUNK,
-        SEGMENT
+        SEGMENT,
+        /** The last one that the first byte has room for. */
+        SLICES
     }
 
     /** A decoded frame: a message or a report, the other is null. */
@@ -135,7 +138,10 @@ public final class FrameCodec {
     }
 
     private FrameWriter content(int from, Message message) {
-        FrameWriter out = new FrameWriter();
+        return content(from, message, new FrameWriter());
+    }
+
+    private FrameWriter content(int from, Message message, FrameWriter out) {
         if (message instanceof Message.Downlink downlink) {
             ServerFrames.downlink(downlink, start(out, Kind.DOWNLINK, from));
         } else if (message instanceof Message.Uplink uplink) {
@@ -193,6 +199,8 @@ public final class FrameCodec {
             out.varint((long) reply.length() - Message.Reply.PENDING)
                     .varint(reply.offset())
                     .blob(reply.piece());
+        } else if (message instanceof SliceMessage ofSlices) {
+            SliceFrames.write(ofSlices, start(out, Kind.SLICES, from), inner -> content(from, inner, out));
         } else {
             throw new IllegalArgumentException("no frame for " + message);
         }
@@ -256,9 +264,6 @@ public final class FrameCodec {
             throw new DecodeException("a frame of version " + (first >>> KIND_BITS) + ", not " + version);
         }
         int kind = first & (1 << KIND_BITS) - 1;
-        if (kind >= KINDS.length) {
-            throw new DecodeException("there is no kind " + kind + " of frame");
-        }
         int distance = in.number();
         if (distance > hub || sender != NOBODY && sender != hub - distance) {
             throw new DecodeException("node " + (hub - distance) + " has sent a frame");
@@ -285,8 +290,21 @@ public final class FrameCodec {
         return hub;
     }
 
-    private static Letter content(Kind kind, int from, FrameReader in) throws DecodeException {
+    /** The message inside another one. It begins as a frame does. */
+    private Message inner(int from, FrameReader in) throws DecodeException {
+        int first = in.u8();
+        Kind kind = KINDS[first & (1 << KIND_BITS) - 1];
+        boolean fits = first >>> KIND_BITS == version && kind != Kind.SLICES && in.number() == hub - from;
+        Message message = fits ? content(kind, from, in).message : null;
+        if (message == null) {
+            throw new DecodeException("a slice's frame has no message of its sender");
+        }
+        return message;
+    }
+
+    private Letter content(Kind kind, int from, FrameReader in) throws DecodeException {
         return switch (kind) {
+            case SLICES -> message(from, SliceFrames.read(in, () -> inner(from, in)));
             case DOWNLINK -> message(from, ServerFrames.downlink(in));
             case UPLINK -> message(from, ServerFrames.uplink(in));
             case JOIN -> message(from, new Message.Join(in.fixed64()));

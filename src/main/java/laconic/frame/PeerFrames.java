@@ -81,7 +81,7 @@ final class PeerFrames {
         grant(ask.grant(), out);
     }
 
-    private static void set(BitSet set, FrameWriter out) {
+    static void set(BitSet set, FrameWriter out) {
         out.blob(set.toByteArray());
     }
 
@@ -162,7 +162,7 @@ final class PeerFrames {
         return new Message.Grant(tick, epoch, set(processes.length, in));
     }
 
-    private static BitSet set(int n, FrameReader in) throws DecodeException {
+    static BitSet set(int n, FrameReader in) throws DecodeException {
         byte[] bytes = in.blob();
         BitSet set = BitSet.valueOf(bytes);
         if (set.length() > n || bytes.length > 0 && bytes[bytes.length - 1] == 0) {

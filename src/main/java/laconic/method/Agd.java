@@ -43,7 +43,7 @@ public record Agd(double smoothness, double ratio, Stream y, Stream g) implement
     @Override
     public ServerHalf server(ServerEnds ends) {
         Model y = new Model(ends, this.y);
-        double[] x = ends.vector(this.y.start());
+        double[] x = ends.model(this.y.start(), this.y);
         double[] previous = ends.scratch("previous", x.length);
         double[] gradient = ends.scratch("gradient", x.length);
         Messages messages = new Messages(ends, g);

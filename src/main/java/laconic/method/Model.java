@@ -29,7 +29,7 @@ public final class Model {
     public Model(ServerMethod.ServerEnds ends, Stream xHat, double[] x0) {
         this.ends = ends;
         this.xHat = xHat;
-        x = ends.vector(x0);
+        x = ends.model(x0, xHat);
     }
 
     /**

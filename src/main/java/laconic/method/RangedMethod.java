@@ -128,6 +128,11 @@ public final class RangedMethod implements ServerMethod {
         }
 
         @Override
+        public double[] model(double[] start, Stream shownBy) {
+            return all.model(start, shownBy.inRange(range));
+        }
+
+        @Override
         public boolean toss(Purpose coin, long round, double probability) {
             return all.toss(coin, round, probability);
         }

@@ -227,6 +227,15 @@ public non-sealed interface ServerMethod extends Method {
         /** A vector that only the server holds, part of its checkpoint; starts as a copy of {@code start}. */
         double[] vector(double[] start);
 
+        /**
+         * Such a vector that is the model. A server that replaces a lost one begins with a worker's replica in its place.
+         *
+         * @param shownBy the stream of that replica
+         */
+        default double[] model(double[] start, Stream shownBy) {
+            return vector(start);
+        }
+
         /** A coin of this round, which the downlink tells the workers. */
         boolean toss(Purpose coin, long round, double probability);
     }

@@ -73,6 +73,11 @@ public interface Gradients extends News {
         // It keeps no residual.
     }
 
+    /** The node has written a checkpoint of its model before the next gradient. A training loop then saves its own state, too. */
+    default void checkpointed() {
+        // It has nothing that belongs to a round.
+    }
+
     /** Writes the source's own state, what waits for {@link #settle} included, to its node's; nothing where it has none. */
     default void save(StateWriter out) {
         // It has none.

@@ -215,6 +215,12 @@ public final class Hub {
         over = why;
     }
 
+    /** The model has changed under it: forgets the evaluation that is under way, and that the run was to end. */
+    public void abandon() {
+        inquiry = null;
+        over = null;
+    }
+
     /** Whether {@link #end} was said. */
     public boolean ends() {
         return over != null;

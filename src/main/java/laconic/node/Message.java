@@ -23,6 +23,9 @@ public sealed interface Message {
         return 0;
     }
 
+    /** The kinds are in {@link SliceMessage}. */
+    non-sealed interface OfSlices extends Message {}
+
     /**
      * Server to worker: take part in a round.
      *
@@ -107,7 +110,7 @@ public sealed interface Message {
     /**
      * Worker to server, peer to coordinator: I hold no state, or one that does not match; I want to take part from here on.
      *
-     * @param nonce names this attempt; a repeat has the same
+     * @param nonce names this attempt; a repeat has the same. To the hub of slices it is the number of the new process
      */
     record Join(long nonce) implements Message {}
 

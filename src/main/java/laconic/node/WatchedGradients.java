@@ -47,6 +47,11 @@ public interface WatchedGradients extends Gradients {
     }
 
     @Override
+    default void checkpointed() {
+        source().checkpointed();
+    }
+
+    @Override
     default void save(StateWriter out) {
         source().save(out);
     }

@@ -1,6 +1,9 @@
 package laconic.process;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -25,6 +28,7 @@ public final class Calibration implements Compressor.Contractive {
     private static final int ROUNDS = 3;
 
     private static final int GROWTH = 4;
+    private static final int BYTES = Integer.BYTES + Double.BYTES + 1;
 
     /** Decoding and adding an entry at all its readers takes about twice as long as encoding it. */
     private static final int WORK_PER_ENCODING = 3;
@@ -49,6 +53,8 @@ public final class Calibration implements Compressor.Contractive {
     private Measured largest;
     private double fixed;
     private double perBit;
+    /** Null for none. */
+    private Path file;
 
     /** The present settings. */
     Choice choice() {
@@ -134,13 +140,14 @@ public final class Calibration implements Compressor.Contractive {
     private String choose(double step, double dense) {
         phase = Phase.CHOSEN;
         choice = Choice.of(step, fixed, perBit, dense);
+        write();
         double exchange = choice.ratio() == 1 ? dense : fixed + perBit * Choice.bits(choice.ratio());
         return Report.Script.CHOSEN + choice.explained(step, exchange) + "\n" + choice.keys();
     }
 
     /** What the other JVMs {@link #follow}. */
     synchronized byte[] bytes() {
-        return ByteBuffer.allocate(Integer.BYTES + Double.BYTES + 1)
+        return ByteBuffer.allocate(BYTES)
                 .putInt(choice.steps())
                 .putDouble(choice.ratio())
                 .put((byte) (hasChosen() ? 1 : 0))
@@ -152,7 +159,35 @@ public final class Calibration implements Compressor.Contractive {
         if (leader != null && !hasChosen()) {
             ByteBuffer said = ByteBuffer.wrap(leader);
             choice = new Choice(said.getInt(), said.getDouble());
-            phase = said.get() == 1 ? Phase.CHOSEN : phase;
+            if (said.get() == 1) {
+                phase = Phase.CHOSEN;
+                write();
+            }
+        }
+    }
+
+    /** The same for a JVM that may be measuring, too. */
+    void followIfChosen(byte[] other) {
+        follow(other != null && other.length == BYTES && other[BYTES - 1] == 1 ? other : null);
+    }
+
+    /** Takes the choice that an earlier process has left in a file, and leaves its own there. */
+    synchronized void keepIn(Path place) {
+        try {
+            followIfChosen(Files.readAllBytes(place));
+        } catch (IOException e) {
+            // There is none, so the run measures.
+        }
+        file = place;
+    }
+
+    private void write() {
+        try {
+            if (file != null) {
+                Files.write(file, bytes());
+            }
+        } catch (IOException e) {
+            // The next process asks the others, or measures again.
         }
     }
 

@@ -27,7 +27,7 @@ record Crew(Script script, Setup setup, Duration patience, List<Integer> workers
                 workers,
                 script.output() == null
                         ? TemporaryFolder.onDisk().resolve("states-" + UUID.randomUUID())
-                        : script.output().getParent());
+                        : script.output().resolveSibling(Script.STATES));
     }
 
     /** Whether it is a script; else a process waits at the file, which is a socket. */

@@ -60,6 +60,8 @@ final class Loop {
     /** Null until this JVM has the run's. */
     private volatile StoredVector start;
 
+    private volatile boolean returning;
+    private int askedLast;
     private long forwarded;
 
     /**
@@ -88,6 +90,10 @@ final class Loop {
     void joins(Calls of, LoopNode.Terms terms) {
         calls = of;
         process.joins(terms);
+        returning = terms.returning();
+        if (calibration != null && terms.folder() != null) {
+            calibration.keepIn(terms.folder().resolve("worker-" + worker + ".choice"));
+        }
     }
 
     boolean hasNode() {
@@ -124,6 +130,10 @@ final class Loop {
         unreported.accumulateAndGet(new TimeSpent(1, times.trained(), times.waited(), exchange), TimeSpent::plus);
         if (calibration == null || calibration.hasChosen()) {
             return;
+        }
+        if (returning) { // The others may have chosen, and worker 0 may be away.
+            askedLast = (askedLast + 1) % workers;
+            call(askedLast, "choice", Lines.NO_BYTES).thenAccept(calibration::followIfChosen);
         }
         if (worker == 0) {
             String choice = calibration.measured(times.steps(), times.trained(), exchange);

@@ -2,10 +2,12 @@ package laconic.process;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import laconic.coding.Chunks;
 import laconic.coding.DecodeException;
 import laconic.coding.Saved;
@@ -29,8 +31,19 @@ public final class LoopNode implements Node {
      * @param sampled whether the run asks only some workers in a round
      * @param firstRound 0, or -1 for a method with a dense start
      * @param keepsEnd whether the run can get more rounds after its end
+     * @param sliced whether the server is in slices, so that the hub may have no model
+     * @param folder for what the loop's next process needs, also on a member that was started again; null for none
      */
-    public record Terms(long process, boolean returning, boolean sampled, int firstRound, boolean keepsEnd) {}
+    public record Terms(
+            long process,
+            boolean returning,
+            boolean sampled,
+            int firstRound,
+            boolean keepsEnd,
+            boolean sliced,
+            Path folder) {}
+
+    private static final long FINAL_MODEL_MINUTES = 10;
 
     private final Node node;
     private final ModelProcesses processes;
@@ -44,6 +57,8 @@ public final class LoopNode implements Node {
     private Loop loop;
     private boolean refused;
     private volatile Chunks exported;
+    /** Runs after each event. */
+    private Runnable lookForFinalModel = () -> {};
 
     public LoopNode(Node node, ModelProcesses processes, int worker, Plan plan, Terms terms) {
         this.node = node;
@@ -83,10 +98,16 @@ public final class LoopNode implements Node {
      * @param held whether the model file was made from a replica
      */
     private CompletableFuture<Point> finalModel(long rounds, boolean held) {
-        Ranges replica = held ? node.heldModel(rounds) : null;
-        return processes
-                .start(worker)
-                .thenCompose(started -> replica != null
+        CompletableFuture<Ranges> own = new CompletableFuture<>();
+        lookForFinalModel = () -> {
+            Ranges replica = held && !own.isDone() ? node.heldModel(rounds) : null;
+            if (replica != null || !held || !terms.sliced) { // Else it is on its way from the slices.
+                own.complete(replica);
+            }
+        };
+        return own.orTimeout(FINAL_MODEL_MINUTES, TimeUnit.MINUTES)
+                .thenCombine(processes.start(worker), (replica, started) -> replica)
+                .thenCompose(replica -> replica != null
                         ? CompletableFuture.completedFuture(processes.runStart().plus(replica))
                         : loop.fetch(which -> calls.call(plan.hub(), LoopHub.MODEL + " " + which, Lines.NO_BYTES))
                                 .thenApply(z ->
@@ -162,6 +183,7 @@ public final class LoopNode implements Node {
             calls.flush(out);
         }
         event.run();
+        lookForFinalModel.run();
         work.forEach(each -> out.wakeOnNews(news(each), Calls.FLUSH));
         work.clear();
         report(out);

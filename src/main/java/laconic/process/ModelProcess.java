@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
@@ -328,9 +329,14 @@ public final class ModelProcess implements AutoCloseable {
     }
 
     private Map<String, Object> fieldsOfLoop() {
-        return terms == null
-                ? Map.of("returning", returning)
-                : Map.of("returning", returning, "sampled", terms.sampled(), "first", terms.firstRound());
+        Map<String, Object> fields = new HashMap<>(Map.of("returning", returning));
+        if (terms != null) {
+            fields.putAll(Map.of("sampled", terms.sampled(), "first", terms.firstRound()));
+            if (terms.folder() != null) {
+                fields.put("folder", terms.folder().toString());
+            }
+        }
+        return fields;
     }
 
     private void failed(ProcessException error) {

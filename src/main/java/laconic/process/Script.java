@@ -30,6 +30,9 @@ public record Script(
         Map<String, String> environment,
         Path output) {
 
+    /** The folder beside the output in which training loops save their states. */
+    public static final String STATES = "workers";
+
     /** The variable with a training loop's worker. */
     static final String RANK = "LACONIC_RANK";
 

@@ -50,6 +50,7 @@ public final class WorkerModel implements Gradients, Looks {
     private long round;
     private boolean left;
     private boolean asked;
+    private boolean checkpointed;
 
     /** One that is over, whose arrays the next one takes: new memory costs more than the way to the process. */
     private Answer spare;
@@ -293,6 +294,10 @@ public final class WorkerModel implements Gradients, Looks {
             further.putAll(merged.prepare(x, z));
             further.put("delay", rounds.delay());
         }
+        if (checkpointed) {
+            checkpointed = false;
+            further.put("keep", true);
+        }
         if (rounds.isAutomatic() && !processes.calibration().hasChosen()) {
             further.put("ahead", 1);
         }
@@ -345,6 +350,11 @@ public final class WorkerModel implements Gradients, Looks {
     @Override
     public void sent(int from, double[] x, Payload counted) {
         merged.sent(from, x, counted);
+    }
+
+    @Override
+    public void checkpointed() {
+        checkpointed = model.loop();
     }
 
     @Override

@@ -306,6 +306,21 @@ public class Replica implements Reader {
         }
     }
 
+    /** Takes the state and version of another copy of this stream. */
+    public final void copy(Replica other) {
+        try {
+            restore(other.snapshot());
+        } catch (DecodeException e) {
+            throw new IllegalStateException("a replica cannot be copied: " + e.getMessage(), e);
+        }
+    }
+
+    /** Returns to version 0. */
+    public final void restart() {
+        replace(stream.start());
+        version = 0;
+    }
+
     private void replace(double[] state) {
         Vectors.copy(state, now);
         shared.clear();

@@ -233,6 +233,7 @@ public final class Recorder implements Consumer<Report> {
 
     private void log(String line) throws IOException {
         log.write(line + System.lineSeparator());
+        log.flush(); // The process may be killed.
     }
 
     /** By the run's own clock, whenever this is written. */

@@ -6,6 +6,7 @@ import laconic.experiment.Experiment;
 import laconic.experiment.FaultsConfig;
 import laconic.experiment.NetworkConfig;
 import laconic.experiment.Trial;
+import laconic.experiment.WorkerStorage;
 import laconic.method.ServerMethod;
 import laconic.node.Processes;
 import laconic.node.Report;
@@ -85,6 +86,9 @@ public final class Simulation {
      */
     public Trial patient(Trial trial) {
         Trial patient = trial.retryingAfter(retryNanos(trial));
+        if (trial.slices() != null && !faults.crashes().isEmpty()) {
+            return patient.keepingLog().storing(WorkerStorage.inMemory());
+        }
         return faults.serverCrashes() > 0 ? patient.keeping() : patient;
     }
 

@@ -43,6 +43,7 @@ class JoinTest {
     /** Starts as many as {@code MEMBERS} says, as srun does, and fails if one of them does. */
     private static final String SRUN = """
             #!/usr/bin/env bash
+            while [[ $1 == --* ]]; do shift; done
             for ((i = 0; i < MEMBERS; i++)); do "$@" & members+=($!); done
             for each in "${members[@]}"; do wait "$each" || code=$?; done
             exit "${code:-0}"
@@ -162,7 +163,8 @@ class JoinTest {
         Files.writeString(directory.resolve("train.py"), LOOP);
         List<String> words = new ArrayList<>(List.of(srun()));
         command()
-                .forEach(word -> words.add(word.replace("train-0.train:2551", "127.0.0.1:" + port)
+                .forEach(word -> words.add(word.replace(
+                                "train-0.train.$(NAMESPACE).svc.cluster.local:2551", "127.0.0.1:" + port)
                         .replace("/run/train", directory.resolve("volume").toString())));
         start(Map.of("MEMBERS", "3"), words);
         assertThat(digest(directory.resolve("volume"))).isEqualTo(trainedHere("train.py"));

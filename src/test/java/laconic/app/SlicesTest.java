@@ -2,13 +2,16 @@ package laconic.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.within;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import laconic.check.Invariants;
 import laconic.cluster.host.EmbeddedRun;
@@ -19,6 +22,7 @@ import laconic.experiment.Entry;
 import laconic.experiment.Experiment;
 import laconic.experiment.Trial;
 import laconic.math.Vectors;
+import laconic.node.Column;
 import laconic.node.LateGradients;
 import laconic.node.Report;
 import laconic.node.Row;
@@ -48,11 +52,14 @@ class SlicesTest {
     private Path directory;
 
     private final List<Row> rows = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
     private Report.Finished end;
 
     private final Consumer<Report> reports = report -> {
         if (report instanceof Report.Evaluated evaluated) {
             rows.add(evaluated.row());
+        } else if (report instanceof Report.Script said) {
+            warnings.add(said.text());
         } else if (report instanceof Report.Finished finished) {
             end = finished;
         }
@@ -207,7 +214,77 @@ class SlicesTest {
         }
     }
 
-    /** One worker cannot go on, so that nobody does. */
+    @ParameterizedTest
+    @MethodSource("methods")
+    void aSwarmOfFaultsViolatesNothing(String method) throws IOException {
+        Path file = Files.writeString(directory.resolve("swarm.conf"), TEXT + "slices = 2");
+        List<Object> words =
+                new ArrayList<>(List.of("simulate", file, "--seeds", "1.." + 4 * SEEDS, "--swarm", "--quiet"));
+        Catalogue.exampleOverrides(method).forEach(each -> words.addAll(List.of("--set", each)));
+
+        Cli ran = Cli.run(words.toArray());
+
+        assertThat(ran.out()).as(ran.err()).startsWith(4 * SEEDS + " runs, 0 violations");
+    }
+
+    /** Gradient descent has no state but the model. So with the same workers in each round, slices compute what one server does. */
+    @ParameterizedTest
+    @ValueSource(strings = {"participation.fraction=0.4", "participation={ fraction = 0.6, sampling = fixed }"})
+    void sampledWorkersGiveTheModelOfOneServer(String participation) {
+        double[] whole = simulated(trial("precision.wire=float64", participation));
+        assertThat(simulated(trial("precision.wire=float64", participation, "slices=3")))
+                .containsExactly(whole);
+    }
+
+    private static Trial crashing(String crashes, String... more) {
+        List<String> overrides = new ArrayList<>(
+                List.of("slices=5", "network.compute=100ms", "durability.every=8", "faults.crash=[" + crashes + "]"));
+        overrides.addAll(List.of(more));
+        return trial(overrides.toArray(String[]::new));
+    }
+
+    @Test
+    void aLostSliceGoesToAnotherWorkerAndReturns() {
+        simulated(crashing("{ node = worker-2, at = 1.05s, back = 3s }"));
+
+        assertThat(warnings).hasSize(2);
+        assertThat(warnings.get(0))
+                .startsWith(
+                        "Slice 2 of the server was lost with worker 2. Worker 0 continues it in round 11, from its model of round 10.");
+        assertThat(warnings.get(1)).startsWith("Slice 2 of the server returns to worker 2 in round 21.");
+        assertThat(rows).extracting(Row::upBits).isSorted();
+        assertThat(rows)
+                .extracting(row -> row.count(Column.RESPONDERS))
+                .contains(4L)
+                .endsWith(5L);
+        assertThat(end.absent()).isEmpty();
+    }
+
+    /** The rounds after the checkpoint are computed again, with the same mini-batches. */
+    @Test
+    void whenAllDieTheRunReturnsToTheirCheckpoint() {
+        double[] calm = simulated(trial("slices=5", "precision.wire=float64"));
+        String all = Stream.of("server", "worker-0", "worker-1", "worker-2", "worker-3", "worker-4")
+                .map(node -> "{ node = " + node + ", at = 2.25s, back = 5s }")
+                .collect(Collectors.joining(", "));
+
+        assertThat(simulated(crashing(all, "precision.wire=float64"))).containsExactly(calm, within(1e-12));
+        assertThat(warnings)
+                .singleElement()
+                .asString()
+                .startsWith("All workers were lost. The run returns to their checkpoint of round 16");
+    }
+
+    @Test
+    void belowTheQuorumTheRunWaits() {
+        String two = "{ node = worker-1, at = 0.25s, back = 60s }, { node = worker-3, at = 0.25s }";
+        simulated(crashing(two, "participation.quorum=0.8"));
+
+        assertThat(rows.get(1).get(Column.TIME_S)).isGreaterThan(60);
+        assertThat(end.absent()).containsExactly(new Report.Absent(3, 3));
+    }
+
+    /** No worker can go on. */
     @Test
     void gradientThatIsNotFiniteEndsTheRun() {
         Trial trial = trial("slices=4", "method.step=1e200", "evaluate.every=40");
@@ -226,9 +303,7 @@ class SlicesTest {
                 "method={ type = ef21, up { type = top-k, k = 3 } } | method.up.k counts coordinates of the whole vector",
                 "method={ type = ef21, up { type = power-sgd } } | method.up type = power-sgd needs the whole vector",
                 "method={ type = ef21, up { type = natural, blocks = [10, 18] } } | method.up.blocks has sizes that cover",
-                "participation.quorum=0.8 | participation contradicts slices = 4: every worker counts in every round",
                 "mode.type=asynchronous | slices = 4 contradicts mode.type = asynchronous",
-                "faults.crash=[{ node = worker-1, at = 1s, back = 2s }] | faults crash: with slices nobody else holds",
             })
     void whatDoesNotFitIsRefused(String override, String sentence) {
         assertThatThrownBy(() -> trial("slices=4", override))

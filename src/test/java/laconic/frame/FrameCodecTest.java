@@ -30,6 +30,7 @@ import laconic.node.Outbox;
 import laconic.node.Processes;
 import laconic.node.Report;
 import laconic.node.Row;
+import laconic.node.SliceMessage;
 import laconic.node.server.Participation;
 import laconic.objective.Problem;
 import laconic.replica.CatchUp;
@@ -100,6 +101,17 @@ class FrameCodecTest {
                 new Message.Call(-7, 3, "gather 0 data 0", new byte[] {1, 2}, 1 << 20),
                 new Message.Reply(-7, 3, 5, 2, new byte[] {1, 2, 3}),
                 new Message.Reply(9, 0, Message.Reply.PENDING, 0, new byte[0]),
+                new SliceMessage.Addressed(
+                        3, 1, new Message.Uplink(2, 8, new long[] {9}, List.of(increment(8, 4)), 0, 0)),
+                new SliceMessage.Assignment(
+                        7,
+                        -2,
+                        BitSet.valueOf(new long[] {5}),
+                        List.of(-1L, 1L << 32, -1L),
+                        List.of(new SliceMessage.Host(2, 1))),
+                new SliceMessage.Status(
+                        7, List.of(new SliceMessage.Holding(40, true, -2), new SliceMessage.Holding(-2, false, 41))),
+                new SliceMessage.Ahead(7, -1),
                 new Message.Working(-1, 1L << 40),
                 new Message.Broken(Report.Outcome.FAILED, "peer 3: ‖x‖ is not finite"));
     }
@@ -197,10 +209,9 @@ class FrameCodecTest {
     @Test
     void noKindIsForgottenAbove() {
         assertThat(messages().stream().map(Object::getClass).collect(Collectors.toSet()))
-                .isEqualTo(Stream.concat(
-                                Arrays.stream(Message.class.getPermittedSubclasses())
-                                        .filter(kind -> kind != Message.Gossip.class),
-                                Arrays.stream(Message.Gossip.class.getPermittedSubclasses()))
+                .isEqualTo(Stream.of(Message.class, Message.Gossip.class, SliceMessage.class)
+                        .flatMap(kinds -> Arrays.stream(kinds.getPermittedSubclasses()))
+                        .filter(kind -> !kind.isInterface())
                         .collect(Collectors.toSet()));
         assertThat(reports().stream().map(Object::getClass).collect(Collectors.toSet()))
                 .isEqualTo(Arrays.stream(Report.class.getPermittedSubclasses())

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import laconic.metrics.RunOutline;
 import laconic.node.Durable;
 import laconic.node.Processes;
@@ -42,6 +43,16 @@ public record Program(
         /** The same for a member that is to host these nodes. */
         default Program assemble(String experiment, List<Integer> nodes) throws Exception {
             return assemble(experiment);
+        }
+
+        /** The same for workers that keep their state in a folder; that is null if it cannot be made. */
+        default Program assemble(String experiment, List<Integer> nodes, Supplier<Path> folder) throws Exception {
+            return assemble(experiment, nodes);
+        }
+
+        /** For a server: the member that is to host worker 0 unless a client names one, as host:port; empty for any. */
+        default String firstMember() {
+            return "";
         }
 
         /**

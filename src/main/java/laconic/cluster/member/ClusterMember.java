@@ -6,8 +6,11 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import laconic.cluster.host.Program;
 import laconic.cluster.protocol.ClusterException;
+import laconic.cluster.protocol.Control;
 import laconic.cluster.tls.NamingTrust;
 import laconic.cluster.tls.TlsCredentials;
 import laconic.cluster.wire.ActorSystems;
@@ -35,6 +38,7 @@ public final class ClusterMember {
     private final Program.Assembler assembler;
     private final NodeMetrics metrics;
     private final LivePage page;
+    private final CompletableFuture<Control.Dismiss> dismissal = new CompletableFuture<>();
     private WebServer server;
     private WebServer runs;
     /** Null before the first. */
@@ -172,13 +176,13 @@ public final class ClusterMember {
     }
 
     private synchronized void enter() throws ClusterException {
-        membership = new Membership(config, assembler, metrics, page);
+        membership = new Membership(config, assembler, metrics, page, dismissal);
         LOG.info(
                 "a {} at {}:{} looks for its cluster{}",
                 config.role().configName(),
                 config.host(),
                 port(),
-                server == null ? "" : "; its page is at port " + server.port());
+                server == null ? "" : "; its page is at http://" + pageHost() + ":" + server.port());
         try {
             membership.open();
         } catch (ClusterException e) {
@@ -195,10 +199,34 @@ public final class ClusterMember {
         }
     }
 
-    /** Has all members leave the cluster, this one included. */
-    public synchronized void dismissAll() {
-        membership.dismissOthers();
+    private String pageHost() {
+        return config.metrics().host().equals("0.0.0.0")
+                ? config.host()
+                : config.metrics().host();
+    }
+
+    /** For a server: stops its runs, and then has all members leave the cluster, this one included. Only the first call counts. */
+    public synchronized void dismissAll(Control.Dismiss why) {
+        if (leaving) {
+            return;
+        }
+        // Else the runs would go on without those who leave first.
+        CompletableFuture<Void> stopped = new CompletableFuture<>();
+        membership.runner().tell(new ServerActor.Stop(stopped));
+        stopped.completeOnTimeout(null, Membership.END_SECONDS, TimeUnit.SECONDS)
+                .join();
+        membership.dismissOthers(why);
         leave();
+    }
+
+    /** Completes when a server has dismissed this member. */
+    public CompletableFuture<Control.Dismiss> dismissal() {
+        return dismissal.copy();
+    }
+
+    /** How many members its cluster has, this one included. */
+    public int clusterSize() {
+        return membership.size();
     }
 
     /** Whether it is in a cluster that has a server. */

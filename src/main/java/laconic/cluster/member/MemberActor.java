@@ -3,6 +3,8 @@ package laconic.cluster.member;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.PostStop;
+import akka.actor.typed.eventstream.EventStream;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
@@ -34,6 +36,7 @@ import laconic.frame.FrameVersions;
 import laconic.metrics.NodeMetrics;
 import laconic.metrics.Traffic;
 import laconic.node.Node;
+import laconic.store.WorkerFolders;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -93,8 +96,11 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
     private final LivePage page;
     private final FrameVersions wires;
     private final Duration serverTimeout;
+    private final WorkerFolders folders;
     private final Hosting<ActorRef<Commands.Stage>, Hosted> hosting;
     private final Set<ActorRef<Commands.Resolve>> resolving = new HashSet<>();
+    /** Completes when the scripts of all released nodes have ended. */
+    private CompletableFuture<Void> closed = CompletableFuture.completedFuture(null);
 
     private MemberActor(
             ActorContext<Commands.Member> context,
@@ -102,20 +108,20 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
             NodeMetrics metrics,
             LivePage page,
             FrameVersions wires,
-            Duration serverTimeout) {
+            MemberConfig.Recovery recovery) {
         super(context);
         this.assembler = assembler;
         this.metrics = metrics;
         this.page = page;
         this.wires = wires;
-        this.serverTimeout = serverTimeout;
+        serverTimeout = recovery.serverTimeout();
+        folders = recovery.workers();
         hosting = new Hosting<>(!serverTimeout.isZero(), this);
     }
 
     /**
      * @param key where it registers
      * @param wires what it speaks
-     * @param serverTimeout how long it holds nodes of a run that is kept, when its server is gone
      */
     static Behavior<Commands.Member> create(
             ServiceKey<Commands.Member> key,
@@ -123,10 +129,10 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
             NodeMetrics metrics,
             LivePage page,
             FrameVersions wires,
-            Duration serverTimeout) {
+            MemberConfig.Recovery recovery) {
         return Behaviors.setup(context -> {
             context.getSystem().receptionist().tell(Receptionist.register(key, context.getSelf()));
-            return new MemberActor(context, assembler, metrics, page, wires, serverTimeout);
+            return new MemberActor(context, assembler, metrics, page, wires, recovery);
         });
     }
 
@@ -137,8 +143,9 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
                 .onMessage(Prepared.class, this::host)
                 .onMessage(Control.Begin.class, this::begin)
                 .onMessage(Control.News.class, this::news)
-                .onMessage(Control.End.class, it -> {
-                    hosting.end(it.session());
+                .onMessage(Control.End.class, this::end)
+                .onMessage(Control.Dismiss.class, it -> {
+                    getContext().getSystem().eventStream().tell(new EventStream.Publish<>(it));
                     return this;
                 })
                 .onMessage(Control.Echo.class, this::echo)
@@ -154,7 +161,29 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
                     return this;
                 })
                 .onMessage(Failed.class, this::failed)
+                .onSignal(PostStop.class, stop -> endScripts())
                 .build();
+    }
+
+    private Behavior<Commands.Member> end(Control.End end) {
+        hosting.end(end.session());
+        if (end.over()) {
+            closed = closed.whenCompleteAsync((done, e) -> folders.remove(end.session()), blocking());
+        }
+        return this;
+    }
+
+    /** A member that leaves, or is removed and joins again, frees its machine. */
+    private Behavior<Commands.Member> endScripts() {
+        hosting.nodes().values().forEach(this::close);
+        closed.exceptionally(e -> null).join();
+        metrics.hosting(0, 0);
+        return this;
+    }
+
+    private void close(Hosted hosted) {
+        closed = CompletableFuture.allOf(
+                closed, CompletableFuture.runAsync(hosted.program.processes()::close, blocking()));
     }
 
     private Behavior<Commands.Member> news(Control.News news) {
@@ -185,7 +214,7 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
         }
         hosting.host(host.session(), host.process(), host.kept(), host.stage(), () -> getContext()
                 .pipeToSelf(
-                        CompletableFuture.supplyAsync(() -> prepared(host, assembler, metrics), blocking()),
+                        CompletableFuture.supplyAsync(() -> prepared(host), blocking()),
                         (prepared, e) -> prepared != null ? prepared : Prepared.declined(host, e.toString())));
         return this;
     }
@@ -221,10 +250,10 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
         return this;
     }
 
-    private static Prepared prepared(Control.Host host, Program.Assembler assembler, NodeMetrics metrics) {
+    private Prepared prepared(Control.Host host) {
         Program program;
         try {
-            program = assembler.assemble(host.experiment(), host.slots());
+            program = assembler.assemble(host.experiment(), host.slots(), () -> folders.of(host.session()));
         } catch (Exception e) {
             return Prepared.declined(host, e.getMessage() == null ? e.toString() : e.getMessage());
         }
@@ -328,7 +357,7 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
     @Override
     public void stop(Hosted hosted) {
         hosted.nodes.values().forEach(getContext()::stop);
-        blocking().execute(hosted.program.processes()::close);
+        close(hosted);
         LOG.info("released slots {}", hosted.slots());
     }
 

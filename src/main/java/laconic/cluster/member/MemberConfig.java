@@ -19,6 +19,7 @@ import laconic.experiment.Kind;
 import laconic.experiment.Settings;
 import laconic.metrics.NodeMetrics;
 import laconic.process.Scripts;
+import laconic.store.WorkerFolders;
 
 /**
  * The settings of one member, read from its file (see {@code cluster-config/}).
@@ -67,8 +68,14 @@ public record MemberConfig(
      * @param states where a server keeps its runs; null where it does not
      * @param httpPort where it serves them over HTTP, 0 for any, -1 for nowhere
      * @param serverTimeout how long a worker or peer keeps what it hosts for a server that is gone
+     * @param workers where workers keep their state
      */
-    public record Recovery(Path states, int httpPort, Duration serverTimeout) {
+    public record Recovery(Path states, int httpPort, Duration serverTimeout, WorkerFolders workers) {
+
+        /** Without the workers' state. */
+        public Recovery(Path states, int httpPort, Duration serverTimeout) {
+            this(states, httpPort, serverTimeout, WorkerFolders.NONE);
+        }
 
         /** Without HTTP. */
         public Recovery(Path states, Duration serverTimeout) {
@@ -84,7 +91,7 @@ public record MemberConfig(
     public record Metrics(String host, int port, NodeMetrics.Limits limits) {}
 
     /** The directory of its certificate; null without TLS. */
-    Path certificates() {
+    public Path certificates() {
         return akka.hasPath(TlsEngines.DIRECTORY) ? Path.of(akka.getString(TlsEngines.DIRECTORY)) : null;
     }
 
@@ -131,8 +138,11 @@ public record MemberConfig(
             Key.of("join-timeout", Kind.duration(), seconds(60), "how long `laconic node` tries to join");
     private static final Key<Long> MEMBERS_TIMEOUT =
             Key.of("members-timeout", Kind.duration(), seconds(60), "server: how long a run waits for missing members");
-    private static final Key<String> STATE =
-            Key.of("state", DIRECTORIES, "laconic-state", "server: where runs are stored");
+    private static final Key<String> STATE = Key.of(
+            "state",
+            DIRECTORIES,
+            "laconic-state",
+            "where a server stores runs, and workers their state; for workers by default ~/.local/state/laconic");
     private static final Key<Long> HTTP_PORT =
             Key.optional("http-port", PORTS, "server: for runs over HTTP; 0: any free port");
     private static final Key<Long> SERVER_TIMEOUT =
@@ -218,7 +228,15 @@ public record MemberConfig(
         if (!Files.isReadable(file)) {
             throw new BadInputException(file + " cannot be read: a member needs a file as in cluster-config/");
         }
-        Settings settings = Settings.read(file, KEYS, "a member");
+        return of(Settings.read(file, KEYS, "a member"));
+    }
+
+    /** The same for the text of such a file, which has this name in messages. */
+    public static MemberConfig parse(String text, String source) {
+        return of(Settings.parse(text, source, KEYS, "a member"));
+    }
+
+    private static MemberConfig of(Settings settings) {
         boolean discovers = settings.get(DISCOVERY) != null;
         if (settings.get(SEEDS).isEmpty() != discovers) {
             throw settings.place(SEEDS)
@@ -249,9 +267,17 @@ public record MemberConfig(
                         keeps && settings.get(HTTP_PORT) != null
                                 ? settings.get(HTTP_PORT).intValue()
                                 : -1,
-                        Duration.ofNanos(settings.get(SERVER_TIMEOUT))),
+                        Duration.ofNanos(settings.get(SERVER_TIMEOUT)),
+                        workers(settings)),
                 scripts(settings.get(PROCESS)),
                 akka(settings));
+    }
+
+    private static WorkerFolders workers(Settings settings) {
+        if (settings.get(ROLE) == Role.SERVER || settings.get(STATE).isBlank()) {
+            return WorkerFolders.NONE;
+        }
+        return settings.given(STATE) ? WorkerFolders.in(Path.of(settings.get(STATE))) : WorkerFolders.ofUser();
     }
 
     private static Scripts scripts(Settings process) {

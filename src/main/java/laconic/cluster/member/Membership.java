@@ -30,6 +30,7 @@ import laconic.cluster.host.Program;
 import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.protocol.Commands;
 import laconic.cluster.protocol.ContactActor;
+import laconic.cluster.protocol.Control;
 import laconic.cluster.protocol.Services;
 import laconic.cluster.rules.Claims;
 import laconic.cluster.wire.ActorSystems;
@@ -54,6 +55,7 @@ final class Membership {
     private final Program.Assembler assembler;
     private final NodeMetrics metrics;
     private final LivePage page;
+    private final CompletableFuture<Control.Dismiss> dismissal;
     /** By the name that this member gives itself where it is one of them. */
     private final List<String> seeds;
     /** By which names servers go that were called otherwise. */
@@ -68,8 +70,14 @@ final class Membership {
     private Rendezvous rendezvous;
 
     /** Starts the actors, which look for their cluster. */
-    Membership(MemberConfig config, Program.Assembler assembler, NodeMetrics metrics, LivePage page)
+    Membership(
+            MemberConfig config,
+            Program.Assembler assembler,
+            NodeMetrics metrics,
+            LivePage page,
+            CompletableFuture<Control.Dismiss> dismissal)
             throws ClusterException {
+        this.dismissal = dismissal;
         this.config = config;
         this.assembler = assembler;
         this.metrics = metrics;
@@ -139,6 +147,13 @@ final class Membership {
             context.getSystem()
                     .eventStream()
                     .tell(new EventStream.Subscribe<>(Dropped.class, context.spawn(dropped, "dropped")));
+            Behavior<Control.Dismiss> dismissed = Behaviors.receiveMessage(it -> {
+                dismissal.complete(it);
+                return Behaviors.same();
+            });
+            context.getSystem()
+                    .eventStream()
+                    .tell(new EventStream.Subscribe<>(Control.Dismiss.class, context.spawn(dismissed, "dismissed")));
             ActorRef<Commands.Contact> contact = context.spawn(ContactActor.create(), ContactActor.NAME);
             FrameVersions wires =
                     AkkaSettings.versions(context.getSystem().settings().config());
@@ -179,8 +194,7 @@ final class Membership {
     }
 
     private Behavior<Commands.Member> member(ServiceKey<Commands.Member> key, FrameVersions wires) {
-        return MemberActor.create(
-                key, assembler, metrics, page, wires, config.recovery().serverTimeout());
+        return MemberActor.create(key, assembler, metrics, page, wires, config.recovery());
     }
 
     /** Waits until it is in the cluster; false if that takes longer, or it has ended instead. */
@@ -218,10 +232,18 @@ final class Membership {
                         || !system.settings().config().getBoolean(AkkaSettings.READY_WHEN_TRAINING));
     }
 
-    /** Has the other members leave the cluster. */
-    void dismissOthers() {
+    /** How many members its cluster has, this one included. */
+    int size() {
+        return cluster.state().members().size();
+    }
+
+    /** Tells the other members why, and has them leave the cluster. */
+    void dismissOthers(Control.Dismiss why) {
         cluster.state().getMembers().forEach(member -> {
             if (!member.address().equals(cluster.selfAddress())) {
+                Adapter.toClassic(system)
+                        .actorSelection(member.address() + "/user/worker")
+                        .tell(why, null);
                 cluster.leave(member.address());
             }
         });

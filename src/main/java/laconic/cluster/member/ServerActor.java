@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.protocol.Commands;
 import laconic.cluster.protocol.Control;
@@ -42,6 +43,9 @@ final class ServerActor extends AbstractBehavior<Commands.Server> {
 
     /** A run has its members. */
     record Placed(long session) implements Commands.Server {}
+
+    /** The server is to stop, and its runs with it. Their state stays. */
+    record Stop(CompletableFuture<Void> stopped) implements Commands.Server {}
 
     private static final class Known {
         private final long session;
@@ -101,6 +105,7 @@ final class ServerActor extends AbstractBehavior<Commands.Server> {
                 .onMessage(Control.Look.class, it -> tell(it.client()))
                 .onMessage(Control.Cancel.class, this::cancel)
                 .onMessage(Placed.class, it -> placing != null && placing.session == it.session ? next() : this)
+                .onMessage(Stop.class, it -> Behaviors.stopped(() -> it.stopped.complete(null)))
                 .onSignal(ChildFailed.class, failed -> {
                     LOG.error("a run failed", failed.getCause());
                     return ended(failed.getRef());

@@ -85,6 +85,8 @@ final class StageActor extends AbstractBehavior<Commands.Stage>
     private final Placement<ActorRef<Commands.Member>, ActorRef<Commands.Node>> placement;
     private final Map<String, Members> members = new HashMap<>();
     private final boolean sharesPage;
+    private final boolean givesUp;
+    private final long created = System.nanoTime();
     private long ticks;
     private boolean begun;
     private boolean over;
@@ -95,6 +97,7 @@ final class StageActor extends AbstractBehavior<Commands.Stage>
         this.play = play;
         program = play.run().program();
         sharesPage = context.getSystem().settings().config().getBoolean(AkkaSettings.SHARE_PAGE);
+        givesUp = context.getSystem().settings().config().hasPath(AkkaSettings.ONE_RUN);
         hub = context.spawn(play.hub(), "hub", AkkaSettings.HUB_DISPATCHER);
         Placement.Terms terms = new Placement.Terms(
                 program.n(),
@@ -108,7 +111,7 @@ final class StageActor extends AbstractBehavior<Commands.Stage>
                 play.speech().wires(),
                 play.host().membersTimeout());
         Comparator<ActorRef<?>> order = Comparator.<ActorRef<?>, Boolean>comparing(
-                        member -> !Addresses.name(member).equals(play.run().firstMember()))
+                        member -> !Addresses.name(member).equals(firstMember()))
                 .thenComparing(BY_ADDRESS);
         placement = new Placement<>(terms, order, Addresses::name, this, System.nanoTime());
         subscribe();
@@ -119,6 +122,12 @@ final class StageActor extends AbstractBehavior<Commands.Stage>
             timers.startTimerWithFixedDelay(Tell.TICK, TICK);
             return Behaviors.setup(context -> new StageActor(context, play));
         });
+    }
+
+    private String firstMember() {
+        return play.run().firstMember().isEmpty()
+                ? play.host().assembler().firstMember()
+                : play.run().firstMember();
     }
 
     private void subscribe() {
@@ -181,6 +190,14 @@ final class StageActor extends AbstractBehavior<Commands.Stage>
             return Behaviors.stopped();
         }
         sendNews();
+        // A server waits so long for the members that it knew, and then again for any.
+        Duration patience = play.host().membersTimeout().multipliedBy(2);
+        if (givesUp && !begun && play.run().resumes() && System.nanoTime() - created > patience.toNanos()) {
+            end(
+                    ClusterException.NOT_FINISHED,
+                    "its " + play.run().members() + " members have not come back within " + patience.toSeconds()
+                            + " s");
+        }
         return place(() -> {
             members.values().forEach(this::offer);
             placement.tick(System.nanoTime());
@@ -283,7 +300,9 @@ final class StageActor extends AbstractBehavior<Commands.Stage>
     private Behavior<Commands.Stage> release() {
         sendNews();
         if (over || !play.run().holdsNodes()) {
-            placement.involved().forEach(this::release);
+            placement
+                    .involved()
+                    .forEach(member -> member.tell(new Control.End(play.run().session(), true)));
         }
         play.host().claims().take(play.run().session(), Set.of());
         return this;

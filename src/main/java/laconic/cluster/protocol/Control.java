@@ -44,6 +44,7 @@ import laconic.frame.FrameVersions;
     @JsonSubTypes.Type(value = Control.News.class, name = "news"),
     @JsonSubTypes.Type(value = Control.Released.class, name = "released"),
     @JsonSubTypes.Type(value = Control.End.class, name = "end"),
+    @JsonSubTypes.Type(value = Control.Dismiss.class, name = "dismiss"),
     @JsonSubTypes.Type(value = Control.Resolve.class, name = "resolve"),
     @JsonSubTypes.Type(value = Control.Resolved.class, name = "resolved"),
     @JsonSubTypes.Type(value = Control.Echo.class, name = "echo"),
@@ -221,8 +222,24 @@ public sealed interface Control {
     /** Member to server: nothing of this process is here any more. */
     record Released(ActorRef<Commands.Member> member, long process) implements Control, Commands.Stage {}
 
-    /** Server to member: the run is over. */
-    record End(long session) implements Control, Commands.Member {}
+    /**
+     * Server to member: let go of this run's nodes.
+     *
+     * @param over whether the run has ended, so that nobody needs what they have saved
+     */
+    record End(long session, boolean over) implements Control, Commands.Member {
+
+        public End(long session) {
+            this(session, false);
+        }
+    }
+
+    /**
+     * Server to member: this cluster was for one run, and ends. Only members of {@code laconic join} heed it.
+     *
+     * @param reason for the member's user
+     */
+    record Dismiss(int exitCode, String reason) implements Control, Commands.Member {}
 
     /** Client to member: complete this experiment with what you know of its model. */
     record Resolve(String experiment, ActorRef<Commands.Resolve> client) implements Control, Commands.Member {}

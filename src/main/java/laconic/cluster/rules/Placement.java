@@ -293,7 +293,11 @@ public final class Placement<M, N> {
             place();
         } else {
             roster.take(terms.n, recalling.tasks());
-            beginAll();
+            enter(Phase.HOSTING, SETUP_TIMEOUT, "the members did not get ready in time");
+            if (terms.survives) { // Slots that a free member can host do not miss a round.
+                roster.adoptions().forEach(this::host);
+            }
+            beginIfHosted();
         }
     }
 
@@ -334,9 +338,14 @@ public final class Placement<M, N> {
             tellReachable();
         } else {
             narrow(member, theirs);
-            if (roster.complete()) {
-                beginAll();
-            }
+            beginIfHosted();
+        }
+    }
+
+    /** A new run needs all its slots. One that is taken up needs those that have a member. */
+    private void beginIfHosted() {
+        if (recalling.slots() > 0 ? open.isEmpty() : roster.complete()) {
+            beginAll();
         }
     }
 
@@ -387,7 +396,7 @@ public final class Placement<M, N> {
         }
         open.remove(member);
         String reason = name.apply(member) + " declined: " + why;
-        if (phase != Phase.RUNNING) {
+        if (phase != Phase.RUNNING && recalling.slots() == 0) {
             end(ClusterException.BAD_INPUT, reason);
             return;
         }
@@ -436,6 +445,9 @@ public final class Placement<M, N> {
         }
         if (phase == Phase.HOSTING || phase == Phase.RUNNING) {
             roster.adoptions().forEach(this::host);
+        }
+        if (phase == Phase.HOSTING) {
+            beginIfHosted();
         }
         if (phase == Phase.RUNNING) {
             tellReachable();

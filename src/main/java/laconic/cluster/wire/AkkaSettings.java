@@ -31,6 +31,9 @@ public final class AkkaSettings {
     /** Whether a server sends the page of its run to the members that host nodes. */
     public static final String SHARE_PAGE = "laconic.share-page";
 
+    /** Set if the cluster is for one run, and so does not wait for its members for ever. */
+    public static final String ONE_RUN = "laconic.one-run";
+
     /** An object with the oldest and the newest of {@link FrameVersions}, which narrows {@link FrameVersions#OURS}. */
     static final String WIRE = "laconic.wire";
 

@@ -3,6 +3,7 @@ package laconic.cluster.wire;
 import java.util.Arrays;
 import laconic.metrics.Traffic;
 import laconic.node.Message;
+import laconic.node.SliceMessage;
 import laconic.replica.CatchUp;
 
 /** Tells, for the meters, what each frame of one sender is for: increments for the first time, a repair, or neither. */
@@ -17,6 +18,9 @@ public final class FramePhases {
     }
 
     public Traffic.Phase of(int to, Message message) {
+        if (message instanceof SliceMessage.Addressed addressed) {
+            return of(to, addressed.message());
+        }
         if (message instanceof Message.Downlink downlink) {
             boolean state = downlink.offers().stream().anyMatch(CatchUp.Snapshot.class::isInstance);
             return first(to, downlink.round()) && !state ? Traffic.Phase.DATA : Traffic.Phase.RESYNC;

@@ -5,7 +5,7 @@ import laconic.method.Responders;
 import laconic.method.ServerMethod;
 
 /** When a server's rounds close: who is asked next and under which number, whether a round is over, and what each answer weighs. */
-public sealed interface Closing permits Barrier, Buffer {
+public sealed interface Closing permits Barrier, Buffer, SliceBarrier {
 
     /** A round waits until it is over by itself. */
     long NEVER = Long.MAX_VALUE;

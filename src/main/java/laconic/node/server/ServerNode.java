@@ -101,6 +101,23 @@ public final class ServerNode implements Node {
         return done;
     }
 
+    /** The round that is open, or that opens next. */
+    long nextRound() {
+        return round.number() + (round.isOpen() ? 0 : 1);
+    }
+
+    /** Replaces a lost server, before {@link #onStart}: continues in a round with a worker's replicas. */
+    void takeOver(long next, List<Replica> replicas) {
+        ends.adopt(replicas);
+        IntStream.range(0, plan.n()).forEach(i -> uplinks.link(i).assumeCurrent());
+        round.restore(Math.max(round.number(), next - 1), new BitSet());
+    }
+
+    /** The workers whose answers the open round lacks. */
+    IntStream awaited() {
+        return round.waiting().stream().filter(round.reachable()::get);
+    }
+
     /** The server's copy of stream {@code s} that {@code worker} shares, for invariant checks. */
     public Replica shared(int s, int worker) {
         return ends.shared(s, worker);
@@ -430,7 +447,7 @@ public final class ServerNode implements Node {
     }
 
     /** Closes the round if its rule allows it. During an evaluation answers are kept, and no round closes. */
-    private void closeIfOver(Outbox out) {
+    void closeIfOver(Outbox out) {
         if (!round.isOpen() || hub.looks() || hub.finished()) {
             return;
         }

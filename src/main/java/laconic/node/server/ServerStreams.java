@@ -2,11 +2,13 @@ package laconic.node.server;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.ToLongBiFunction;
 import laconic.coding.DecodeException;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 import laconic.math.Purpose;
+import laconic.math.Vectors;
 import laconic.method.ServerMethod;
 import laconic.node.Plan;
 import laconic.replica.Increment;
@@ -26,6 +28,9 @@ public final class ServerStreams implements ServerMethod.ServerEnds {
     private final List<Stream> streams;
     private final Replica[][] copies;
     private final List<double[]> vectors = new ArrayList<>();
+    /** The vectors that are the model, with the index of the stream that shows each. */
+    private final List<Map.Entry<double[], Integer>> models = new ArrayList<>();
+
     private final long[] versionsBeforeClose;
     private int coins;
 
@@ -81,6 +86,22 @@ public final class ServerStreams implements ServerMethod.ServerEnds {
         copies[0].save(shared);
         for (int c = 1; c < copies.length; c++) {
             copies[c].load(new StateReader(shared.saved()));
+        }
+    }
+
+    /** Takes a worker's replicas as all copies of the downlink streams, and as the model. */
+    public void adopt(List<Replica> replicas) {
+        for (int s = 0; s < copies.length; s++) {
+            for (Replica copy : copies[s]) {
+                if (copy instanceof Outlet) {
+                    copy.copy(replicas.get(s));
+                }
+            }
+        }
+        for (Map.Entry<double[], Integer> model : models) {
+            if (replicas.get(model.getValue()).version() > 0) {
+                Vectors.copy(replicas.get(model.getValue()).now(), model.getKey());
+            }
         }
     }
 
@@ -201,6 +222,13 @@ public final class ServerStreams implements ServerMethod.ServerEnds {
         double[] vector = start.clone();
         vectors.add(vector);
         return vector;
+    }
+
+    @Override
+    public double[] model(double[] start, Stream shownBy) {
+        double[] model = vector(start);
+        models.add(Map.entry(model, streams.indexOf(shownBy)));
+        return model;
     }
 
     @Override

@@ -59,6 +59,8 @@ final class SharedModel implements HubModel {
         Arrays.stream(workers).forEach(holders::set);
         holders.stream()
                 .filter(i -> !round.isMissing(i) && !hasAnswered(i))
+                // One server can send its model with the question. A hub of slices has none.
+                .filter(i -> closing instanceof SliceBarrier || !uplinks.link(i).isFresh())
                 .forEach(i -> uplinks.update(i, next(), out));
     }
 

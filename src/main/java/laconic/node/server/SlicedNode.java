@@ -2,142 +2,140 @@ package laconic.node.server;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.OptionalLong;
-import java.util.function.IntFunction;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
 import laconic.coding.Chunks;
 import laconic.coding.DecodeException;
 import laconic.coding.Saved;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 import laconic.math.Ranges;
-import laconic.node.Durable;
 import laconic.node.Gradients;
-import laconic.node.Keep;
 import laconic.node.Message;
-import laconic.node.News;
 import laconic.node.Node;
 import laconic.node.Outbox;
-import laconic.node.Patience;
-import laconic.node.Plan;
-import laconic.node.RemoteEvaluation;
 import laconic.node.Report;
-import laconic.node.Schedule;
-import laconic.node.Stop;
+import laconic.node.SliceMessage;
 import laconic.node.Timer;
+import laconic.node.WorkerDisk;
 import laconic.replica.Replica;
 
 /**
- * A worker of a run whose server is cut in {@link Slices}. It hosts a {@link WorkerNode} for each slice, and the {@link ServerNode} of one
- * slice at most. The slices' workers share one gradient.
- *
- * <p>Every worker counts in every round, so the slices need not agree on who does. When an evaluation is due, each slice's server sends its
- * part of the model to the hub and waits for the answer.
+ * A worker of a run whose server is cut in {@link Slices}. It has a {@link SliceWorker} for each slice, and the {@link SliceServer}s that the
+ * hub assigns to it. The slices' workers share one gradient.
  */
 public final class SlicedNode implements Node {
 
+    /** Sees the servers of slices, for invariant checks. */
+    public interface Observer {
+
+        /** A server replaces a lost one, and is about to open a round. */
+        default void takesOver(int slice, int term, List<Replica> replicas) {}
+
+        default void reports(int slice, int term, ServerNode server, Report report) {}
+    }
+
     private static final Timer.Cause[] CAUSES = Timer.Cause.values();
 
+    private final SliceSetup setup;
     private final Slices slices;
-    private final Plan plan;
+    private final int hub;
     private final int self;
-    private final boolean returning;
-    private final boolean sendsModel;
+    private final long process;
     private final Gradients data;
     private final SharedGradient gradient;
-    /** The slices' workers, in the order of slices, and after them the server, if there is one here. */
-    private final List<Role> roles = new ArrayList<>();
+    private final ModelCheckpoints checkpoints;
+    private final List<SliceWorker> workers = new ArrayList<>();
+    private final SortedMap<Integer, SliceServer> servers = new TreeMap<>();
 
-    private final List<Role> workers;
-    /** Null if no slice has its server here. */
-    private final Role server;
-    /** In place of a role's number, for this node's own timers. */
-    private final int own;
-
-    /** Messages from one role to another. */
+    /** Messages between a worker and a server of this node. */
     private final ArrayDeque<Runnable> local = new ArrayDeque<>();
 
-    private Outbox out;
-    /** What the hub has not answered yet; it is sent again until then. */
-    private Message told;
+    private SliceMessage.Assignment assignment;
+    /** False while a new process waits for the hub's first assignment. */
+    private boolean assigned;
+    /** The newest round that other nodes have named. */
+    private long heard = Message.Downlink.NONE;
 
-    private Patience patience;
+    private long newestAtRetry = Message.Downlink.NONE;
+    /** Why this worker cannot go on; null while it does. */
+    private Message.Broken broken;
+
+    private Observer observer = new Observer() {};
+    private Outbox out;
     private boolean armed;
     /** Whether the host is to wake this node when there is news of the gradient. */
     private boolean waits;
 
-    /** Why this worker cannot go on; null while it does. */
-    private Message.Broken broken;
-
-    private String declined = "";
-
     /**
-     * @param plans one for each slice, with its own random choices
      * @param self the worker's number
-     * @param returning whether this process replaces one that was lost, which ends the run
-     * @param every rounds between evaluations
-     * @param rounds the last round
-     * @param sendsModel whether the hub gets the model for each evaluation; else the workers hold it
+     * @param process a number that is higher than those of this worker's earlier processes
+     * @param returning whether the run has begun without this process
      */
-    public SlicedNode(
-            Slices slices,
-            Plan plan,
-            IntFunction<Plan> plans,
-            int self,
-            Gradients data,
-            boolean returning,
-            long every,
-            long rounds,
-            boolean sendsModel) {
-        this.slices = slices;
-        this.sendsModel = sendsModel;
-        this.plan = plan;
+    public SlicedNode(SliceSetup setup, int self, Gradients data, long process, boolean returning, WorkerDisk disk) {
+        this.setup = setup;
         this.self = self;
-        this.returning = returning;
         this.data = data;
-        gradient = new SharedGradient(data, slices);
-        own = slices.count() + 1;
+        this.process = process;
+        slices = setup.slices();
+        hub = setup.plan().hub();
+        assignment = slices.firstAssignment();
+        assigned = !returning;
+        checkpoints = new ModelCheckpoints(setup, self, disk);
+        gradient = new SharedGradient(data, slices, round -> {
+            if (checkpoints.writeIfDue(round, workers, out)) {
+                data.checkpointed();
+            }
+        });
         for (int s = 0; s < slices.count(); s++) {
-            roles.add(new Role(
-                    s, new WorkerNode(slices.methods().get(s), plans.apply(s), self, gradient.of(s), 0, false)));
+            WorkerNode node = new WorkerNode(
+                    slices.methods().get(s), setup.plans().apply(s), self, gradient.of(s), process, returning);
+            workers.add(new SliceWorker(this, s, node, returning));
         }
-        workers = List.copyOf(roles);
-        int slice = slices.at(self);
-        server = slice < 0 ? null : new Role(slice, server(slice, plans.apply(slice), every, rounds));
-        if (server != null) {
-            roles.add(server);
+        if (!returning && slices.at(self) >= 0) {
+            servers.put(slices.at(self), new SliceServer(this, setup, slices.at(self), 0));
         }
     }
 
-    private ServerNode server(int slice, Plan ofSlice, long every, long rounds) {
-        Barrier everybody = new Barrier(Participation.full(plan.n()), plan.n());
-        Schedule schedule = new Schedule(
-                null,
-                every,
-                Double.NaN,
-                Stop.after(rounds),
-                Durable.Policy.NONE,
-                Keep.NOTHING,
-                RemoteEvaluation.withoutFetching(sendsModel));
-        return new ServerNode(slices.methods().get(slice), ofSlice, everybody, schedule, 0);
+    public void observe(Observer by) {
+        observer = by;
     }
 
-    /** The copy that a slice's worker here has of stream {@code s}, for invariant checks. */
-    public Replica replica(int slice, int s) {
-        return ((WorkerNode) workers.get(slice).node).replica(s);
+    /** Where it takes a slice's server to be, for invariant checks. */
+    public SliceMessage.Host host(int slice) {
+        return assignment.hosts().get(slice);
     }
 
-    /** The copy that the server here shares with a worker, for invariant checks. */
-    public Replica shared(int s, int worker) {
-        return ((ServerNode) server.node).shared(s, worker);
+    /** A slice's worker, for invariant checks; null while it has not had a downlink of the slice's present server. */
+    public WorkerNode worker(int slice) {
+        WorkerNode node = workers.get(slice).node();
+        return node.caughtUp() == Message.Downlink.NONE ? null : node;
+    }
+
+    /** A slice's server, for invariant checks; null if it is not here. */
+    public ServerNode server(int slice) {
+        return servers.containsKey(slice) ? servers.get(slice).node() : null;
+    }
+
+    private List<Node> nodes() {
+        return java.util.stream.Stream.<Node>concat(
+                        workers.stream().map(SliceWorker::node),
+                        servers.values().stream().map(SliceServer::node))
+                .toList();
     }
 
     @Override
     public Saved save() {
         StateWriter state = new StateWriter();
-        for (Role role : roles) {
-            Saved saved = role.node.save();
+        Slices.save(assignment, state);
+        state.flag(assigned)
+                .workers(servers.keySet().stream().mapToInt(Integer::intValue).toArray());
+        for (Node node : nodes()) {
+            Saved saved = node.save();
             state.borrowing(saved.borrowed()).count(saved.parts().size());
             saved.chunks().all().forEach(state::blob);
         }
@@ -147,242 +145,265 @@ public final class SlicedNode implements Node {
     @Override
     public void restore(Saved snapshot, List<Saved> entries) throws DecodeException {
         StateReader in = new StateReader(snapshot);
-        for (Role role : roles) {
+        assignment = slices.load(in);
+        if (!in.isBefore(4)) {
+            assigned = in.flag();
+            servers.clear();
+            Arrays.stream(in.workers(slices.count()))
+                    .forEach(s -> servers.put(s, new SliceServer(this, setup, s, host(s).term())));
+        }
+        gradient.restoring(true);
+        for (Node node : nodes()) {
             List<Chunks.Chunk> chunks = new ArrayList<>();
             for (int left = in.length(1); left > 0; left--) {
                 chunks.add(in.chunk());
             }
-            role.node.restore(new Saved(new Chunks(chunks), snapshot.format(), false), List.of());
+            node.restore(new Saved(new Chunks(chunks), snapshot.format(), false), List.of());
         }
+        gradient.restoring(false);
         in.end();
     }
 
     @Override
     public Ranges heldModel(long rounds) {
         List<Ranges> held =
-                workers.stream().map(role -> role.node.heldModel(rounds)).toList();
+                workers.stream().map(each -> each.node().heldModel(rounds)).toList();
         return held.stream().anyMatch(Objects::isNull) ? null : Ranges.joined(held);
     }
 
     @Override
     public void onStart(Outbox host) {
         on(host, () -> {
-            if (returning) {
-                fail(Report.Outcome.FAILED, "worker " + self + " was lost, and a run in slices needs all that it knew");
+            if (assigned) {
+                workers.forEach(each -> each.node().onStart(each));
+                servers.values().forEach(this::start);
             } else {
-                roles.forEach(role -> role.node.onStart(role));
+                checkpoints.read(workers, out);
+                out.send(hub, new Message.Join(process));
             }
         });
+    }
+
+    private void start(SliceServer server) {
+        server.node().onPeers(assignment.reachable(), server);
+        server.node().onStart(server);
     }
 
     @Override
     public void onMessage(int from, Message message, Outbox host) {
         on(host, () -> {
-            if (message instanceof Message.Sight sight) {
-                goOn(sight);
-            } else if (from == plan.hub()) {
-                stand(((ServerNode) server.node).rounds()); // A worker has left, without which no round closes.
-            } else {
-                boolean down = message instanceof Message.Downlink
-                        || message instanceof Message.Update
-                        || message instanceof Message.Welcome;
-                Role role = down ? workers.get(slices.at(from)) : server;
-                role.node.onMessage(from, message, role);
+            if (message instanceof SliceMessage.Assignment next) {
+                take(next);
+            } else if (message instanceof SliceMessage.Ahead ahead) {
+                heard = ahead.number() == assignment.number() ? Math.max(heard, ahead.round()) : heard;
+            } else if (assigned) {
+                deliver(from, message);
             }
         });
     }
 
-    /** The hub has seen the model after this round. If it is another round than the last one, it has missed a message. */
-    private void goOn(Message.Sight sight) {
-        if (told instanceof Message.Part part && part.round() == sight.round()) {
-            told = null;
-            server.node.onMessage(self, sight, server);
-        } else if (told != null) {
-            out.send(plan.hub(), told);
+    private void deliver(int from, Message travelled) {
+        Message bare = travelled instanceof SliceMessage.Addressed it ? it.message() : travelled;
+        boolean down =
+                bare instanceof Message.Downlink || bare instanceof Message.Update || bare instanceof Message.Welcome;
+        SliceMessage.Addressed addressed = slices.opened(travelled, down ? from : self, assignment);
+        if (addressed != null && down) {
+            workers.get(addressed.slice()).onMessage(from, bare);
+        } else if (addressed != null && servers.containsKey(addressed.slice())) {
+            servers.get(addressed.slice()).onMessage(from, bare);
         }
+    }
+
+    /** A new process takes no assignment that was made without knowing of it: that may mean the process before it. */
+    private void take(SliceMessage.Assignment next) {
+        if (!assigned && next.processes().get(self) == process) {
+            assigned = true;
+            assignment = next;
+            workers.forEach(each -> each.node().onStart(each));
+        } else if (assigned && next.number() > assignment.number()) {
+            change(next);
+        }
+        if (assigned && next.number() == assignment.number()) {
+            out.send(
+                    hub,
+                    new SliceMessage.Status(
+                            next.number(),
+                            IntStream.range(0, slices.count())
+                                    .mapToObj(this::holding)
+                                    .toList()));
+        }
+    }
+
+    private SliceMessage.Holding holding(int slice) {
+        ServerNode server = server(slice);
+        SliceWorker worker = workers.get(slice);
+        return new SliceMessage.Holding(
+                worker.replicaRound(), worker.isLive(), server == null ? Message.Downlink.NONE : server.nextRound());
+    }
+
+    private void change(SliceMessage.Assignment next) {
+        int[] moved = IntStream.range(0, slices.count())
+                .filter(s -> !host(s).equals(next.hosts().get(s)))
+                .toArray();
+        assignment = next;
+        heard = next.round();
+        for (int s : moved) {
+            servers.remove(s);
+            workers.get(s).changeServer();
+        }
+        for (SliceServer server : servers.values()) {
+            if (moved.length > 0) {
+                server.resume();
+            }
+            server.node().onPeers(next.reachable(), server);
+        }
+        Arrays.stream(moved).filter(s -> host(s).worker() == self).forEach(this::takeOver);
+    }
+
+    private void takeOver(int slice) {
+        SliceWorker worker = workers.get(slice);
+        SliceServer server = new SliceServer(this, setup, slice, host(slice).term());
+        server.node().takeOver(Math.max(assignment.round(), worker.replicaRound()), worker.replicas());
+        observer.takesOver(slice, host(slice).term(), worker.replicas());
+        servers.put(slice, server);
+        start(server);
+    }
+
+    /** The round of the slice that is furthest, as far as this node knows. */
+    long newestRound() {
+        long newest = heard;
+        for (SliceWorker each : workers) {
+            newest = Math.max(newest, each.node().caughtUp());
+        }
+        for (SliceServer each : servers.values()) {
+            newest = Math.max(newest, each.node().nextRound());
+        }
+        return newest;
     }
 
     @Override
     public void onTimer(Timer timer, Outbox host) {
         on(host, () -> {
-            int whose = (int) Math.floorMod(timer.number(), own + 1L);
-            long asked = Math.floorDiv(timer.number(), own + 1L);
+            int whose = (int) Math.floorMod(timer.number(), own() + 1L);
+            long asked = Math.floorDiv(timer.number(), own() + 1L);
             Timer.Cause cause = CAUSES[(int) Math.floorMod(asked, (long) CAUSES.length)];
-            if (whose < own) {
-                Role role = roles.get(whose);
-                role.node.onTimer(new Timer(cause, Math.floorDiv(asked, (long) CAUSES.length)), role);
-            } else if (cause == Timer.Cause.NEWS) {
+            Timer inner = new Timer(cause, Math.floorDiv(asked, (long) CAUSES.length));
+            SliceServer server = servers.get(whose - slices.count());
+            if (whose < slices.count()) {
+                workers.get(whose).node().onTimer(inner, workers.get(whose));
+            } else if (server != null) {
+                server.node().onTimer(inner, server);
+            } else if (whose == own() && cause == Timer.Cause.NEWS) {
                 waits = false;
                 if (gradient.isLate()) {
                     gradient.take();
                 }
-            } else {
-                repeat();
+            } else if (whose == own()) {
+                retry();
             }
         });
     }
 
-    /** The host's timer for one of a role, or of this node: its number also holds whose it is, and the cause. */
+    /** A timer belongs to a slice's worker, to its server, or with this number to the node itself. */
+    private int own() {
+        return 2 * slices.count();
+    }
+
+    /** The host's timer, whose number also holds whose it is, and the cause. */
     private Timer timer(int whose, Timer timer) {
         long asked = timer.number() * CAUSES.length + timer.cause().ordinal();
-        return new Timer(Timer.Cause.STEP, asked * (own + 1L) + whose);
+        return new Timer(Timer.Cause.STEP, asked * (own() + 1L) + whose);
     }
 
-    /** Sends the hub again what it has not answered in time. */
-    private void repeat() {
+    void wakeWorker(int slice, long nanos, Timer timer) {
+        out.wakeAfter(nanos, timer(slice, timer));
+    }
+
+    void wakeServer(int slice, long nanos, Timer timer) {
+        out.wakeAfter(nanos, timer(slices.count() + slice, timer));
+    }
+
+    /** Sends again what the hub has not answered. If no round has begun since the last time, a slice may be behind without knowing it. */
+    private void retry() {
         armed = false;
-        if (told != null) {
-            if (patience.isOver(out.nanos())) {
-                patience.askAgain(out.nanos());
-                out.send(plan.hub(), told);
-            }
-            arm();
+        if (!assigned || broken != null) {
+            out.send(hub, assigned ? broken : new Message.Join(process));
         }
+        servers.values().forEach(SliceServer::retry);
+        long newest = newestRound();
+        if (mayDrift() && newest == newestAtRetry) {
+            IntStream.concat(
+                            assignment.hosts().stream().mapToInt(SliceMessage.Host::worker),
+                            servers.values().stream()
+                                    .filter(SliceServer::isOvertaken)
+                                    .flatMapToInt(each -> each.node().awaited()))
+                    .filter(i -> i != self && assignment.reachable().get(i))
+                    .distinct()
+                    .forEach(i -> out.send(i, new SliceMessage.Ahead(assignment.number(), newest)));
+        }
+        newestAtRetry = newest;
     }
 
-    /** Handles an event, and all messages between roles that follow from it. */
+    /** Whether a server here may close a round without a worker that another slice waits for. */
+    private boolean mayDrift() {
+        return !servers.isEmpty() && (assignment.number() > 0 || !setup.waitsForAll());
+    }
+
+    /** Handles an event, and all that follows from it in this node. */
     private void on(Outbox host, Runnable event) {
         out = host;
-        event.run();
-        handOut();
+        local.add(event);
         while (!local.isEmpty()) {
             local.remove().run();
-            handOut();
+            // All workers get the gradient before one of them can hear of the next round.
+            workers.forEach(each -> each.proceed(gradient));
+            servers.values().forEach(SliceServer::proceed);
         }
         if (gradient.isLate() && !waits) {
             waits = true;
-            host.wakeOnNews(data, timer(own, new Timer(Timer.Cause.NEWS, 0)));
+            host.wakeOnNews(data, timer(own(), new Timer(Timer.Cause.NEWS, 0)));
         }
-    }
-
-    /** Continues all workers that wait for the gradient, before one of them can hear of the next round. */
-    private void handOut() {
-        for (Role worker : workers) {
-            if (worker.news != null && gradient.isThere()) {
-                Timer news = worker.news;
-                worker.news = null;
-                worker.node.onTimer(news, worker);
-            }
-        }
-    }
-
-    /** Sends the hub this slice's part of the model, or only its digest. */
-    private void stand(long round) {
-        if (!(told instanceof Message.Part part && part.round() == round)) {
-            ServerNode node = (ServerNode) server.node;
-            tell(
-                    sendsModel
-                            ? new Message.Part(
-                                    round, Ranges.of(node.model().clone()), node.counts(out), OptionalLong.empty())
-                            : new Message.Part(
-                                    round,
-                                    node.ranges(),
-                                    node.counts(out),
-                                    OptionalLong.of(node.ranges().digest(slices.bounds()[server.slice]))));
-        }
-    }
-
-    /** Sends the hub a message, and repeats it until the hub answers. */
-    private void tell(Message message) {
-        told = message;
-        patience = new Patience(plan.retry());
-        patience.ask(out.nanos());
-        out.send(plan.hub(), message);
-        arm();
-    }
-
-    private void arm() {
-        if (!armed) {
+        if (!armed
+                && (!assigned
+                        || broken != null
+                        || mayDrift()
+                        || servers.values().stream().anyMatch(SliceServer::awaitsHub))) {
             armed = true;
-            out.wakeAfter(plan.retryNanos(), timer(own, new Timer(Timer.Cause.RETRY, 0)));
+            out.wakeAfter(setup.plan().retryNanos(), timer(own(), new Timer(Timer.Cause.RETRY, 0)));
         }
     }
 
-    private void fail(Report.Outcome outcome, String reason) {
+    void toServer(int slice, Message message) {
+        send(host(slice).worker(), slice, message);
+    }
+
+    /** Sends a message of a slice to a worker, or to the server there. */
+    void send(int to, int slice, Message message) {
+        Message addressed = Slices.addressed(slice, host(slice).term(), message);
+        if (to == self) {
+            local.add(() -> deliver(self, addressed));
+        } else {
+            out.send(to, addressed);
+        }
+    }
+
+    /** This worker has left, or a server here cannot go on. Either ends the run, so the hub hears it until then. */
+    void ends(Message.Broken why) {
         if (broken == null) {
-            broken = new Message.Broken(outcome, reason);
-            tell(broken);
+            broken = why;
+            out.send(hub, why);
         }
     }
 
-    /** A worker or server of one slice, and its outbox. */
-    private final class Role implements Outbox {
+    Outbox out() {
+        return out;
+    }
 
-        private final int slice;
-        private final Node node;
-        private Timer news;
+    int self() {
+        return self;
+    }
 
-        Role(int slice, Node node) {
-            this.slice = slice;
-            this.node = node;
-        }
-
-        @Override
-        public void send(int to, Message message) {
-            if (message instanceof Message.Look look) {
-                stand(look.round());
-            } else if (message instanceof Message.Join) {
-                fail(Report.Outcome.FAILED, "worker " + self + " and its server differ in slice " + slice);
-            } else if (message instanceof Message.Broken && broken != null) {
-                leaveAgain();
-            } else if (message instanceof Message.Broken why) {
-                fail(why.outcome(), why.reason());
-            } else if (message instanceof Message.Uplink uplink
-                    && uplink.increments().isEmpty()) {
-                fail(
-                        Report.Outcome.DIVERGED,
-                        "in round " + uplink.round() + " worker " + self + " has nothing to send: " + declined);
-            } else if (to == plan.hub()) {
-                deliver(slices.host(slice), server, message);
-            } else {
-                deliver(to, workers.get(slice), message);
-            }
-        }
-
-        /** A server asks a worker that has left: the hub may be another one by now, or a slice has missed its answer. */
-        private void leaveAgain() {
-            if (slice == 0) {
-                out.send(plan.hub(), broken);
-            }
-        }
-
-        private void deliver(int to, Role here, Message message) {
-            if (to == self) {
-                local.add(() -> here.node.onMessage(self, message, here));
-            } else {
-                out.send(to, message);
-            }
-        }
-
-        @Override
-        public void wakeAfter(long nanos, Timer timer) {
-            out.wakeAfter(nanos, timer(roles.indexOf(this), timer));
-        }
-
-        @Override
-        public void wakeOnNews(News of, Timer timer) {
-            news = timer;
-        }
-
-        /** Rows and rounds are the hub's to report: it sees all slices. */
-        @Override
-        public void report(Report report) {
-            if (report instanceof Report.Finished end && end.outcome() != Report.Outcome.STOPPED) {
-                fail(end.outcome(), end.reason());
-            } else if (report instanceof Report.Incident incident) {
-                out.report(incident);
-                declined = incident.kind() == Report.Incident.Kind.DECLINED ? incident.detail() : declined;
-            }
-        }
-
-        @Override
-        public long nanos() {
-            return out.nanos();
-        }
-
-        @Override
-        public long wireBytes() {
-            return out.wireBytes();
-        }
+    Observer observer() {
+        return observer;
     }
 }

@@ -174,6 +174,7 @@ final class Uplinks {
     void update(int worker, long round, Outbox out) {
         Message.Update update = links[worker].update(term, round, out.nanos());
         if (update != null) {
+            tally.resync(links[worker].isFresh() ? update.payloadBits() : 0);
             out.send(worker, update);
         }
     }

@@ -1,6 +1,7 @@
 package laconic.node.server;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import laconic.coding.DecodeException;
 import laconic.coding.StateReader;
@@ -163,6 +164,17 @@ final class WorkerLink {
         repeatedBits = 0;
     }
 
+    /** The worker is taken to have the server's versions. If it has not, it joins. */
+    void assumeCurrent() {
+        Arrays.setAll(acknowledged, s -> ends.shared(s, worker).version());
+        System.arraycopy(acknowledged, 0, sent, 0, sent.length);
+    }
+
+    /** Whether it needs the whole state. */
+    boolean isFresh() {
+        return fresh;
+    }
+
     /** Takes note of what an uplink of the present incarnation says, late or not: the worker has these versions. */
     void heard(Message.Uplink uplink, long now) {
         fresh = false;
@@ -242,10 +254,10 @@ final class WorkerLink {
     /**
      * The increments of a round's downlink, ahead of it. They are counted with that downlink, so an evaluation changes no count.
      *
-     * @return null if the worker has them, they may be on their way, or it needs the whole state
+     * @return null if the worker has them, or they may be on their way
      */
     Message.Update update(int term, long round, long now) {
-        if (fresh || owes(now) || updateRound == round && updated) {
+        if (owes(now) || updateRound == round && updated) {
             return null;
         }
         List<CatchUp> offers = new ArrayList<>(sent.length);
@@ -254,9 +266,11 @@ final class WorkerLink {
             Replica replica = ends.shared(s, worker);
             long have = updated ? Math.max(acknowledged[s], updateVersions[s]) : acknowledged[s];
             offers.add(
-                    replica instanceof Outlet outlet
-                            ? outlet.since(have)
-                            : new CatchUp.Replay(replica.version(), List.of()));
+                    fresh
+                            ? replica.sharedSnapshot()
+                            : replica instanceof Outlet outlet
+                                    ? outlet.since(have)
+                                    : new CatchUp.Replay(replica.version(), List.of()));
             updateVersions[s] = replica.version();
             digest = Message.Downlink.digest(digest, replica.digest());
         }
@@ -277,6 +291,11 @@ final class WorkerLink {
     boolean updated(Message.Updated answer) {
         if (answer.incarnation() != incarnation || answer.round() != updateRound) {
             return false;
+        }
+        if (fresh) {
+            fresh = false;
+            System.arraycopy(updateVersions, 0, acknowledged, 0, sent.length);
+            System.arraycopy(updateVersions, 0, sent, 0, sent.length);
         }
         boolean waited = updating;
         updated = true;

@@ -57,6 +57,9 @@ public final class WorkerNode implements Node {
     private int joins;
     private long nonce;
     private boolean joining;
+    /** Whether its server has replaced a lost one, and may have begun with other replicas than these. */
+    private boolean unverified;
+
     private long lostBits;
     private long repeatedBits;
     private long lostBitsTold;
@@ -148,6 +151,43 @@ public final class WorkerNode implements Node {
         return streams.ends().get(s);
     }
 
+    /** All of them. When it joins again it leaves these as they are, and makes new ones. */
+    List<Replica> replicas() {
+        return streams.ends();
+    }
+
+    /** The newest round whose downlink or update the replicas have; {@link Message.Downlink#NONE} for none. */
+    long caughtUp() {
+        return caughtUp;
+    }
+
+    /** Its server is lost. The next one has taken over these replicas, or another worker's. */
+    void changeServer(List<Replica> replicas) {
+        endStep(false);
+        streams.adopt(replicas);
+        term = 0;
+        incarnation = 0;
+        round = Message.Downlink.NONE;
+        caughtUp = Message.Downlink.NONE;
+        joining = false;
+        unverified = true;
+        lostBits = 0;
+        repeatedBits = 0;
+        lostBitsTold = 0;
+        repeatedBitsTold = 0;
+    }
+
+    /** Whether its step waits for the gradient. */
+    boolean waits() {
+        return gradients.waits();
+    }
+
+    /** The gradient of this round will not come: answers with nothing. */
+    void skip(Outbox out) {
+        gradients.settle(false);
+        answer(List.of(), out);
+    }
+
     @Override
     public Ranges heldModel(long rounds) {
         return caughtUp == Message.Downlink.NONE || Math.max(0, caughtUp) != rounds
@@ -175,9 +215,8 @@ public final class WorkerNode implements Node {
     }
 
     private void join(Outbox out) {
-        if (sent != null) {
-            lostBits += sent.payloadBits();
-        }
+        endStep(false);
+        unverified = false;
         // Bits that an earlier uplink has reported are counted already.
         lostBits -= lostBitsTold;
         repeatedBits -= repeatedBitsTold;
@@ -264,9 +303,12 @@ public final class WorkerNode implements Node {
         out.send(plan.hub(), new Message.Updated(incarnation, downlink.round()));
     }
 
-    /** Ends the last step's transaction. */
     private void acknowledge(Message.Downlink downlink) {
-        boolean counted = sent != null && downlink.acknowledged() == sent.round();
+        endStep(sent != null && downlink.acknowledged() == sent.round());
+    }
+
+    /** Ends the last step's transaction. */
+    private void endStep(boolean counted) {
         lostBits += sent == null || counted ? 0 : sent.payloadBits();
         sent = null;
         farewell = null;
@@ -290,7 +332,7 @@ public final class WorkerNode implements Node {
             return;
         }
         acknowledge(downlink);
-        boolean whole = joins > 0 && round == Message.Downlink.NONE;
+        boolean whole = joins > 0 && round == Message.Downlink.NONE && !unverified;
         if (catchUp(downlink, out)) {
             round = downlink.round();
             caughtUp = round;
@@ -326,25 +368,27 @@ public final class WorkerNode implements Node {
             CatchUp offer = downlink.offers().get(s);
             try {
                 if (!end.accept(offer) || end.version() != offer.version()) {
-                    out.report(incident(
-                            Report.Incident.Kind.GAP, downlink, end.stream() + " is at version " + end.version()));
-                    return false;
+                    return differs(
+                            Report.Incident.Kind.GAP, downlink, end.stream() + " is at version " + end.version(), out);
                 }
             } catch (DecodeException e) {
-                out.report(incident(Report.Incident.Kind.UNDECODABLE, downlink, e.getMessage()));
-                return false;
+                return differs(Report.Incident.Kind.UNDECODABLE, downlink, e.getMessage(), out);
             }
             digest = Message.Downlink.digest(digest, end.digest());
         }
         if (digest != downlink.digest()) {
-            out.report(incident(Report.Incident.Kind.DIGEST_MISMATCH, downlink, "one of " + method.streams()));
-            return false;
+            return differs(Report.Incident.Kind.DIGEST_MISMATCH, downlink, "one of " + method.streams(), out);
         }
+        unverified = false;
         return true;
     }
 
-    private Report incident(Report.Incident.Kind kind, Message.Downlink downlink, String detail) {
-        return new Report.Incident(kind, worker, downlink.round(), detail);
+    /** Reports why the replicas are not the server's, unless that was to be expected. Returns false. */
+    private boolean differs(Report.Incident.Kind kind, Message.Downlink downlink, String detail, Outbox out) {
+        if (!unverified) {
+            out.report(new Report.Incident(kind, worker, downlink.round(), detail));
+        }
+        return false;
     }
 
     /** Takes this round's step and sends the uplink. If the gradient is not there yet, the step is undone. */

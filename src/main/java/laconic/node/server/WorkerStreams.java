@@ -55,6 +55,21 @@ public final class WorkerStreams implements ServerMethod.WorkerEnds {
         this.coins = coins;
     }
 
+    /**
+     * Becomes what a server expects that has {@linkplain ServerStreams#adopt adopted} these replicas. Memories begin anew, and local vectors stay.
+     *
+     * @param replicas in the order of the streams
+     */
+    public void adopt(List<Replica> replicas) {
+        for (int s = 0; s < ends.size(); s++) {
+            if (ends.get(s) instanceof Proposal memory) {
+                memory.restart();
+            } else if (ends.get(s) != replicas.get(s)) {
+                ends.get(s).copy(replicas.get(s));
+            }
+        }
+    }
+
     /** Tells the gradients what the open uplink has carried of each range of the model. */
     void tellSent(List<Stream> model, boolean counted, StepGradients gradients) {
         int from = 0;

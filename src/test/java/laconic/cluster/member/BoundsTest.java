@@ -116,7 +116,7 @@ class BoundsTest {
                 metrics,
                 new LivePage("worker", "0"),
                 FrameVersions.OURS,
-                Duration.ZERO));
+                Members.NOTHING_KEPT));
         for (int session = 0; session < 8; session++) {
             TestProbe<Commands.Stage> stage = KIT.createTestProbe();
             member.tell(host(session, stage));

@@ -10,6 +10,7 @@ import java.util.List;
 import laconic.cluster.tls.TlsEngines;
 import laconic.cluster.wire.AkkaSettings;
 import laconic.experiment.BadInputException;
+import laconic.store.WorkerFolders;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,7 +53,13 @@ class MemberConfigTest {
                 .isNull();
         MemberConfig.Recovery worker =
                 read("role = worker, server-timeout = 3m" + least).recovery();
-        assertThat(worker).isEqualTo(new MemberConfig.Recovery(null, Duration.ofMinutes(3)));
+        assertThat(worker)
+                .isEqualTo(new MemberConfig.Recovery(null, -1, Duration.ofMinutes(3), WorkerFolders.ofUser()));
+        assertThat(read("role = worker, state = /var/lib/runs" + least)
+                        .recovery()
+                        .workers()
+                        .root())
+                .isEqualTo(Path.of("/var/lib/runs/workers"));
         assertThat(server.serverTimeout()).isEqualTo(Duration.ofMinutes(10));
     }
 

@@ -100,7 +100,8 @@ class SerializationTest {
                 new Control.Resolved(false, "it runs no scripts"),
                 new Control.Echo(new byte[] {1, -2}, 5, link),
                 new Control.Echoed(new byte[] {3}),
-                new Control.End(7));
+                new Control.Dismiss(3, "the server's member was stopped"),
+                new Control.End(7, true));
     }
 
     private static <T> ActorRef<T> ref() {

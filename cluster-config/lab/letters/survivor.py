@@ -1,0 +1,23 @@
+"""The script of failures.py. Its arguments are the text, the number of steps, and a file to which rank 0 appends each step's time."""
+
+import os
+import sys
+import time
+from pathlib import Path
+
+import laconic
+from model import Trainer
+from terms import STEP_SECONDS
+
+trainer = Trainer(Path(sys.argv[1]), 1, int(sys.argv[2]), int(os.environ["LACONIC_RANK"]))
+with laconic.sync(trainer.model, trainer.optimizer) as run, open(sys.argv[3], "a", buffering=1) as times:
+    for step in range(run.step, trainer.budget):
+        began = time.monotonic()
+        trainer.seek(step)
+        trainer.backward(trainer.loss())
+        time.sleep(max(0, began + STEP_SECONDS - time.monotonic()))
+        trainer.update()
+        if run.rank == 0:
+            print(step, time.monotonic(), file=times)
+if run.rank == 0:
+    print(f"test loss {trainer.test_loss():.4f}")

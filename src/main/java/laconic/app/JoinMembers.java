@@ -1,0 +1,185 @@
+package laconic.app;
+
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigUtil;
+import com.typesafe.config.ConfigValueFactory;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.function.Consumer;
+import laconic.cluster.client.ClientSystem;
+import laconic.cluster.member.MemberConfig;
+import laconic.cluster.protocol.ClusterException;
+import laconic.cluster.wire.AkkaSettings;
+import laconic.cluster.wire.BulkPort;
+import laconic.experiment.BadInputException;
+import laconic.store.WorkerFolders;
+
+/**
+ * The members of one process of {@code laconic join}. They read the variables that the files in {@code cluster-config/} read. On the server's
+ * machine the server gets the ports that these name, and the member with the workers gets the next ones.
+ */
+final class JoinMembers {
+
+    private static final String VARIABLES = """
+            host = ${?LACONIC_HOST}
+            port = 0, port = ${?LACONIC_PORT}
+            bulk-port = 0, bulk-port = ${?LACONIC_BULK_PORT}
+            join-timeout = 10m, join-timeout = ${?LACONIC_JOIN_TIMEOUT}
+            members-timeout = 10m, members-timeout = ${?LACONIC_MEMBERS_TIMEOUT}
+            server-timeout = ${?LACONIC_SERVER_TIMEOUT}
+            state = ${?LACONIC_STATE}
+            http-port = ${?LACONIC_HTTP_PORT}
+            process.python = ${?LACONIC_PYTHON}
+            process.scripts = ${?LACONIC_SCRIPTS}
+            metrics.enabled = ${?LACONIC_METRICS_ENABLED}
+            metrics.host = ${?LACONIC_METRICS_HOST}
+            metrics.port = ${?LACONIC_METRICS_PORT}
+            metrics.nodes-max = ${?LACONIC_METRICS_NODES_MAX}
+            metrics.link = ${?LACONIC_METRICS_LINK}
+            tls.directory = ${?LACONIC_TLS}
+            plaintext = ${?LACONIC_PLAINTEXT}
+            """;
+
+    private static final String SOURCE = "the variables LACONIC_…";
+
+    private final MemberConfig worker;
+    private final InetSocketAddress door;
+    /** The server's name in the cluster. */
+    private final String serverHost;
+
+    /** Lines of a member's file, for the options and for where members listen. */
+    private final String options;
+
+    private final String binding;
+
+    /**
+     * @param server as the user has named it
+     * @param tls null if the option is not given
+     */
+    JoinMembers(String server, Path tls, boolean plaintext, Consumer<String> notices)
+            throws ClusterException, InterruptedException {
+        options = (tls == null ? "" : "tls.directory = " + ConfigUtil.quoteString(tls.toString()) + "\n")
+                + (plaintext ? "plaintext = on\n" : "");
+        MemberConfig given = read("worker", "127.0.0.1:1", "");
+        door = door(server, given.joinTimeout());
+        boolean loopback = door.getAddress().isLoopbackAddress();
+        boolean trusts = given.akka().hasPath(AkkaSettings.PLAINTEXT);
+        if (given.certificates() == null && !trusts && !loopback) {
+            throw new BadInputException(
+                    "--server " + server + " is reached over a network: --tls DIR has all machines show"
+                            + " certificates, --plaintext trusts whoever reaches them");
+        }
+        if (!System.getenv().getOrDefault("LACONIC_SEEDS", server).equals(server)) {
+            notices.accept("LACONIC_SEEDS is not used: --server says where the cluster is");
+        }
+        String own = System.getenv("LACONIC_HOST");
+        // Debian and Ubuntu lead a machine's own name to 127.0.1.1. The other machines know better.
+        boolean ownName = loopback && !door.getHostString().matches("localhost|[0-9.]+");
+        boolean everywhere = ownName && own == null && trusts && given.certificates() == null;
+        if (ownName && own == null && !everywhere) {
+            notices.accept(
+                    door.getHostString() + " leads to " + door.getAddress().getHostAddress()
+                            + " here, which other machines do not reach; for them set LACONIC_HOST to this machine's address, or give --plaintext");
+        }
+        serverHost = everywhere
+                ? door.getHostString()
+                : ownName && own != null ? own : door.getAddress().getHostAddress();
+        String host = own != null ? own : everywhere ? serverHost : ClientSystem.localHost(door);
+        binding = everywhere ? "akka.remote.artery.bind.hostname = \"0.0.0.0\"\n" : "";
+        // A member that starts before its server would ask again only after 5 s.
+        worker = read(
+                "worker",
+                seed(),
+                binding + "host = " + ConfigUtil.quoteString(host) + "\nakka.cluster.seed-node-timeout = 500ms");
+    }
+
+    private MemberConfig read(String role, String seed, String more) {
+        String text =
+                "role = " + role + ", seeds = [" + ConfigUtil.quoteString(seed) + "]\n" + VARIABLES + options + more;
+        try {
+            return MemberConfig.parse(text, SOURCE);
+        } catch (BadInputException e) {
+            throw new BadInputException(e.getMessage().replaceFirst(", line \\d+", ""), e);
+        }
+    }
+
+    /** A machine that starts later may have no name yet, as pods. */
+    private static InetSocketAddress door(String server, Duration patience)
+            throws ClusterException, InterruptedException {
+        long began = System.nanoTime();
+        InetSocketAddress door = ClientSystem.contact("--server", server);
+        while (door.isUnresolved()) {
+            if (System.nanoTime() - began > patience.toNanos()) {
+                throw new BadInputException("--server " + server + ": there is no host " + door.getHostString());
+            }
+            Thread.sleep(1000);
+            door = ClientSystem.contact("--server", server);
+        }
+        return door;
+    }
+
+    /** What {@code --server} leads to. */
+    InetSocketAddress door() {
+        return door;
+    }
+
+    /** The server, as host:port. */
+    String seed() {
+        return serverHost + ":" + door.getPort();
+    }
+
+    /** The member with the workers, on a machine without the server. */
+    MemberConfig worker() {
+        return worker;
+    }
+
+    /** The same beside the server. */
+    MemberConfig workerBesideServer() {
+        int bulk = worker.akka().getInt(BulkPort.PORT);
+        MemberConfig.Metrics metrics = worker.metrics();
+        return new MemberConfig(
+                worker.role(),
+                System.getenv().getOrDefault("LACONIC_HOST", serverHost),
+                worker.port() == door.getPort() ? worker.port() + 1 : worker.port(),
+                worker.seeds(),
+                worker.joinTimeout(),
+                worker.membersTimeout(),
+                new MemberConfig.Metrics(metrics.host(), next(metrics.port()), metrics.limits()),
+                worker.recovery(),
+                worker.scripts(),
+                worker.akka().withValue(BulkPort.PORT, ConfigValueFactory.fromAnyRef(next(bulk))));
+    }
+
+    private static int next(int port) {
+        return port > 0 ? port + 1 : port;
+    }
+
+    /** Whether the run keeps its state. {@code LACONIC_STATE=} says no. */
+    boolean keepsState() {
+        return worker.recovery().workers() != WorkerFolders.NONE;
+    }
+
+    /** @param states where it keeps the run, if it does */
+    MemberConfig server(Path states) {
+        MemberConfig server = read(
+                "server",
+                seed(),
+                binding + "host = " + ConfigUtil.quoteString(serverHost) + ", port = " + door.getPort() + ", state = "
+                        + ConfigUtil.quoteString(keepsState() ? states.toString() : ""));
+        return new MemberConfig(
+                server.role(),
+                server.host(),
+                server.port(),
+                server.seeds(),
+                server.joinTimeout(),
+                server.membersTimeout(),
+                server.metrics(),
+                server.recovery(),
+                null,
+                server.akka()
+                        .withFallback(ConfigFactory.parseMap(
+                                Map.of(AkkaSettings.SHARE_PAGE, false, AkkaSettings.ONE_RUN, true))));
+    }
+}

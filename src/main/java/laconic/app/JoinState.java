@@ -1,0 +1,148 @@
+package laconic.app;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Clock;
+import java.util.Comparator;
+import java.util.stream.Stream;
+import laconic.experiment.BadInputException;
+import laconic.experiment.Experiment;
+import laconic.store.TemporaryFolder;
+
+/**
+ * The run directory of {@code laconic join}, with what lets the same command go on: {@code checkpoint/join} says which command that is, and
+ * {@code checkpoint/server} has the server's state. One process at a time has it.
+ */
+final class JoinState implements AutoCloseable {
+
+    static final String HOW_TO_GO_ON = "the same laconic join on each machine continues it";
+
+    private static final String COMMAND = "join";
+
+    /** Marks a run after which {@code --new} has begun another. Only {@code --out} still finds it. */
+    private static final String REPLACED = "replaced";
+
+    private final RunFolder folder;
+    private final boolean continues;
+    private final FileChannel lock;
+
+    private JoinState(RunFolder folder, boolean continues) throws IOException {
+        this.folder = folder;
+        this.continues = continues;
+        lock = FileChannel.open(
+                folder.checkpoint().resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        if (lock.tryLock() == null) {
+            lock.close();
+            throw new BadInputException(
+                    folder.path() + " is in use: this command is running already; --out DIR begins another run");
+        }
+    }
+
+    static boolean isIn(RunFolder folder) {
+        return Files.exists(folder.checkpoint().resolve(COMMAND));
+    }
+
+    /**
+     * The unfinished run of this command, or a new one.
+     *
+     * @param out the directory that the user has named; null for none
+     * @param anew whether an unfinished run is to be left as it is
+     */
+    static JoinState open(Experiment experiment, int members, Path out, boolean anew) throws IOException {
+        Experiment anywhere = experiment.hasScript()
+                ? experiment.withScript(experiment.script().getFileName())
+                : experiment;
+        String command = Prolongation.hash(anywhere.text() + members);
+        RunFolder earlier = out == null ? newestOf(command) : RunFolder.existing(out);
+        if (earlier != null && isIn(earlier)) {
+            JoinState state = new JoinState(earlier, true);
+            if (!state.hasBegun()) {
+                state.close();
+            } else if (!anew && commandOf(earlier).equals(command)) {
+                return state;
+            } else {
+                state.leave(out != null, anew);
+            }
+        }
+        RunFolder folder = out == null ? RunFolder.named(experiment.name(), Clock.systemUTC()) : RunFolder.at(out);
+        Files.writeString(
+                RunFolder.makePrivate(folder.checkpoint()).resolve(COMMAND),
+                command + "\n",
+                StandardOpenOption.CREATE,
+                StandardOpenOption.SYNC);
+        return new JoinState(folder, false);
+    }
+
+    private static String commandOf(RunFolder folder) throws IOException {
+        return Files.readString(folder.checkpoint().resolve(COMMAND)).strip();
+    }
+
+    /** Null if there is none. */
+    private static RunFolder newestOf(String command) throws IOException {
+        if (!Files.isDirectory(RunFolder.RUNS)) {
+            return null;
+        }
+        try (Stream<Path> runs = Files.list(RunFolder.RUNS)) {
+            for (RunFolder each : runs.sorted(Comparator.reverseOrder())
+                    .map(RunFolder::existing)
+                    .toList()) {
+                if (isIn(each)
+                        && commandOf(each).equals(command)
+                        && !Files.exists(each.checkpoint().resolve(REPLACED))) {
+                    return each;
+                }
+            }
+        }
+        return null;
+    }
+
+    private boolean hasBegun() {
+        return ClusterRun.isIn(folder) && Files.exists(folder.file("rounds.csv"));
+    }
+
+    /** Leaves an unfinished run that is not to go on now. */
+    private void leave(boolean named, boolean anew) throws IOException {
+        try (lock) {
+            if (named) {
+                throw new BadInputException("--out " + folder.path() + " has an unfinished run"
+                        + (anew ? "" : " of another experiment, or with another number of members")
+                        + "; a new run needs another directory, because runs are never overwritten");
+            }
+            Files.writeString(folder.checkpoint().resolve(REPLACED), "");
+        }
+    }
+
+    RunFolder folder() {
+        return folder;
+    }
+
+    /** Whether an earlier process has begun the run. */
+    boolean continues() {
+        return continues;
+    }
+
+    /** Where the server keeps the run. */
+    Path server() {
+        return folder.checkpoint().resolve("server");
+    }
+
+    /** Call it when the server has stopped. Removes the state of a run that has ended, and all of one that never began. */
+    @Override
+    public void close() throws IOException {
+        try (lock) {
+            if (hasBegun()) {
+                return;
+            }
+            TemporaryFolder.remove(folder.checkpoint());
+            if (!Files.exists(folder.file("rounds.csv"))) {
+                Files.deleteIfExists(folder.file("experiment.conf"));
+                Files.deleteIfExists(folder.file("split.txt"));
+                new RunFolder(folder.path(), folder.made() || folder.path().startsWith(RunFolder.RUNS), false)
+                        .abandon();
+            }
+        }
+    }
+}

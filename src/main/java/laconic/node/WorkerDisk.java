@@ -1,0 +1,27 @@
+package laconic.node;
+
+import java.io.IOException;
+import laconic.coding.Saved;
+
+/** Where a worker keeps one checkpoint, which its next process finds. */
+public interface WorkerDisk {
+
+    /** Keeps nothing. */
+    WorkerDisk NONE = new WorkerDisk() {
+        @Override
+        public void write(Saved checkpoint) {
+            // There is no disk.
+        }
+
+        @Override
+        public Saved read() {
+            return null;
+        }
+    };
+
+    /** Replaces the checkpoint. If that fails, the one before stays. */
+    void write(Saved checkpoint) throws IOException;
+
+    /** Null if there is none. */
+    Saved read() throws IOException;
+}

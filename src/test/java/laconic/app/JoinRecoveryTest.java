@@ -1,0 +1,260 @@
+package laconic.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import laconic.Child;
+import laconic.Ports;
+import laconic.process.PythonScripts;
+import laconic.report.RunDirectory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Members of {@code laconic join} are killed and stopped, and the same command goes on. */
+@Tag("long")
+class JoinRecoveryTest {
+
+    private static final Duration PATIENCE = Duration.ofMinutes(3);
+
+    /** The slow link makes it last long enough to be interrupted. */
+    private static final String EXPERIMENT = """
+            workers = 4, optimum = none, stop.rounds = 300
+            problem { type = logistic, data { type = synthetic, rows = 300, features = 8 }, l2 = 1e-2, batch = 5 }
+            method { type = mcm, step = 0.1, up.type = qsgd, down.type = qsgd }
+            faults.slow = [{ nodes = [worker-3], delay = 5ms }]
+            """;
+
+    /** Notes each step with its learning rate and Adam's count of steps. With an argument it fails. */
+    private static final String LOOP = """
+            import os, sys, time, torch, laconic
+
+            torch.manual_seed(1)
+            model = torch.nn.Linear(6, 1)
+            optimizer = torch.optim.Adam(model.parameters(), 0.05)
+            schedule = torch.optim.lr_scheduler.LambdaLR(optimizer, lambda step: 1 - step / 600)
+            with laconic.sync(model, optimizer) as run:
+                for step in range(run.step, 600):
+                    if sys.argv[1:] and step == 5:
+                        sys.exit(7)
+                    x = torch.randn(16, 6)
+                    optimizer.zero_grad()
+                    torch.nn.functional.mse_loss(model(x), x.sum(1, keepdim=True)).backward()
+                    optimizer.step()
+                    with open(f"steps-{run.rank}.txt", "a") as steps:
+                        print(step, schedule.last_epoch, int(optimizer.state[model.bias]["step"]) - 1, file=steps)
+                    schedule.step()
+                    time.sleep(0.02)
+            print("error", float((model.weight - 1).abs().max()))
+            """;
+
+    @TempDir
+    private Path directory;
+
+    private final List<Process> processes = new ArrayList<>();
+    private int port;
+
+    @BeforeEach
+    void write() throws IOException {
+        port = Ports.handOver(Ports.reserve());
+        Files.writeString(directory.resolve("mine.conf"), EXPERIMENT);
+        Files.writeString(directory.resolve("train.py"), LOOP);
+    }
+
+    @AfterEach
+    void killAll() {
+        processes.forEach(JoinRecoveryTest::kill);
+    }
+
+    private static void kill(Process member) {
+        List<ProcessHandle> scripts = member.descendants().toList();
+        member.destroyForcibly().onExit().join();
+        scripts.forEach(ProcessHandle::destroyForcibly);
+    }
+
+    private Process join(String name, Map<String, String> variables, String... words) throws IOException {
+        List<String> command = new ArrayList<>(List.of(
+                Child.java(),
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("java.class.path"),
+                Main.class.getName(),
+                "join",
+                "--server",
+                "127.0.0.1:" + port,
+                "--members",
+                "2"));
+        command.addAll(List.of(words));
+        ProcessBuilder program = new ProcessBuilder(command)
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(directory.resolve(name + ".log").toFile());
+        program.environment().put("LACONIC_STATE", directory.resolve("state").toString());
+        program.environment().putAll(variables);
+        processes.add(program.start());
+        return processes.get(processes.size() - 1);
+    }
+
+    /** Returns when it is the server. */
+    private Process server(String... words) throws IOException {
+        Process server = join("server", Map.of(), words);
+        await().atMost(PATIENCE).until(() -> log("server").contains("a server at"));
+        return server;
+    }
+
+    private Process worker(String... words) throws IOException {
+        return join("worker", Map.of(), words);
+    }
+
+    private String log(String name) throws IOException {
+        return Files.readString(directory.resolve(name + ".log"));
+    }
+
+    private void assertEndsWith(int code, Process... members) throws Exception {
+        for (Process member : members) {
+            assertThat(member.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+                    .as(log("server") + log("worker"))
+                    .isTrue();
+            assertThat(member.exitValue()).as(log("server") + log("worker")).isEqualTo(code);
+        }
+    }
+
+    private static List<Path> inside(Path folder) throws IOException {
+        try (Stream<Path> paths = Files.isDirectory(folder) ? Files.list(folder) : Stream.empty()) {
+            return paths.sorted().toList();
+        }
+    }
+
+    private List<Path> runs() throws IOException {
+        return inside(directory.resolve("runs"));
+    }
+
+    private static void awaitLines(Callable<Path> file, int count) {
+        await().atMost(PATIENCE)
+                .ignoreExceptions()
+                .until(() -> Files.readAllLines(file.call()).size() > count);
+    }
+
+    private void awaitRound(int round) {
+        awaitLines(() -> runs().get(runs().size() - 1).resolve("rounds.csv"), round + 1);
+    }
+
+    private void assertHasTheSimulatorsDigest(Path run) throws IOException {
+        Path simulated = directory.resolve("simulated");
+        assertThat(Cli.run("simulate", directory.resolve("mine.conf"), "--out", simulated)
+                        .code())
+                .isZero();
+        assertThat(RunDirectory.read(run).summary().get("digest"))
+                .isEqualTo(RunDirectory.read(simulated).summary().get("digest"));
+        assertThat(run.resolve("model.npz")).exists();
+        assertThat(run.resolve("checkpoint")).doesNotExist();
+    }
+
+    @Test
+    void aKilledServerContinuesWithTheSameBits() throws Exception {
+        Process server = server("mine.conf");
+        Process worker = worker("mine.conf");
+        awaitRound(30);
+        kill(server);
+        assertThat(runs().get(0).resolve("log.txt")).content().contains("mcm on logistic");
+        assertThat(Cli.run("resume", runs().get(0)).err())
+                .contains("the same laconic join on each machine continues it");
+
+        assertEndsWith(0, server("mine.conf"), worker);
+
+        assertThat(log("server")).contains("continuing the run in runs/mine-");
+        assertThat(runs()).hasSize(1);
+        assertHasTheSimulatorsDigest(runs().get(0));
+    }
+
+    @Test
+    void aStoppedServerEndsTheOthersAndItsMovedRunContinues() throws Exception {
+        Process server = server("mine.conf");
+        Process worker = worker("mine.conf");
+        awaitRound(30);
+        server.destroy();
+        assertEndsWith(3, worker);
+        assertEndsWith(143, server);
+        assertThat(log("worker")).contains("laconic: the server's member was stopped");
+        Path moved = Files.move(runs().get(0), directory.resolve("moved"));
+
+        assertEndsWith(2, join("server", Map.of(), "--out", "moved", "--set", "seed=2", "mine.conf"));
+        assertThat(log("server")).contains("--out moved has an unfinished run of another experiment");
+        assertEndsWith(0, server("--out", "moved", "mine.conf"), worker("mine.conf"));
+
+        assertHasTheSimulatorsDigest(moved);
+    }
+
+    @Test
+    void anOptionBeginsAnewAndVariablesFixThePorts() throws Exception {
+        Process server = server("mine.conf");
+        Process worker = worker("mine.conf");
+        awaitRound(1);
+        kill(server);
+        kill(worker);
+        int own = Ports.handOver(Ports.reserve());
+        int page = Ports.handOver(Ports.reserve());
+
+        assertEndsWith(
+                0,
+                server("--new", "mine.conf"),
+                join("worker", Map.of("LACONIC_PORT", "" + own, "LACONIC_METRICS_PORT", "" + page), "mine.conf"));
+
+        assertThat(log("worker")).contains("a worker at 127.0.0.1:" + own, "http://127.0.0.1:" + page);
+        assertThat(runs()).hasSize(2);
+        assertThat(runs().get(0).resolve("summary.json")).doesNotExist();
+        assertHasTheSimulatorsDigest(runs().get(1));
+    }
+
+    @Test
+    void slicesContinueWithSchedulesAndOptimizersWhenAllWereKilled() throws Exception {
+        PythonScripts.assumePython("torch");
+        Process server = server("train.py");
+        Process worker = worker("train.py");
+        awaitLines(() -> directory.resolve("steps-0.txt"), 400);
+        kill(server);
+        kill(worker);
+        Path states = directory.resolve("state").resolve("workers");
+        assertThat(PosixFilePermissions.toString(
+                        Files.getPosixFilePermissions(inside(states).get(0))))
+                .isEqualTo("rwx------");
+
+        assertEndsWith(0, server("train.py"), worker("train.py"));
+
+        assertThat(log("server"))
+                .contains("All workers were lost. The run returns to their checkpoint")
+                .containsPattern("error (0\\.00|\\S+e-)");
+        for (String file : List.of("steps-0.txt", "steps-1.txt")) {
+            List<String> steps = Files.readAllLines(directory.resolve(file));
+            assertThat(steps)
+                    .allMatch(line -> line.matches("(\\d+) \\1 \\1"))
+                    .containsOnlyOnce("0 0 0")
+                    .endsWith("599 599 599");
+        }
+        assertThat(runs()).hasSize(1);
+        assertThat(inside(states)).isEmpty();
+    }
+
+    @Test
+    void allMembersHaveTheExitCodeOfAScriptOutsideTheExperimentsFolder() throws Exception {
+        PythonScripts.assumePython("torch");
+        Files.writeString(
+                Files.createDirectory(directory.resolve("experiments")).resolve("fails.conf"),
+                "workers = 2, problem { type = process, script = \"../train.py\", arguments = [fail] }");
+
+        assertEndsWith(7, server("experiments/fails.conf"), worker("experiments/fails.conf"));
+    }
+}
