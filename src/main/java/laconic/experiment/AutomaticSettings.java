@@ -11,9 +11,9 @@ import laconic.process.Choice;
 /** Completes an experiment that leaves its method to the run: that of a script without a method, or with {@code local.steps = auto}. */
 final class AutomaticSettings {
 
-    /** Rounds are short, and an evaluation holds them up. */
+    /** Rounds are short, and an evaluation holds them up. A lost worker is not to shorten the others' steps. */
     private static final String KEYS =
-            "local { steps = auto, delay = auto }, evaluate.every = 500, durability.every = 20\n"
+            "local { steps = auto, delay = auto }, evaluate.every = 500, durability.every = 20, participation.lost = leave\n"
                     + Choice.FIRST.method();
 
     /** One worker has nobody to exchange with. */
