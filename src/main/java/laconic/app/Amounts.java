@@ -12,7 +12,7 @@ final class Amounts {
     static String bits(double bits) {
         int power = 0;
         double scaled = bits;
-        while (scaled >= 1000 && power < PREFIXES.length - 1) {
+        while (scaled >= (power == 0 ? 1000 : 999.5) && power < PREFIXES.length - 1) {
             scaled /= 1000;
             power++;
         }

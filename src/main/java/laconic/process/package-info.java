@@ -47,9 +47,10 @@
  * has a range of x put there, says to what its parameters have rounded that range, or gives its parameters after the steps. The reply to
  * each is an empty object. A loop without {@code range}, as that of release 467f363, maps whole vectors.
  *
- * <p>With a {@link laconic.process.MergeVector}, {@code steps} names its file as {@code vector}. It also has the {@code delay}, perhaps how many steps the loop may be {@code ahead},
- * whether the
- * vector holds a change to {@code merge}, and whether the model keeps the {@code residual}. The loop writes its parameters there.
+ * <p>With a {@link laconic.process.MergeVector}, {@code steps} names its file as {@code vector}. It also has the {@code delay}, perhaps how
+ * many steps the loop may be {@code ahead}, whether the vector holds a change to {@code merge}, and whether the model keeps the
+ * {@code residual}. The loop writes its parameters there. On a cluster {@code steps} names the {@code folder} for the loop's states, and says
+ * {@code keep} if the worker has written a checkpoint of this round.
  *
  * <p>The reply to {@code ask} is a line without {@code do}. Questions for its {@code state} may come before it.
  */
