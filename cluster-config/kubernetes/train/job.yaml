@@ -33,7 +33,7 @@ spec:
   podFailurePolicy:
     rules:
       - action: Ignore
-        onPodConditions: [{type: DisruptionTarget}]
+        onPodConditions: [{type: DisruptionTarget, status: "True"}]
       - action: FailJob
         onExitCodes: {containerName: train, operator: In, values: [1, 2]}
   template:
@@ -68,7 +68,7 @@ spec:
             - {name: metrics, containerPort: 9551}
           resources:
             requests: {cpu: "8", memory: 32Gi}
-            limits: {memory: 32Gi, nvidia.com/gpu: 1}
+            limits: {memory: 32Gi, nvidia.com/gpu: "1"}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

@@ -129,16 +129,15 @@ final class JoinCommand extends Subcommand {
         return ExperimentOptions.of(experiment.file(), overrides).readForCluster();
     }
 
-    /** Those in the experiment's folder, or in the script's own if it lies elsewhere. Null for a built-in experiment. */
+    /** Those in the experiment's folder, or in the script's own if it lies elsewhere. {@code LACONIC_SCRIPTS} has a script that is not there. */
     private Scripts scripts(Experiment checked) {
-        if (settings.worker().scripts() != null || !experiment.named() || !Files.exists(Path.of(experiment.file()))) {
+        Path script = checked.script();
+        if (script == null || !Files.exists(script) && settings.worker().scripts() != null) {
             return settings.worker().scripts();
         }
-        Path folder = Path.of(experiment.file()).getParent();
-        Path script = checked.script();
+        Path folder = checked.scripts().directory();
         return Scripts.only(
-                String.join(" ", Scripts.beside(folder).python()),
-                script == null || script.startsWith(folder) ? folder : script.getParent());
+                String.join(" ", checked.scripts().python()), script.startsWith(folder) ? folder : script.getParent());
     }
 
     /** Is the server, and has workers, too. */
@@ -166,7 +165,7 @@ final class JoinCommand extends Subcommand {
             hub.dismissAll(new Control.Dismiss(
                     code,
                     code == Exit.DONE
-                            ? ""
+                            ? "the run has ended"
                             : "the run has ended with exit code " + code + "; the server's machine says why"));
             if (own != null) {
                 own.leave();

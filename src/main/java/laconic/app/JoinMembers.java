@@ -8,6 +8,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import laconic.cluster.client.ClientSystem;
 import laconic.cluster.member.MemberConfig;
 import laconic.cluster.protocol.ClusterException;
@@ -42,7 +44,7 @@ final class JoinMembers {
             plaintext = ${?LACONIC_PLAINTEXT}
             """;
 
-    private static final String SOURCE = "the variables LACONIC_…";
+    private static final Pattern VARIABLE = Pattern.compile("(\\S+) = \\$\\{\\?(\\w+)}");
 
     private final MemberConfig worker;
     private final InetSocketAddress door;
@@ -99,9 +101,15 @@ final class JoinMembers {
         String text =
                 "role = " + role + ", seeds = [" + ConfigUtil.quoteString(seed) + "]\n" + VARIABLES + options + more;
         try {
-            return MemberConfig.parse(text, SOURCE);
+            return MemberConfig.parse(text, "the environment");
         } catch (BadInputException e) {
-            throw new BadInputException(e.getMessage().replaceFirst(", line \\d+", ""), e);
+            String message = e.getMessage();
+            Matcher variable = VARIABLE.matcher(VARIABLES);
+            while (variable.find()) {
+                message = message.replaceFirst(
+                        "^[^:]*: " + Pattern.quote(variable.group(1)) + " ", variable.group(2) + " ");
+            }
+            throw new BadInputException(message, e);
         }
     }
 

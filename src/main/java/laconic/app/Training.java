@@ -137,7 +137,7 @@ final class Training {
             Trial trial = trial(null);
             try (ClusterSubmission run = cluster.after(RoundsCsv.lastRound(folder.file("rounds.csv")))) {
                 Recorder resumed = Recorder.follow(folder.path(), trial, run.round());
-                if (!options.quiet() && trial.slices() == null) { // Slices are beyond their last evaluation.
+                if (!options.quiet() && !JoinState.isIn(folder)) { // Its run is beyond the last evaluation.
                     out.println(run.round() < 0 ? "reading all rows again" : "continuing after round " + run.round());
                 }
                 return follow(run, trial, resumed);

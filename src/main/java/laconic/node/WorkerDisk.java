@@ -1,6 +1,5 @@
 package laconic.node;
 
-import java.io.IOException;
 import laconic.coding.Saved;
 
 /** Where a worker keeps one checkpoint, which its next process finds. */
@@ -20,8 +19,18 @@ public interface WorkerDisk {
     };
 
     /** Replaces the checkpoint. If that fails, the one before stays. */
-    void write(Saved checkpoint) throws IOException;
+    void write(Saved checkpoint) throws Failure;
 
     /** Null if there is none. */
-    Saved read() throws IOException;
+    Saved read() throws Failure;
+
+    /** The disk is full, or the file is damaged. */
+    final class Failure extends Exception {
+
+        private static final long serialVersionUID = 1;
+
+        public Failure(Exception cause) {
+            super(cause.getMessage(), cause);
+        }
+    }
 }

@@ -97,22 +97,27 @@ public record WorkerFolders(Path root) {
     private record FileDisk(Path file) implements WorkerDisk {
 
         @Override
-        public void write(Saved checkpoint) throws IOException {
+        public void write(Saved checkpoint) throws Failure {
             Path aside = file.resolveSibling(file.getFileName() + ".new");
             try (RecordFile out = RecordFile.create(aside)) {
                 out.append(checkpoint);
                 out.force();
+                Files.move(aside, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            } catch (IOException e) {
+                aside.toFile().delete();
+                throw new Failure(e);
             }
-            Files.move(aside, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         }
 
         @Override
-        public Saved read() throws IOException {
+        public Saved read() throws Failure {
             if (!Files.exists(file)) {
                 return null;
             }
             try (RecordFile in = RecordFile.read(file)) {
                 return in.next("a worker's checkpoint");
+            } catch (IOException e) {
+                throw new Failure(e);
             }
         }
     }

@@ -57,6 +57,8 @@ class JoinRecoveryTest {
                     with open(f"steps-{run.rank}.txt", "a") as steps:
                         print(step, schedule.last_epoch, int(optimizer.state[model.bias]["step"]) - 1, file=steps)
                     schedule.step()
+                    if step % 100 == 0:
+                        print("passed step", step)
                     time.sleep(0.02)
             print("error", float((model.weight - 1).abs().max()))
             """;
@@ -246,6 +248,41 @@ class JoinRecoveryTest {
         }
         assertThat(runs()).hasSize(1);
         assertThat(inside(states)).isEmpty();
+    }
+
+    @Test
+    void oneServerContinuesAScriptAndRepeatsNoOutput() throws Exception {
+        PythonScripts.assumePython("torch");
+        String[] words = {"--set", "local.steps=8", "train.py"};
+        Process server = server(words);
+        Process worker = worker(words);
+        awaitLines(() -> directory.resolve("steps-0.txt"), 250);
+        kill(server);
+
+        assertEndsWith(0, server(words), worker);
+
+        assertThat(runs().get(0).resolve("script-1.txt"))
+                .content()
+                .containsOnlyOnce("passed step 100")
+                .containsOnlyOnce("passed step 500");
+        assertThat(Files.readAllLines(directory.resolve("steps-0.txt")))
+                .containsOnlyOnce("0 0 0")
+                .last()
+                .asString()
+                .startsWith("599 599 ");
+    }
+
+    @Test
+    void mistakesEndAllMembersWithTheirReason() throws Exception {
+        PythonScripts.assumePython("torch");
+        Files.writeString(directory.resolve("train.py"), "import laconic(");
+        assertEndsWith(2, server("train.py"), worker("train.py"));
+        assertThat(log("server")).contains("SyntaxError");
+        assertThat(log("worker")).contains("the run has ended with exit code 2");
+        assertThat(runs()).isEmpty();
+
+        assertEndsWith(2, join("server", Map.of("LACONIC_PORT", "abc"), "mine.conf"));
+        assertThat(log("server")).contains("laconic: LACONIC_PORT = abc is not allowed");
     }
 
     @Test

@@ -14,6 +14,7 @@ import io.kubernetes.client.openapi.models.V1ConfigMap;
 import io.kubernetes.client.openapi.models.V1Deployment;
 import io.kubernetes.client.openapi.models.V1Job;
 import io.kubernetes.client.openapi.models.V1NetworkPolicy;
+import io.kubernetes.client.openapi.models.V1PersistentVolumeClaim;
 import io.kubernetes.client.openapi.models.V1PodDisruptionBudget;
 import io.kubernetes.client.openapi.models.V1Role;
 import io.kubernetes.client.openapi.models.V1RoleBinding;
@@ -47,6 +48,7 @@ class KubernetesFilesTest {
     /** Each checks required and unknown fields all the way down; reading checks the types of values. */
     private static final Map<String, Schema> SCHEMAS = Map.ofEntries(
             Map.entry("v1 ConfigMap", V1ConfigMap::validateJsonElement),
+            Map.entry("v1 PersistentVolumeClaim", V1PersistentVolumeClaim::validateJsonElement),
             Map.entry("v1 Service", V1Service::validateJsonElement),
             Map.entry("v1 ServiceAccount", V1ServiceAccount::validateJsonElement),
             Map.entry("apps/v1 Deployment", V1Deployment::validateJsonElement),
@@ -57,17 +59,18 @@ class KubernetesFilesTest {
             Map.entry("rbac.authorization.k8s.io/v1 Role", V1Role::validateJsonElement),
             Map.entry("rbac.authorization.k8s.io/v1 RoleBinding", V1RoleBinding::validateJsonElement));
 
-    private static final Map<String, Class<?>> TYPES = Map.of(
-            "v1 ConfigMap", V1ConfigMap.class,
-            "v1 Service", V1Service.class,
-            "v1 ServiceAccount", V1ServiceAccount.class,
-            "apps/v1 Deployment", V1Deployment.class,
-            "apps/v1 StatefulSet", V1StatefulSet.class,
-            "batch/v1 Job", V1Job.class,
-            "networking.k8s.io/v1 NetworkPolicy", V1NetworkPolicy.class,
-            "policy/v1 PodDisruptionBudget", V1PodDisruptionBudget.class,
-            "rbac.authorization.k8s.io/v1 Role", V1Role.class,
-            "rbac.authorization.k8s.io/v1 RoleBinding", V1RoleBinding.class);
+    private static final Map<String, Class<?>> TYPES = Map.ofEntries(
+            Map.entry("v1 PersistentVolumeClaim", V1PersistentVolumeClaim.class),
+            Map.entry("v1 ConfigMap", V1ConfigMap.class),
+            Map.entry("v1 Service", V1Service.class),
+            Map.entry("v1 ServiceAccount", V1ServiceAccount.class),
+            Map.entry("apps/v1 Deployment", V1Deployment.class),
+            Map.entry("apps/v1 StatefulSet", V1StatefulSet.class),
+            Map.entry("batch/v1 Job", V1Job.class),
+            Map.entry("networking.k8s.io/v1 NetworkPolicy", V1NetworkPolicy.class),
+            Map.entry("policy/v1 PodDisruptionBudget", V1PodDisruptionBudget.class),
+            Map.entry("rbac.authorization.k8s.io/v1 Role", V1Role.class),
+            Map.entry("rbac.authorization.k8s.io/v1 RoleBinding", V1RoleBinding.class));
 
     private static List<JsonObject> objects() throws IOException {
         LoaderOptions strict = new LoaderOptions();

@@ -251,7 +251,7 @@ class SlicesTest {
         assertThat(warnings.get(0))
                 .startsWith(
                         "Slice 2 of the server was lost with worker 2. Worker 0 continues it in round 11, from its model of round 10.");
-        assertThat(warnings.get(1)).startsWith("Slice 2 of the server returns to worker 2 in round 21.");
+        assertThat(warnings.get(1)).startsWith("Slice 2 of the server returns to worker 2 in round 28.");
         assertThat(rows).extracting(Row::upBits).isSorted();
         assertThat(rows)
                 .extracting(row -> row.count(Column.RESPONDERS))

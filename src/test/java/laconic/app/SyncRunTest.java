@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -297,6 +298,26 @@ class SyncRunTest {
         assertThat(resumed.code()).as(resumed.err()).isZero();
         assertThat(run.resolve("model.safetensors")).hasSameBinaryContentAs(whole.resolve("model.safetensors"));
         assertKeepsTheSchedule(0);
+    }
+
+    @Test
+    void aRunResumesAfterItAndItsScriptWereMoved() throws Exception {
+        Path script = script("", "", "");
+        assertThat(train("run", script, "--set", "stop.rounds=6").code()).isZero();
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(run.resolve("workers"))))
+                .isEqualTo("rwx------");
+        Path elsewhere = Files.createDirectory(directory.resolve("elsewhere"));
+        Files.move(script, elsewhere.resolve("train.py"));
+        assertThat(Cli.run("resume", run, "--set", "stop.rounds=100").err())
+                .contains("--script FILE says where it is now");
+        run = Files.move(run, elsewhere.resolve("run"));
+
+        Cli resumed = Cli.run("resume", run, "--set", "stop.rounds=100");
+
+        assertThat(resumed.code()).as(resumed.err()).isZero();
+        assertThat(resumed.err()).contains("and is now " + elsewhere.resolve("train.py"));
+        assertThat(Files.readAllLines(elsewhere.resolve("steps-0.txt"))).last().isEqualTo("32 0.0125");
+        assertThat(run.resolve("workers")).doesNotExist();
     }
 
     @ParameterizedTest

@@ -154,6 +154,10 @@ public final class ClusterMember {
         Duration next = limit.compareTo(SOON) < 0 ? limit : SOON;
         boolean known = false;
         while (!membership.joins(next)) {
+            if (dismissal.isDone()) {
+                throw new ClusterException(
+                        dismissal.join().exitCode(), dismissal.join().reason());
+            }
             boolean removed = membership.end().isDone();
             known |= removed || membership.isKnown();
             joinAgain();

@@ -243,21 +243,25 @@ final class KeptRun implements NodeActor.Keeper {
     /**
      * What was reported after a round.
      *
+     * @param hasOutput whether the client has what scripts have printed under earlier servers
      * @param told takes the reports, in order
      * @return the number of the next report, as of {@link #report}
      */
-    long reportedAfter(long round, Consumer<Report> told) throws IOException {
+    long reportedAfter(long round, boolean hasOutput, Consumer<Report> told) throws IOException {
         if (log == null) {
             return 0;
         }
         RunLog.History history = log.history();
         try {
+            long earlier = history.told().size() - history.here();
             for (RunLog.Told one : history.told()) {
+                boolean isEarlier = earlier-- > 0;
                 Report report = one.done() <= round
                         ? null
                         : ServerModels.completed(
                                 codec.decode(Rope.of(one.frame())).report(), log.models());
-                if (report != null) {
+                boolean output = report instanceof Report.Script script && script.kind() == Report.Script.Kind.OUTPUT;
+                if (report != null && !(output && isEarlier && hasOutput)) {
                     told.accept(report);
                 }
             }

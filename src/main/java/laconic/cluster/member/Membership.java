@@ -96,7 +96,7 @@ final class Membership {
                         remembers() ? List.of() : seeds));
         cluster = Cluster.get(Adapter.toClassic(system));
         end = system.getWhenTerminated().thenAccept(done -> {}).toCompletableFuture();
-        end.thenRun(() -> joined.complete(false));
+        CompletableFuture.anyOf(end, dismissal).thenRun(() -> joined.complete(false));
         CoordinatedShutdown.get(Adapter.toClassic(system))
                 .addTask(CoordinatedShutdown.PhaseBeforeServiceUnbind(), "limit", () -> {
                     limit();
@@ -215,6 +215,9 @@ final class Membership {
 
     /** What keeps it out of its cluster, as far as this member can find out. */
     List<String> obstacles() {
+        if (remembers() && !isKnown() && seeds.equals(List.of(config.host() + ":" + config.port()))) {
+            return List.of("this server looks for its former members before it begins a cluster");
+        }
         Stream<String> found = isKnown()
                 ? Stream.of(Obstacles.unreachable(cluster.state()))
                 : rendezvous == null ? Obstacles.at(seeds, config.certificates()) : Stream.of(rendezvous.found());

@@ -22,6 +22,7 @@ import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.protocol.Commands;
 import laconic.cluster.protocol.Control;
 import laconic.cluster.rules.Claims;
+import laconic.cluster.wire.AkkaSettings;
 import laconic.cluster.wire.BulkPort;
 import laconic.cluster.wire.Carried;
 import laconic.frame.FrameCodec;
@@ -210,7 +211,10 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
         getContext().watchWith(asked.client, new Gone(asked.client));
         LOG.info("run {} is followed by {}", name, Addresses.name(asked.client));
         try {
-            followers.add(asked.client, started, report -> run.reportedAfter(from, report));
+            // The client of a cluster for one run is in the server's process, so it has followed the last server to its
+            // end.
+            boolean hasOutput = getContext().getSystem().settings().config().hasPath(AkkaSettings.ONE_RUN);
+            followers.add(asked.client, started, report -> run.reportedAfter(from, hasOutput, report));
         } catch (IOException e) {
             return end(new Ended(ClusterException.NOT_FINISHED, said(e)));
         }

@@ -90,6 +90,9 @@ final class StageActor extends AbstractBehavior<Commands.Stage>
     private long ticks;
     private boolean begun;
     private boolean over;
+    /** Whether a node has failed. The run can be taken up again, with new nodes. */
+    private boolean broken;
+
     private boolean ended;
 
     private StageActor(ActorContext<Commands.Stage> context, Play play) {
@@ -161,7 +164,7 @@ final class StageActor extends AbstractBehavior<Commands.Stage>
                         it -> place(() -> placement.declined(it.member(), it.process(), it.reason())))
                 .onMessage(Control.Released.class, it -> place(() -> placement.released(it.member(), it.process())))
                 .onMessage(Control.Broken.class, it -> {
-                    over = true;
+                    broken = true;
                     end(ClusterException.NOT_FINISHED, "node " + it.node() + " failed: " + it.reason());
                     return Behaviors.stopped();
                 })
@@ -299,10 +302,11 @@ final class StageActor extends AbstractBehavior<Commands.Stage>
 
     private Behavior<Commands.Stage> release() {
         sendNews();
-        if (over || !play.run().holdsNodes()) {
+        boolean forGood = over || !play.run().holdsNodes();
+        if (forGood || broken) {
             placement
                     .involved()
-                    .forEach(member -> member.tell(new Control.End(play.run().session(), true)));
+                    .forEach(member -> member.tell(new Control.End(play.run().session(), forGood)));
         }
         play.host().claims().take(play.run().session(), Set.of());
         return this;

@@ -1,6 +1,5 @@
 package laconic.node.server;
 
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -58,7 +57,7 @@ final class ModelCheckpoints {
             }
             in.end();
             IntStream.range(0, slices.size()).forEach(s -> slices.get(s).hasCheckpoint(loaded.get(s), round));
-        } catch (IOException | DecodeException e) {
+        } catch (WorkerDisk.Failure | DecodeException e) {
             warn("read its checkpoint: " + e.getMessage(), out);
         }
     }
@@ -75,7 +74,7 @@ final class ModelCheckpoints {
         slices.forEach(each -> each.saveModel(state));
         try {
             disk.write(state.saved());
-        } catch (IOException e) {
+        } catch (WorkerDisk.Failure e) {
             warn("write a checkpoint: " + e.getMessage(), out);
             return false;
         }

@@ -48,7 +48,7 @@ class KeptRunTest {
 
     private static List<Report> models(KeptRun run, long after) throws IOException {
         List<Report> reports = new ArrayList<>();
-        run.reportedAfter(after, reports::add);
+        run.reportedAfter(after, false, reports::add);
         return reports.stream().filter(Report.ModelFile.class::isInstance).toList();
     }
 

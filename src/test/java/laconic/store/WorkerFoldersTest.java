@@ -1,0 +1,55 @@
+package laconic.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Random;
+import laconic.coding.StateReader;
+import laconic.coding.StateWriter;
+import laconic.node.WorkerDisk;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class WorkerFoldersTest {
+
+    @TempDir
+    private Path directory;
+
+    /** Its large parts are read only when they are needed. */
+    @Test
+    void theNextProcessFindsALargeCheckpointAndRefusesADamagedOne() throws Exception {
+        double[] model = new Random(1).doubles(1_500_000).toArray();
+        WorkerDisk first = WorkerFolders.disk(WorkerFolders.in(directory).of(7), 2);
+        assertThat(first.read()).isNull();
+        first.write(new StateWriter().borrowing(true).vector(model).saved());
+
+        Path folder = WorkerFolders.in(directory).of(7);
+        WorkerDisk next = WorkerFolders.disk(folder, 2);
+        assertThat(new StateReader(next.read()).vector()).isEqualTo(model);
+
+        Path file = folder.resolve("worker-2.model");
+        Files.write(file, Arrays.copyOf(Files.readAllBytes(file), 1000));
+        assertThatThrownBy(next::read).isInstanceOf(WorkerDisk.Failure.class).hasMessageContaining("worker-2.model");
+    }
+
+    @Test
+    void aNewRunRemovesOnlyFoldersThatNobodyHasUsedForAMonth() throws IOException {
+        WorkerFolders folders = WorkerFolders.in(directory);
+        Path old = folders.of(1);
+        Path recent = folders.of(2);
+        Files.setLastModifiedTime(old, FileTime.from(Instant.now().minus(Duration.ofDays(31))));
+        Files.setLastModifiedTime(recent, FileTime.from(Instant.now().minus(Duration.ofDays(29))));
+
+        folders.of(3);
+
+        assertThat(old).doesNotExist();
+        assertThat(recent).isDirectory();
+    }
+}
