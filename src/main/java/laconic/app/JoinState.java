@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Clock;
 import java.util.Comparator;
+import java.util.List;
 import java.util.stream.Stream;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
@@ -55,13 +56,13 @@ final class JoinState implements AutoCloseable {
         Experiment anywhere = experiment.hasScript()
                 ? experiment.withScript(experiment.script().getFileName())
                 : experiment;
-        String command = Prolongation.hash(anywhere.text() + members);
+        String command = "# laconic join --members " + members + "\n" + anywhere.text();
         RunFolder earlier = out == null ? newestOf(command) : RunFolder.existing(out);
         if (earlier != null && isIn(earlier)) {
             JoinState state = new JoinState(earlier, true);
             if (!state.hasBegun()) {
                 state.close();
-            } else if (!anew && commandOf(earlier).equals(command)) {
+            } else if (!anew && isOf(earlier, command)) {
                 return state;
             } else {
                 state.leave(out != null, anew);
@@ -70,14 +71,22 @@ final class JoinState implements AutoCloseable {
         RunFolder folder = out == null ? RunFolder.named(experiment.name(), Clock.systemUTC()) : RunFolder.at(out);
         Files.writeString(
                 RunFolder.makePrivate(folder.checkpoint()).resolve(COMMAND),
-                command + "\n",
+                command,
                 StandardOpenOption.CREATE,
                 StandardOpenOption.SYNC);
         return new JoinState(folder, false);
     }
 
-    private static String commandOf(RunFolder folder) throws IOException {
-        return Files.readString(folder.checkpoint().resolve(COMMAND)).strip();
+    /** The stored experiment is read again, so that keys which a later release has added make no difference. */
+    private static boolean isOf(RunFolder folder, String command) throws IOException {
+        String stored = Files.readString(folder.checkpoint().resolve(COMMAND));
+        try {
+            String text =
+                    Experiment.parse(stored, COMMAND, Path.of(""), List.of()).text();
+            return command.equals(stored.substring(0, stored.indexOf('\n') + 1) + text);
+        } catch (BadInputException e) {
+            return false;
+        }
     }
 
     /** Null if there is none. */
@@ -90,7 +99,7 @@ final class JoinState implements AutoCloseable {
                     .map(RunFolder::existing)
                     .toList()) {
                 if (isIn(each)
-                        && commandOf(each).equals(command)
+                        && isOf(each, command)
                         && !Files.exists(each.checkpoint().resolve(REPLACED))) {
                     return each;
                 }

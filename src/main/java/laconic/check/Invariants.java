@@ -279,12 +279,8 @@ public final class Invariants implements Processes, Consumer<Report> {
         }
         long explained =
                 injected + joined + 2 * (returns + forgotten) + trial.n() * (servers + askedAgain + 4 * returned);
-        if (injected < Long.MAX_VALUE
-                && resyncs
-                        > explained
-                                * (sliced == null || returns == 0
-                                        ? 1
-                                        : trial.slices().count())) {
+        int each = sliced == null || returns == 0 ? 1 : trial.slices().count(); // A new process joins every slice.
+        if (injected < Long.MAX_VALUE && resyncs > explained * each) {
             all.add(resyncs + " repairs, more than " + injected + " faults explain");
         }
         if (finished == null) {

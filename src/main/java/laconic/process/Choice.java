@@ -26,8 +26,8 @@ public record Choice(int steps, double ratio) {
     static final double RATIO_MAX = 0.5;
 
     /**
-     * An entry waits for its turn in 1 / ratio rounds, and for the answer in one more. This one harms the training as much as so many of
-     * the others. The race's settings by hand allow 11 to 20.
+     * An entry waits 1 / ratio rounds for its turn, and one round for the answer. Waiting for the answer harms the training so many times as
+     * much. Settings that were tried by hand in the race suggest 11 to 20.
      */
     private static final double DELAY_WEIGHT = 16;
 
