@@ -57,7 +57,7 @@ enum Mutant {
     RESPONSES_NOT_TRACKED("node/server/ServerNode.java", ".responded(uplinks.counts(i))", ".incarnation()"),
     JOIN_NOT_DEDUPED("node/server/WorkerLink.java", "if (nonces.contains(nonce)) {", "if (false) {"),
     NO_SNAPSHOT_AFTER_JOINING("node/server/WorkerLink.java", "fresh = true;", ""),
-    SNAPSHOTS_FOR_EVER("node/server/WorkerLink.java", "fresh = false;", ""),
+    SNAPSHOTS_FOR_EVER("node/server/WorkerLink.java", "long now) {\n        fresh = false;", "long now) {"),
     VERSIONS_NOT_ACKNOWLEDGED("node/server/WorkerLink.java", "Math.max(acknowledged[s], uplink.versions()[s])", "0"),
     VERSIONS_ACKNOWLEDGED_WHEN_SENT(
             "node/server/WorkerLink.java",
