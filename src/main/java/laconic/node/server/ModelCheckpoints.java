@@ -79,7 +79,7 @@ final class ModelCheckpoints {
             return false;
         }
         long took = out.nanos() - began;
-        // One write may be slow by chance, so a tenth of a second is always allowed.
+        // One write may be slow by chance. So up to a tenth of a second counts only if the last one was a moment ago.
         boolean costly = COST * took > began - writtenAt && (took > 100_000_000L || began - writtenAt < 1_000_000_000L);
         interval *= costly ? 2 : 1;
         writtenAt = out.nanos();
