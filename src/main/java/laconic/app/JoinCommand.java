@@ -37,7 +37,7 @@ import picocli.CommandLine.Parameters;
 final class JoinCommand extends Subcommand {
 
     /** A run that fails at once waits so long for the other machines, to tell them. */
-    private static final Duration LATECOMERS = Duration.ofSeconds(20);
+    private static final Duration LATECOMERS = Duration.ofSeconds(30);
 
     private static final long POLL_MILLIS = 200;
 
@@ -87,7 +87,6 @@ final class JoinCommand extends Subcommand {
             description = "On the server: begins a new run even if this command has an unfinished one.")
     private boolean anew;
 
-    private final long started = System.nanoTime();
     private Consumer<String> notices;
     private JoinMembers settings;
 
@@ -148,6 +147,7 @@ final class JoinCommand extends Subcommand {
                 () -> completed(checked, state), task -> new Thread(task, "laconic-script").start());
         ClusterProgram hubs = new ClusterProgram(false, settings.keepsState(), null);
         ClusterMember hub = ClusterMember.start(settings.server(state.server()), Version.text(), hubs);
+        long listens = System.nanoTime();
         Thread interruption = new Thread(() -> interrupted(hub), "laconic-leave");
         Runtime.getRuntime().addShutdownHook(interruption);
         ClusterMember own = null;
@@ -160,7 +160,7 @@ final class JoinCommand extends Subcommand {
         } catch (Exception e) {
             code = Main.failed(
                     e instanceof CompletionException && e.getCause() instanceof Exception cause ? cause : e, err());
-            awaitLatecomers(hub);
+            awaitLatecomers(hub, listens);
         } finally {
             hub.dismissAll(new Control.Dismiss(
                     code,
@@ -211,9 +211,10 @@ final class JoinCommand extends Subcommand {
                         cluster, client, members, trial.experiment().text(), !settings.keepsState(), notices));
     }
 
-    private void awaitLatecomers(ClusterMember hub) throws InterruptedException {
-        long until = started + LATECOMERS.toNanos();
-        while (hub.clusterSize() <= members && System.nanoTime() < until) {
+    /** @param listens since when the server does */
+    private void awaitLatecomers(ClusterMember hub, long listens) throws InterruptedException {
+        long until = listens + LATECOMERS.toNanos();
+        while (hub.workerMembers() < members && System.nanoTime() < until) {
             Thread.sleep(POLL_MILLIS);
         }
     }

@@ -228,9 +228,9 @@ public final class ClusterMember {
         return dismissal.copy();
     }
 
-    /** How many members its cluster has, this one included. */
-    public int clusterSize() {
-        return membership.size();
+    /** How many members of its cluster can host workers. One that is still joining may not hear a message yet. */
+    public int workerMembers() {
+        return membership.workerMembers();
     }
 
     /** Whether it is in a cluster that has a server. */

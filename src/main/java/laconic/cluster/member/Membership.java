@@ -8,7 +8,9 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.eventstream.EventStream;
 import akka.actor.typed.javadsl.Adapter;
+import akka.actor.typed.javadsl.AskPattern;
 import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.receptionist.Receptionist;
 import akka.actor.typed.receptionist.ServiceKey;
 import akka.cluster.Cluster;
 import akka.cluster.MemberStatus;
@@ -235,9 +237,17 @@ final class Membership {
                         || !system.settings().config().getBoolean(AkkaSettings.READY_WHEN_TRAINING));
     }
 
-    /** How many members its cluster has, this one included. */
-    int size() {
-        return cluster.state().members().size();
+    /** How many members have registered to host workers. */
+    int workerMembers() {
+        return AskPattern.<Receptionist.Command, Receptionist.Listing>ask(
+                        system.receptionist(),
+                        answer -> Receptionist.find(Services.WORKERS, answer),
+                        Duration.ofSeconds(END_SECONDS),
+                        system.scheduler())
+                .thenApply(found -> found.getServiceInstances(Services.WORKERS).size())
+                .exceptionally(e -> 0)
+                .toCompletableFuture()
+                .join();
     }
 
     /** Tells the other members why, and has them leave the cluster. */
