@@ -207,6 +207,34 @@ tests:
               summary: Messages are lost at a member.
               description: "w:9561 lost 24 messages in ten minutes, cause: queue."
 
+  - name: a run that compresses nothing
+    interval: 15s
+    input_series:
+      - { series: 'laconic_payoff_ratio{job="laconic", instance="w:9561"}', values: "0x80" }
+      - { series: 'laconic_step_seconds_sum{job="laconic", instance="w:9561", phase="compress"}', values: "0+2x80" }
+      - { series: 'laconic_step_seconds_count{job="laconic", instance="w:9561", phase="compress"}', values: "0+150x80" }
+      - { series: 'laconic_compression_ratio{job="laconic", instance="s:9551"}', values: "1x80" }
+    alert_rule_test:
+      - { eval_time: 17m, alertname: LaconicCompressionDoesNotPay }
+
+  - name: a worker that mostly waits, until the run ends
+    interval: 15s
+    input_series:
+      - { series: 'laconic_node_time_share{job="laconic", instance="s:9551", node="0", state="train"}', values: "0.9x80" }
+      - { series: 'laconic_node_time_share{job="laconic", instance="s:9551", node="0", state="link_wait"}', values: "0.1x80" }
+      - { series: 'laconic_node_time_share{job="laconic", instance="s:9551", node="1", state="train"}', values: "0.3x80" }
+      - { series: 'laconic_run_active{job="laconic", instance="s:9551"}', values: "1x60 0x20" }
+    alert_rule_test:
+      - { eval_time: 9m, alertname: LaconicWorkerMostlyWaits }
+      - eval_time: 11m
+        alertname: LaconicWorkerMostlyWaits
+        exp_alerts:
+          - exp_labels: { severity: warning, job: laconic, instance: "s:9551", node: "1", state: train }
+            exp_annotations:
+              summary: A worker mostly waits.
+              description: Worker 1 trains for only 30% of its time.
+      - { eval_time: 17m, alertname: LaconicWorkerMostlyWaits }
+
   # w: 10 steps a second of 20 ms each; toy: 1000 of 0.1 ms; past: no step any more.
   - name: compression that costs more than it saves, where that takes time
     interval: 15s

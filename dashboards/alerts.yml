@@ -107,9 +107,16 @@ groups:
         annotations:
           summary: Messages are lost at a member.
           description: "{{ $labels.instance }} lost {{ $value | humanize }} messages in ten minutes, cause: {{ $labels.cause }}."
-      # Where a step compresses for less than a millisecond, nobody would notice.
+      - alert: LaconicWorkerMostlyWaits
+        expr: laconic_node_time_share{state="train"} < 0.5 and on (instance) laconic_run_active == 1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: A worker mostly waits.
+          description: "Worker {{ $labels.node }} trains for only {{ $value | humanizePercentage }} of its time."
+      # Where a step compresses for less than a millisecond, nobody would notice. A ratio near 1 is a run that compresses nothing.
       - alert: LaconicCompressionDoesNotPay
-        expr: laconic_payoff_ratio < 1 and on (instance) sum by (instance) (rate(laconic_step_seconds_sum{phase=~"compress|encode"}[5m])) / sum by (instance) (rate(laconic_step_seconds_count{phase="compress"}[5m])) > 0.001
+        expr: laconic_payoff_ratio < 1 and on (instance) sum by (instance) (rate(laconic_step_seconds_sum{phase=~"compress|encode"}[5m])) / sum by (instance) (rate(laconic_step_seconds_count{phase="compress"}[5m])) > 0.001 unless on (cluster) laconic_compression_ratio < 1.1
         for: 15m
         labels: { severity: info }
         annotations:

@@ -1,8 +1,8 @@
 """Trains a PyTorch model across many machines, and compresses what they send to each other.
 
-`laconic.sync` goes around a training loop, and `laconic.steps` is its one-line form. `laconic.serve` lends a model, and
-Laconic takes the steps. These are called in a script that Laconic starts. At the desk, `laconic.run` runs an experiment,
-and `laconic.read` reads what runs have left.
+`laconic.sync` goes around a training loop, and `laconic.steps` is its one-line form. `laconic.prepare` takes a trainer of
+Hugging Face or Lightning. `laconic.serve` lends a model, and Laconic takes the steps. These are called in a script that
+Laconic starts. At the desk, `laconic.run` runs an experiment, and `laconic.read` reads what runs have left.
 """
 
 from __future__ import annotations
@@ -12,7 +12,7 @@ import sys
 from collections.abc import Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Callable, TypeVar, overload
 
-from laconic import channel
+from laconic import channel, group
 from laconic.block import Block
 from laconic.runs import Run, Runs, read, run
 from laconic.unfit import Unfit
@@ -25,7 +25,7 @@ if TYPE_CHECKING:
     from laconic.answers import Model
     from laconic.function import Arrays
 
-__all__ = ["Run", "Runs", "log", "read", "run", "serve", "steps", "sync"]
+__all__ = ["Run", "Runs", "log", "prepare", "read", "run", "serve", "steps", "sync"]
 
 T = TypeVar("T")
 
@@ -93,8 +93,36 @@ def steps(
     return worker_steps.steps(model, loader, evaluate, state, sys._getframe(1))
 
 
+def prepare(trainer: T) -> T:
+    """Has a `Trainer` of Hugging Face or Lightning take part in a run::
+
+        trainer = laconic.prepare(trainer)     # before trainer.train() or trainer.fit(…)
+
+    The workers share the training data, and steps count this worker's share. Evaluations and checkpoints see the common
+    model, and only rank 0 writes files. Early stopping ends all workers. Afterwards every worker has the run's model. Where
+    Laconic has not started the script, the trainer stays as it is.
+    """
+    kinds = {each.__module__ for each in type(trainer).__mro__ if each.__name__ == "Trainer"}
+    lightning = kinds & {"lightning.pytorch.trainer.trainer", "pytorch_lightning.trainer.trainer"}
+    if "transformers.trainer" not in kinds and not lightning:
+        raise Unfit(
+            f"laconic.prepare got a {type(trainer).__name__}: it takes a Trainer of Hugging Face or Lightning, and"
+            " laconic.sync takes a loop"
+        )
+    if _is_worker():
+        from laconic.hugging_face import HuggingFaceLoop
+        from laconic.lightning_loop import LightningLoop
+
+        if lightning:
+            LightningLoop(trainer, lightning.pop().removesuffix(".trainer.trainer"))
+        else:
+            HuggingFaceLoop(trainer)
+    return trainer
+
+
 def _is_worker() -> bool:
-    return "LACONIC_SOCKET" in os.environ or "LACONIC_ATTACH" in os.environ or "laconic.loop" in sys.modules
+    connects = "LACONIC_SOCKET" in os.environ or "LACONIC_ATTACH" in os.environ
+    return connects or "laconic.loop" in sys.modules or group.current.process > 0
 
 
 def log(**numbers: Any) -> None:

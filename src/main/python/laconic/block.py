@@ -33,18 +33,22 @@ class Block:
 
     @property
     def rank(self) -> int:
-        """This worker's number, from 0."""
+        """This worker's number, from 0. With several processes for each worker, this process's number among all."""
         return 0
 
     @property
     def workers(self) -> int:
-        """How many workers the run has."""
+        """How many workers the run has. With several processes for each worker, how many processes."""
         return 1
 
     @property
     def step(self) -> int:
         """This worker's optimizer steps: 0 at first, and after a restart the step at which it continues."""
         return self._step
+
+    def steps(self, count: int) -> Iterable[int]:
+        """As `range(run.step, count)`. The run then knows how much time is left."""
+        return range(self.step, count)
 
     def epochs(self, *bounds: int) -> Iterable[int]:
         """As `range(n)` or `range(1, n + 1)`, without the epochs that are over."""

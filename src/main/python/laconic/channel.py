@@ -155,6 +155,19 @@ class Channel:
         os._exit(1)
 
 
+class SilentChannel(Channel):
+    """That of a process whose leader talks for it: see `group`."""
+
+    def __init__(self) -> None:
+        self.called, self.hung_up, self._said = True, False, 0.0
+
+    def has_line(self, within: float = 0) -> bool:
+        return True
+
+    def say(self, reply: dict[str, Any], data: bytes = b"") -> None:
+        pass
+
+
 def _visitor(path: str) -> socket.socket:
     """Waits at a socket that only this user may connect to, until Laconic does."""
     with socket.socket(socket.AF_UNIX) as door:

@@ -14,6 +14,7 @@ from typing import Any, Callable
 import torch
 from torch.optim.lr_scheduler import ReduceLROnPlateau
 
+from laconic import group
 from laconic.unfit import Unfit
 
 EVERY_SECONDS = 5
@@ -112,11 +113,12 @@ class Files:
         if not self._path:
             return None
         beside = self._beside_checkpoints()
-        for later in [each for each in beside if each > round]:
-            os.remove(beside.pop(later))
-        found: Saved | None = torch.load(self._path, weights_only=False) if os.path.exists(self._path) else None
+        for later in [beside.pop(each) for each in sorted(beside) if each > round]:
+            if not group.current.process:
+                os.remove(later)
+        found = _read(self._path) if os.path.exists(self._path) else None
         if beside and not (found and max(beside) < found["round"] <= round):
-            found = torch.load(beside[max(beside)], weights_only=False)
+            found = _read(beside[max(beside)])
         return found
 
     def _beside_checkpoints(self) -> dict[int, str]:
@@ -149,3 +151,9 @@ class Files:
         except Exception as error:  # noqa: BLE001 (a full disk, or any error of an object that cannot be pickled)
             self._warn(f"What the training loop needs after a crash cannot be saved: {error}.")
             self._path = None
+
+
+def _read(path: str) -> Saved:
+    """A follower reads its leader's file, and must stay off the leader's GPU."""
+    saved: Saved = torch.load(path, "cpu" if group.current.process else None, weights_only=False)
+    return saved

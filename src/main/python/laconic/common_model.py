@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any, Callable
 
 import torch
 
-from laconic import state, tensorfile
+from laconic import group, state, tensorfile
 from laconic.generators import undisturbed
 from laconic.unfit import Unfit
 
@@ -53,12 +53,13 @@ class CommonModel:
         loop = self._loop
         if loop.failed:
             return
-        warning = loop.rounds.unsent and loop.rounds.unsent.warning(loop.sharing.worker)
+        unsent = loop.rounds.unsent
+        warning = unsent and group.current.on_leader(lambda: unsent.warning(loop.sharing.worker))
         if warning:
             loop.warn(warning)
         loop.ranges.load()
         loop.buffers.load_mean(buffers)
-        if not loop.left and loop.interface == "laconic.sync":  # The script still has to leave its block.
+        if not loop.left and loop.interface != "laconic.steps":  # The script still has to leave its block.
             self._final = [p.detach().to("cpu", copy=True) for p in loop.trained.parameters], buffers
 
     @torch.no_grad()

@@ -12,6 +12,7 @@ from typing import Any, Callable
 import numpy as np
 import torch
 
+from laconic import group
 from laconic.generators import RandomStream
 from laconic.rows import generator
 from laconic.shard import Block, FixedRows, Sampled, Shard, Stream, Whole, length
@@ -72,7 +73,7 @@ class Comparison:
             "batches": length(shard.loader),
             "count": length(_rows_of(shard)),
             "rows": _sample(shard),
-            "first": first(),
+            "first": group.current.shared(first) if shard.sharing.processes > 1 else first(),
         }
         facts = {k: each for k, each in enumerate(self._gather(f"data {len(verdicts)}", mine)) if each}
         verdicts.append(self._decide(shard, mine, facts or {shard.sharing.worker: mine}))

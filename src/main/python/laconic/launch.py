@@ -14,7 +14,7 @@ from importlib.machinery import ModuleSpec, PathFinder
 from types import ModuleType
 from typing import Any
 
-from laconic import generators, source
+from laconic import generators, group, source
 
 RANKS = {"RANK": "LACONIC_RANK", "WORLD_SIZE": "LACONIC_WORKERS", "LOCAL_RANK": "LACONIC_LOCAL_RANK"}
 
@@ -23,7 +23,9 @@ def main() -> None:
     del sys.argv[0]
     script = sys.argv[0]
     sys.path[0] = os.path.dirname(os.path.realpath(script))
-    _set_ranks(script)
+    group.start()
+    if group.current.size == 1:
+        _set_ranks(script)
     _seed(int(os.environ.pop("LACONIC_SEED")))
     module = sys.modules["__main__"] = ModuleType("__main__")
     module.__file__ = script
@@ -31,30 +33,40 @@ def main() -> None:
         with tokenize.open(script) as file:
             code = compile(file.read(), script, "exec", dont_inherit=True)
         exec(code, vars(module))  # noqa: S102
-    except SystemExit:
-        _finish(None)
+    except SystemExit as end:
+        _finish(None, bool(end.code))
         raise
     except BaseException as error:  # noqa: BLE001 (printed as Python would, without this file's frame)
         error.__traceback__ = error.__traceback__ and error.__traceback__.tb_next
         sys.excepthook(type(error), error, error.__traceback__)
-        _finish(error)
+        _finish(error, True)
         raise SystemExit(1) from None
-    _finish(None)
+    _finish(None, False)
 
 
-def _finish(error: BaseException | None) -> None:
+def _finish(error: BaseException | None, failed: bool) -> None:
     if "laconic.loop" in sys.modules:
         sys.modules["laconic.loop"].finish(error)
+    if code := group.current.end(waits=not failed):
+        raise SystemExit(code)
 
 
 def _set_ranks(script: str) -> None:
-    """Scripts with `laconic.steps` get the variables of torchrun. Others would start a process group when they see them."""
+    """Scripts with `laconic.steps` get the variables of torchrun. Others would start a process group when they see them.
+
+    So would Accelerate, but not for `RANK` alone.
+    """
     used = source.names_used(script)
+    given = set(RANKS)
+    if used & {"laconic.sync", "laconic.prepare"} and "laconic.steps" not in used:
+        given = set()
+    elif "accelerate.Accelerator" in used:
+        given = {"RANK"}
     for name, own in RANKS.items():
-        if "laconic.sync" in used and "laconic.steps" not in used:
-            os.environ.pop(name, None)
-        else:
+        if name in given:
             os.environ[name] = os.environ[own]
+        else:
+            os.environ.pop(name, None)
 
 
 def _seed(seed: int) -> None:

@@ -15,14 +15,14 @@ class Logged:
 
     def __init__(self) -> None:
         self._means: dict[str, list[Any]] = {}
-        self._counts: dict[str, int] = {}
-        self._earlier = deque([(time.monotonic(), dict(self._counts))], maxlen=ROUNDS)
+        self.counts: dict[str, int] = {}
+        self._earlier = deque([(time.monotonic(), dict(self.counts))], maxlen=ROUNDS)
 
     def add(self, numbers: dict[str, Any]) -> None:
         """A whole number counts something, such as tokens; any other is a measurement."""
         for name, value in numbers.items():
             if isinstance(value, int) and not isinstance(value, bool):
-                self._counts[name] = self._counts.get(name, 0) + value
+                self.counts[name] = self.counts.get(name, 0) + value
             else:
                 self._means.setdefault(name, []).append(value.detach() if hasattr(value, "detach") else value)
 
@@ -31,10 +31,10 @@ class Logged:
         now = time.monotonic()
         since, before = self._earlier[0]
         taken = {name: sum(map(float, values)) / len(values) for name, values in self._means.items()}
-        for name, count in self._counts.items():
+        for name, count in self.counts.items():
             taken[f"{name}_per_s"] = (count - before.get(name, 0)) / max(now - since, 1e-9)
         self._means.clear()
         if not before:  # The first round has waited for the other workers to begin.
             self._earlier.clear()
-        self._earlier.append((now, dict(self._counts)))
+        self._earlier.append((now, dict(self.counts)))
         return taken

@@ -1,4 +1,4 @@
-"""A training loop's rounds: the core of `laconic.sync` and `laconic.steps`.
+"""A training loop's rounds: the core of `laconic.sync`, `laconic.steps` and `laconic.prepare`.
 
 Laconic asks for the steps of a round, and the script's own code takes them. The answer is how far they moved the model.
 Between two rounds this process answers Laconic's other questions. `laconic.process` in the Java sources lists them all.
@@ -18,9 +18,9 @@ from typing import Any, NoReturn
 import torch
 from torch.optim.swa_utils import AveragedModel
 
-from laconic import state
+from laconic import group, state
 from laconic.buffers import Buffers
-from laconic.channel import Channel, opened, sentence
+from laconic.channel import Channel, SilentChannel, opened, sentence
 from laconic.common_model import CommonModel, Evaluate
 from laconic.logged import Logged
 from laconic.peers import Peers
@@ -29,6 +29,7 @@ from laconic.ranges import Ranges
 from laconic.recovery import Recovery
 from laconic.rounds import Rounds
 from laconic.shard import Sharing
+from laconic.status import Status
 from laconic.trained import Trained
 from laconic.unfit import Unfit
 
@@ -38,13 +39,15 @@ LEFT = {"left": 1}
 SCRIPT_ERROR, BAD_INPUT = 1, 2
 """The exit codes of the command."""
 
+SHARDED = "the model is sharded, as by FSDP: Laconic needs a whole model in each process, as DistributedDataParallel has"
+
 current: Loop | None = None
 
 
 def connected(model: Any, objects: Mapping[str, Any] | None, evaluate: Evaluate | None, interface: str) -> Loop | None:
     """A new loop, which is this process's; None where there is no run."""
     global current
-    channel = opened()
+    channel = SilentChannel() if group.current.process else opened()
     if channel is None:
         return None
     current = Loop(channel, model, objects, evaluate, interface)
@@ -60,7 +63,7 @@ def finish(error: BaseException | None) -> None:
             if error:
                 current.fail(error)
             if current.left_by:
-                current.warn(f"{current.left_by} has left the block of laconic.sync, so the script went on with its own model.")
+                current.warn(f"{current.left_by} has left the block of {current.interface}, so the script went on with its own model.")
             current.leave()
 
 
@@ -70,12 +73,13 @@ class Loop:
     def __init__(
         self, channel: Channel, model: Any, objects: Mapping[str, Any] | None, evaluate: Evaluate | None, interface: str
     ) -> None:
-        """interface: `laconic.sync` or `laconic.steps`, for messages."""
+        """interface: such as `laconic.sync`, for messages."""
         self.channel, self.interface = channel, interface
-        self.logged = Logged()
+        self.logged, self.status = Logged(), Status()
         self.round = 0  # the open one; between rounds the next one
         self.first_round = 0  # -1 for a method with a dense start, such as EF21
         self.started = self.over = self.left = self.failed = self.evaluating = False
+        self.stopping = False  # whether a worker has asked all to stop early
         self.left_by: str | None = None  # the exception that has left the block of laconic.sync
         self.peers = Peers(self)
         self.rounds, self.common = Rounds(self), CommonModel(self, evaluate)
@@ -84,7 +88,8 @@ class Loop:
         channel.has_loop = True
         self._begin = begin = self.receive()
         worker = int(os.environ.get("LACONIC_RANK", "-1"))  # A process that Laconic has not started hears it in its first round.
-        self.sharing = Sharing(worker, begin["workers"], begin["split"], begin.get("alpha"), begin["seed"])
+        processes = group.current.process, group.current.size
+        self.sharing = Sharing(worker, begin["workers"], begin["split"], begin.get("alpha"), begin["seed"], *processes)
         with self.refusing():
             check(begin["protocol"])
             if not begin["steps"]:
@@ -101,6 +106,7 @@ class Loop:
         ends: whether the script ends the run. caller: where the script's variables are.
         """
         with self.refusing():
+            _check_processes(self.model, self.interface)
             self.trained = trained = Trained(self.model)
             self.recovery.find_objects(caller)
             self.buffers: Buffers = self.recovery.buffers
@@ -174,7 +180,7 @@ class Loop:
 
         None when the run is over, or without `wait` if the question is not there yet.
         """
-        while not self._question and not self.over and (wait or self.channel.has_line()):
+        while not self._question and not self.over and (wait or group.current.shared(self.channel.has_line)):
             question = self.receive()
             if question["do"] != "steps":
                 self.answer(question)
@@ -184,11 +190,12 @@ class Loop:
                 self.recovery.opens(question["round"], question.get("sampled", False))
                 self.sharing = self.sharing._replace(worker=question["worker"])
                 self.round, self.first_round, self._question = question["round"], question.get("first", 0), question
+                self.stopping |= question.get("stop", False)
         return None if self.over else self._question
 
     def receive(self) -> dict[str, Any]:
         """Laconic's next line."""
-        line = self.channel.receive()
+        line = group.current.shared(self.channel.receive)
         return self._interrupted() if line is None else line
 
     def _interrupted(self) -> NoReturn:
@@ -205,15 +212,16 @@ class Loop:
             elif do == "look":
                 reply = self.common.evaluation(data)
             elif do == "export":
-                self.common.export(question["path"], data)
+                group.current.on_leader(lambda: self.common.export(question["path"], data))
             elif do == "keep":
                 self.recovery.save_beside_checkpoint()
             elif do == "state":
-                attached = self.recovery.for_peer(data)
+                attached = group.current.on_leader(lambda: self.recovery.for_peer(data)) or b""
             elif do == "end":
                 self.common.take_final(data)
                 self.over = True
                 self.channel.release()
+                group.current.release()
             self.channel.say(reply, attached)
         self._answering = False
 
@@ -221,6 +229,11 @@ class Loop:
         """Says a `warning`, or what was `understood`, for the terminal and the summary."""
         if not self.over:
             self.channel.say({"progress": True, kind: text})
+
+    def tell_place(self) -> None:
+        """Says where the loop is between two reports, as after a trainer's last evaluation."""
+        if not self.over:
+            self.channel.say({"progress": True, **self.status.place(self.recovery.position.step)})
 
     def warn(self, text: str) -> None:
         self.tell("warning", text)
@@ -237,6 +250,7 @@ class Loop:
 
     def fail(self, error: BaseException) -> NoReturn:
         """Says what went wrong. The process stays until Laconic hangs up, so that it can still write the newest model."""
+        error = group.current.disband(error)
         if self.started:
             self.recovery.stop_saving()
             if not self._answering:
@@ -249,6 +263,20 @@ class Loop:
         self.reply({"error": sentence(error), "code": BAD_INPUT if isinstance(error, Unfit) else SCRIPT_ERROR})
         self.next_round()
         raise SystemExit(1)
+
+
+def _check_processes(model: torch.nn.Module, interface: str) -> None:
+    """Refuses a model that is cut among processes, and a group whose processes cannot reach each other."""
+    kinds = {kind.__name__ for part in [*model.modules(), *model.parameters()] for kind in type(part).__mro__}
+    if kinds & {"FullyShardedDataParallel", "FSDPModule", "DTensor"}:
+        raise Unfit(SHARDED)
+    if group.current.size > 1 and interface == "laconic.steps":
+        raise Unfit("--processes-per-worker needs laconic.sync or laconic.prepare, and the script has laconic.steps")
+    if group.current.size > 1 and not torch.distributed.is_initialized():
+        raise Unfit(
+            f"--processes-per-worker needs a script for torchrun: call init_process_group before {interface}, and wrap the"
+            " model in DistributedDataParallel"
+        )
 
 
 def _one_module(model: Any) -> torch.nn.Module:

@@ -16,6 +16,7 @@ from typing import Any, Callable
 import numpy as np
 import torch
 
+from laconic import group
 from laconic.carried import as_real
 from laconic.trained import Trained
 
@@ -26,13 +27,13 @@ class Merging:
     def __init__(self, trained: Trained, path: str) -> None:
         with open(path, "r+b") as file:
             self.vector = np.frombuffer(mmap.mmap(file.fileno(), 0), np.float32)
-        self._parameters, self._parts = trained.parameters, trained.parts(self.vector)
+        self.parameters, self._parts = trained.parameters, trained.parts(self.vector)
         self._lost: dict[int, torch.Tensor] = {}
         """What a parameter of 16 bits has rounded away. Without it, that would count as this worker's progress."""
         self._aside = False
 
     def _tensors(self) -> list[torch.Tensor]:
-        return [as_real(p.detach()) for p in self._parameters]
+        return [as_real(p.detach()) for p in self.parameters]
 
     def _exact(self) -> Iterator[torch.Tensor]:
         for index, tensor in enumerate(self._tensors()):
@@ -43,11 +44,12 @@ class Merging:
         if tensor.element_size() < exact.element_size():
             self._lost[index] = (exact.to(tensor.device) - tensor).to(torch.bfloat16)
 
+    @group.led
     def report(self) -> None:
         """Writes the model to the vector. A GPU copies to pinned memory, and is waited for once."""
         self.put_back()
         values: Iterable[torch.Tensor] = self._exact()
-        devices = {p.device for p in self._parameters if p.is_cuda}
+        devices = {p.device for p in self.parameters if p.is_cuda}
         if devices:
             values = [value.to("cpu", non_blocking=value.is_cuda) for value in values]
             for device in devices:
@@ -55,10 +57,12 @@ class Merging:
         for part, value in zip(self._parts, values):
             part.copy_(value)
 
+    @group.led
     def digest(self) -> str:
         """Of what was reported."""
         return hashlib.sha1(self.vector.data, usedforsecurity=False).hexdigest()
 
+    @group.sets_parameters
     def merge(self) -> None:
         """Adds the vector to the model. A GPU is not waited for."""
         for index, (tensor, exact, part) in enumerate(zip(self._tensors(), self._exact(), self._parts)):
@@ -68,6 +72,7 @@ class Merging:
             else:
                 tensor.add_(change)
 
+    @group.sets_parameters
     def replace(self, model: Callable[[Callable[[int, torch.Tensor], None]], None], keep_residual: bool = False) -> None:
         """Takes the common model.
 
@@ -98,6 +103,7 @@ class Merging:
 
         model(take)
 
+    @group.sets_parameters
     def put_back(self) -> None:
         """Adds the residual that `replace` has kept."""
         if self._aside:

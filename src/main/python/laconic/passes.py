@@ -36,10 +36,10 @@ class Passes:
     def shard(self, loader: Any) -> Shard:
         """How a loader is shared. Once the rounds have begun, the workers agree on that."""
         with self._loop.refusing():
-            shard = shard_of(loader, self._loop.sharing)
+            self._newest = shard = shard_of(loader, self._loop.sharing)
             shard.count()
             if self._loop.started and not self._loop.over:
-                return self._comparison.agreed(shard, self._recovery.position.verdicts)
+                self._newest = shard = self._comparison.agreed(shard, self._recovery.position.verdicts)
         return shard
 
     def batches(self, loader: Any) -> Generator[Any, None, None]:
@@ -57,7 +57,7 @@ class Passes:
         position.batches[index] = done
         self.open += trains
         try:
-            self._newest = shard = self.shard(loader)
+            shard = self.shard(loader)
             count = shard.count()
             self.draw_own(*address)
             batches = shard.batches(address, done, exactly=drawn is not None)
@@ -66,7 +66,7 @@ class Passes:
             while True:
                 due = trains and loop.rounds.due
                 self._recovery.drawn = generators.states() if due else None
-                batch = self._next(batches)
+                batch = self.next(batches)
                 if batch is END:
                     break
                 if not done:  # A loader draws a seed for new processes, but none for those that it has kept.
@@ -79,6 +79,7 @@ class Passes:
                     return
                 done += 1
                 position.batches[index] = done
+                self._note_progress(index, done, count, shard.batch_size())
                 if done == count:
                     del position.batches[index]
                 yield batch
@@ -96,7 +97,15 @@ class Passes:
             if trains and not self.open:
                 self.draw_alike(*address, "after")
 
-    def _next(self, batches: Any) -> Any:
+    def _note_progress(self, index: int, done: int, count: int | None, size: int | None) -> None:
+        """Without `run.epochs` each pass is an epoch. With it only an epoch's first pass counts."""
+        status, epoch = self._loop.status, self._recovery.position.epoch
+        if not epoch or not index:
+            status.epoch = (epoch[1] if epoch else index) + (done / count if count else 0)
+            status.samples += size or 0
+
+    def next(self, batches: Any) -> Any:
+        """The next batch, or `END`."""
         try:
             return next(batches, END)
         except Unfit as error:
@@ -120,7 +129,7 @@ class Passes:
         self.draws_alike = True
 
     def draw_own(self, *address: object) -> None:
-        generators.seed_all(*address, self._loop.sharing.worker)
+        generators.seed_all(*address, self._loop.sharing.rank)
         self.draws_alike = False
 
     def describe(self, steps: str, end: str) -> None:
@@ -135,7 +144,8 @@ class Passes:
         exchanged, total = len(loop.trained.parameters), len(list(loop.model.parameters()))
         buffers = sum(buffer.is_floating_point() for buffer in loop.model.buffers())
         parts = [
-            f"{loop.sharing.workers} worker{'s' * (loop.sharing.workers > 1)}",
+            f"{loop.sharing.workers} worker{'s' * (loop.sharing.workers > 1)}"
+            + (f" of {loop.sharing.processes} processes" if loop.sharing.processes > 1 else ""),
             _batches(shard) if shard else "each draws its own batches",
             f"{exchanged} of {total} tensors are exchanged, {loop.rounds.in_words(steps)}",
             "buffers are averaged if they change" if buffers else "",

@@ -58,6 +58,10 @@ class Peers:
         """The mean of the buffers that the workers published before the open round."""
         return self._ask({"ask": "mean", "round": self._loop.round})
 
+    def stop_all(self) -> None:
+        """Has each worker's next round say `stop`."""
+        self._ask({"ask": "stop"})
+
     def state(self, worker: int, request: dict[str, Any]) -> Any:
         """What a worker's `Recovery.for_peer` answers; None if that worker is away or has nothing."""
         answer = self._ask_worker(worker, request)

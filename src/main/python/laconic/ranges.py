@@ -12,6 +12,7 @@ from typing import Any, Callable, NamedTuple
 
 import torch
 
+from laconic import group
 from laconic.carried import as_real
 from laconic.protocol import mapped
 from laconic.trained import Trained
@@ -39,6 +40,9 @@ class Ranges:
         """path: the file to make. say, receive: a line to Laconic, and its reply."""
         self.length = min(trained.size, max(int(os.environ.get("LACONIC_RANGE", RANGE)), trained.size // RANGES_MAX))
         self._say, self._receive = say, receive
+        self.parameters = trained.parameters
+        if group.current.process:  # The leader copies for it.
+            return
         self._slots = [torch.from_numpy(slot) for slot in mapped(path, [self.length, self.length])]
         self._pieces: list[list[Piece]] = [[] for _ in range(-(-trained.size // self.length))]
         offset = 0
@@ -80,6 +84,7 @@ class Ranges:
             self._flat = piece.parameter, as_real(piece.parameter.detach()).contiguous().view(-1)
         return self._flat[1][piece.start : piece.start + len(piece.shared)]
 
+    @group.sets_parameters
     def load(self) -> None:
         """Puts the question's model into the parameters. Laconic hears where these round it, as bfloat16 does."""
         for index, pieces in self._arriving():
@@ -104,6 +109,7 @@ class Ranges:
         if piece.start + len(piece.shared) == len(flat) and not real.is_contiguous():
             real.copy_(flat.view(real.shape))
 
+    @group.led
     def differ(self) -> bool:
         """Whether the parameters are not the question's model any more."""
         differ = False
@@ -114,6 +120,7 @@ class Ranges:
             self._copy("rounded", index)
         return differ
 
+    @group.led
     def send(self, digest: bool = False) -> str:
         """Gives Laconic the parameters. digest: whether to return their hash."""
         hashed = hashlib.sha1(usedforsecurity=False)

@@ -17,7 +17,7 @@ import torch
 from torch.optim import Optimizer
 from torch.optim.optimizer import register_optimizer_step_pre_hook
 
-from laconic import checkpoint, generators, optimizers, transfer
+from laconic import checkpoint, generators, group, optimizers, transfer
 from laconic.buffers import Buffers
 from laconic.checkpoint import Files, Position, Saved
 
@@ -148,7 +148,7 @@ class Recovery:
         }
 
     def _is_in_place(self) -> bool:
-        return self._joined and not self.target and not self._stopped
+        return self._joined and not self.target and not self._stopped and not group.current.process
 
     def stop_saving(self) -> None:
         """The script has failed, perhaps in the midst of a step."""
@@ -209,7 +209,7 @@ class Recovery:
         worker, round = loop.sharing.worker, loop.round
         if folder:
             self._files = Files(os.path.join(folder, f"worker-{worker}.state"), loop.warn)
-        generators.seed_all(loop.sharing.seed, worker, round)
+        generators.seed_all(loop.sharing.seed, loop.sharing.rank, round)
         own = self._files.newest(round) if round > loop.first_round else None
         exact = round == loop.first_round or bool(own and own["round"] == round) or self._sampled and not returning
         if own and exact:
@@ -285,7 +285,7 @@ class Recovery:
         return finished
 
     def _restore(self, saved: Saved) -> None:
-        self._restored = saved
+        self._restored = saved = {**saved, "drawn": None} if group.current.process else saved  # These are the leader's.
         self.target = target = checkpoint.position_of(saved)
         self.position.step, self.position.verdicts = target.step, target.verdicts
         self.buffers.load(saved.get("buffers", {}))
@@ -298,6 +298,8 @@ class Recovery:
     def _average_restored(self) -> None:
         """Takes the mean that the saved worker was about to get."""
         averaging = self._restored.get("averaging")
+        if self.target:
+            self._loop.rounds.restored_step = self.target.step
         if self.target and not self._loop.over and (self.buffers.changed if averaging else self.buffers.trained):
             self.buffers.load_mean(self._loop.peers.mean(), only_trained=not averaging)
 

@@ -8,6 +8,7 @@ from __future__ import annotations
 from contextlib import AbstractContextManager, nullcontext
 from typing import TYPE_CHECKING, Any
 
+from laconic import group, status
 from laconic.grace import Grace
 from laconic.merging import Merging
 from laconic.times import Times
@@ -36,6 +37,8 @@ class Rounds:
         """None where each answer replaces the model."""
         self.unsent: Unsent | None = None
         """None unless the model has the residual, and this process began with the run."""
+        self.restored_step: int | None = None
+        """At which this process has continued. It does not call `average` there."""
         self._question: dict[str, Any] = {}
         self._ahead = False  # whether the loop has reported a round, and not merged its answer
         self._averaging = self._averaged = False
@@ -50,7 +53,7 @@ class Rounds:
         if "vector" in question:
             self.merging = Merging(self._loop.trained, question["vector"])
             if question["residual"] and self._loop.round == self._loop.first_round:
-                self.unsent = Unsent(self._loop.trained.size, self._loop.ranges)
+                self.unsent = group.current.on_leader(lambda: Unsent(self._loop.trained.size, self._loop.ranges))
         self._open(question, merges=False)
 
     def in_words(self, steps: str) -> str:
@@ -129,7 +132,8 @@ class Rounds:
         while not loop.over:
             self.exchange_now()
             present = [each for each in loop.peers.gathered("waiting") if each and each["round"] >= loop.round]
-            if all("since" in each and each["since"] <= loop.round and each["leaves"] >= leaves for each in present):
+            awaited = [each for each in present if leaves or each.get("restored") != loop.recovery.position.step]
+            if all("since" in each and each["since"] <= loop.round and each["leaves"] >= leaves for each in awaited):
                 break
         self._waiting = {}
 
@@ -150,6 +154,8 @@ class Rounds:
     def close(self) -> None:
         """Answers the question for the steps of the open round."""
         loop = self._loop
+        with loop.refusing():
+            logged, progress = status.of_worker(loop)
         compared = loop.round == loop.first_round and loop.sharing.workers > 1 and loop.ranges.differ()
         if self.merging:
             self.merging.report()
@@ -167,11 +173,11 @@ class Rounds:
         if self.delay:
             self._unfrozen = {name: value.clone() for name, value in loop.buffers.values(loop.buffers.trained).items()}
         if self.delay == AUTO:
-            loop.peers.publish("waiting", {"round": loop.round, **self._waiting})
-        loop.channel.say({"progress": True, "steps": self.taken, **self._times.take()})
+            loop.peers.publish("waiting", {"round": loop.round, "restored": self.restored_step, **self._waiting})
+        loop.channel.say({"progress": True, "steps": self.taken, **self._times.take(), **progress})
         self.taken, self._ahead = 0, True
         # Such a round may be too short for the script to log anything, or have no steps at all.
-        self._logged = {**(self._logged if self.delay == AUTO else {}), **loop.logged.take()}
+        self._logged = {**(self._logged if self.delay == AUTO else {}), **logged}
         loop.reply(self._logged)
 
     def _merge(self, wait: bool = True) -> None:
@@ -214,7 +220,8 @@ class Rounds:
         """Continues before the merge of this process's first round."""
         if self.merging and self._question["merge"]:
             self.merging.restore(saved)
-            self._ahead, self._unfrozen = True, saved["unfrozen"]
+            self._ahead = True
+            self._unfrozen = {name: value.to(self._loop.buffers[name].device) for name, value in saved["unfrozen"].items()}
             if saved["averaging"]:
                 self.average()
             elif not self.delay:

@@ -42,6 +42,18 @@ class Sharing(NamedTuple):
     split: str
     alpha: float | None
     seed: int
+    process: int = 0
+    processes: int = 1
+    """Of each worker."""
+
+    @property
+    def rank(self) -> int:
+        """Among the processes of all workers."""
+        return self.worker * self.processes + self.process
+
+    def among_processes(self) -> Sharing:
+        """The same with each process as a worker."""
+        return self._replace(worker=self.rank, workers=self.workers * self.processes, process=0, processes=1)
 
 
 def length(items: Any) -> int | None:
@@ -55,11 +67,13 @@ def length(items: Any) -> int | None:
 def shard_of(loader: Any, sharing: Sharing) -> Shard:
     """The way to share this kind of loader."""
     inner = _inner_loader(loader)
+    if not _is_shared_in_group(loader, inner, sharing.processes):
+        sharing = sharing.among_processes()
     if sharing.split == "own" or sharing.workers == 1:
         return Whole(loader, inner, sharing)
     if inner is not None and not isinstance(inner.dataset, IterableDataset):
         sampler = _row_sampler(inner)
-        if isinstance(sampler, DistributedSampler) and sampler.num_replicas > 1:
+        if isinstance(sampler, DistributedSampler) and sampler.num_replicas not in (1, sharing.processes):
             if (sampler.num_replicas, sampler.rank) != (sharing.workers, sharing.worker):
                 raise Unfit(
                     f"the DistributedSampler is that of rank {sampler.rank} of {sampler.num_replicas}, this is worker"
@@ -221,7 +235,7 @@ class FixedRows(Sampled):
         """This worker's rows, and the number of rows in a pass."""
         data: Any = self.inner.dataset
         if _shares.get(id(data), (None, None))[0] is not data:
-            _, workers, split, alpha, seed = self.sharing
+            _, workers, split, alpha, seed, *_ = self.sharing
             if len(data) < workers:
                 raise Unfit(f"{workers} workers cannot share {len(data)} rows of training data: take fewer workers")
             if len(_shares) > 3:
@@ -297,6 +311,14 @@ def _sampler_name(loader: DataLoader[Any]) -> str:
 def _row_sampler(loader: DataLoader[Any]) -> Any:
     """With a batch sampler of the script's, `loader.sampler` is not used."""
     return loader.sampler if loader.batch_sampler is None else getattr(loader.batch_sampler, "sampler", None)
+
+
+def _is_shared_in_group(loader: Any, inner: DataLoader[Any] | None, processes: int) -> bool:
+    """Whether a DistributedSampler or Accelerate gives each process of a worker other rows."""
+    if inner is None:
+        return False
+    parts = _row_sampler(inner), inner.batch_sampler, inner.dataset, getattr(loader, "state", None)
+    return any(getattr(part, name, None) == processes for part in parts for name in ("num_replicas", "num_processes"))
 
 
 def _is_plain(loader: DataLoader[Any]) -> bool:

@@ -41,11 +41,11 @@ class WorkerBlock(Block):
 
     @property
     def rank(self) -> int:
-        return max(0, self._loop.sharing.worker)
+        return max(0, self._loop.sharing.rank)
 
     @property
     def workers(self) -> int:
-        return self._loop.sharing.workers
+        return self._loop.sharing.among_processes().workers
 
     @property
     def step(self) -> int:
@@ -126,10 +126,10 @@ class WorkerBlock(Block):
         target = self._recovery.target
         if target:
             if target.epoch and not target.passes:
-                loop.warn(f"Worker {self.rank} repeats the beginning of epoch {target.epoch[1]}, which has no run.shard.")
+                loop.warn(f"Worker {loop.sharing.worker} repeats the beginning of epoch {target.epoch[1]}, which has no run.shard.")
             elif not target.passes and not self._step_read and not self._recovery.named:
                 loop.warn(
-                    f"Worker {self.rank} continues after step {target.step}, but its script does not read run.step. So it"
+                    f"Worker {loop.sharing.worker} continues after step {target.step}, but its script does not read run.step. So it"
                     " counts its steps from the beginning again, and so does a schedule that it computes from them."
                 )
             self._recovery.arrived()
@@ -142,6 +142,10 @@ class WorkerBlock(Block):
             loop.rounds.exchange()
             self._check()
 
+    def steps(self, count: int) -> Iterable[int]:
+        self._loop.status.steps = count
+        return super().steps(count)
+
     def epochs(self, *bounds: int) -> Iterable[int]:
         epochs = range(*bounds)
         if self._is_behind_block():
@@ -153,6 +157,7 @@ class WorkerBlock(Block):
     def _epochs(self, which: int, epochs: range) -> Iterator[int]:
         self._check()
         recovery, position = self._recovery, self._recovery.position
+        self._loop.status.epochs = len(epochs)
         if recovery.target:
             recovery.load_again()
         for index, epoch in enumerate(epochs):

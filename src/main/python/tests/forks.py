@@ -26,7 +26,7 @@ class Forks:
 
     def __init__(self):
         given = {name: value for name, value in os.environ.items() if not name.startswith("LACONIC_")}
-        variables = {**given, "PYTHONPATH": PACKAGE, "OMP_NUM_THREADS": "1", "OPENBLAS_NUM_THREADS": "1"}
+        variables = {**given, "PYTHONPATH": os.pathsep.join([PACKAGE, os.path.dirname(__file__)]), "OMP_NUM_THREADS": "1", "OPENBLAS_NUM_THREADS": "1"}
         pipe = subprocess.PIPE
         self._process = subprocess.Popen([sys.executable, __file__], stdin=pipe, stdout=pipe, env=variables, bufsize=0)
 

@@ -39,6 +39,7 @@ class Worker:
             "WORKERS": run.count,
             "SEED": run.begin["seed"],
             "RANGE": RANGE,
+            "PROCESSES": run.processes,
             "LOOP_STATE": run.folder / f"worker-{rank}.state",
         }
         self._door = socket.socket(socket.AF_UNIX)
@@ -98,7 +99,8 @@ class Worker:
 class Run:
     """A run of one script. It is over after `finish` or `hang_up`."""
 
-    def __init__(self, forks, folder, script, workers=2, local_steps=2, **begin):
+    def __init__(self, forks, folder, script, workers=2, local_steps=2, processes=1, **begin):
+        self.processes = processes
         self.forks, self.folder, self.count, self.local_steps = forks, folder, workers, local_steps
         self.begin = {"protocol": 1, "seed": 7, "workers": workers, "split": "shuffled", "steps": True, **begin}
         self.script = folder / "train.py"

@@ -34,7 +34,7 @@ final class ExperimentOptions {
             arity = "0..1",
             paramLabel = "FILE.conf",
             description =
-                    "An experiment file, the name of a built-in experiment, or a Python script with laconic.sync; "
+                    "An experiment file, the name of a built-in experiment, or a Python script with laconic.sync or laconic.prepare; "
                             + "by default the built-in quickstart.")
     private String file;
 
@@ -43,6 +43,13 @@ final class ExperimentOptions {
             paramLabel = "PATH=VALUE",
             description = "Overrides a value of the file, such as --set method.step=0.1; repeatable.")
     private List<String> overrides = new ArrayList<>();
+
+    @Option(
+            names = "--processes-per-worker",
+            paramLabel = "N",
+            description =
+                    "Starts a script as torchrun would, such as once for each GPU. These processes are one worker.")
+    private Integer processesPerWorker;
 
     /** The options of a command line that is not there any more. */
     static ExperimentOptions of(String file, List<String> overrides) {
@@ -60,7 +67,11 @@ final class ExperimentOptions {
     }
 
     List<String> overrides() {
-        return overrides;
+        List<String> all = new ArrayList<>(overrides);
+        if (processesPerWorker != null) {
+            all.add("problem.processes-per-worker=" + processesPerWorker);
+        }
+        return all;
     }
 
     /** Whether a file or a built-in experiment was named. */
@@ -71,7 +82,7 @@ final class ExperimentOptions {
     /** What was given, as the beginning of a command line that reads the same experiment. */
     String arguments() {
         StringBuilder arguments = new StringBuilder(file == null ? "" : file + " ");
-        overrides.forEach(each -> arguments.append("--set '").append(each).append("' "));
+        overrides().forEach(each -> arguments.append("--set '").append(each).append("' "));
         return arguments.toString();
     }
 
@@ -82,7 +93,7 @@ final class ExperimentOptions {
 
     /** @param links whether the workers are on several machines */
     private Experiment read(boolean links, String... more) {
-        List<String> all = new ArrayList<>(overrides);
+        List<String> all = overrides();
         all.addAll(List.of(more));
         String name = file == null ? QUICK_START : file;
         Path path = Path.of(name);

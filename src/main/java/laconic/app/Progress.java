@@ -2,17 +2,21 @@ package laconic.app;
 
 import java.io.Console;
 import java.io.PrintWriter;
+import java.util.HashSet;
 import java.util.Locale;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.DoubleStream;
 import laconic.metrics.Approach;
 import laconic.node.Column;
+import laconic.node.LoopProgress;
 import laconic.node.Report;
 import laconic.node.Row;
 import laconic.node.Stop;
 
 /**
  * Shows how a run goes: on a terminal one line that changes, elsewhere a line now and then. It says round, loss, gap,
- * bits, speed and the time that is left.
+ * bits, speed and the time that is left; of training loops, what {@link LoopText} says.
  */
 final class Progress implements Consumer<Report> {
 
@@ -44,6 +48,10 @@ final class Progress implements Consumer<Report> {
     private long shown;
     private long closed;
     private Row row;
+    private LoopProgress loops = LoopProgress.NONE;
+    /** The beginnings of the {@link LoopProgress#findings} that have been printed. */
+    private final Set<String> findings = new HashSet<>();
+
     private boolean line;
     private Report.Incident declined;
     private boolean said;
@@ -85,9 +93,10 @@ final class Progress implements Consumer<Report> {
 
     @Override
     public synchronized void accept(Report report) {
-        if (over || report instanceof Report.Script || report instanceof Report.TimeShares) {
+        if (over || report instanceof Report.Script && !LoopProgress.isIn(report)) {
             return;
         }
+        loops = loops.after(report);
         long now = System.nanoTime();
         boolean first = started == 0;
         approach.accept(report);
@@ -145,6 +154,31 @@ final class Progress implements Consumer<Report> {
             out.println((line ? CLEAR : "") + "node " + declined.node() + " had no answer in round " + declined.round()
                     + ": " + declined.detail() + "; log.txt has all such cases");
         }
+        String text = loops.lines().isEmpty() ? ofRounds(seconds) : ofLoops(seconds);
+        if (terminal) {
+            out.print(CLEAR + text);
+            line = true;
+        } else {
+            out.println(text);
+        }
+        out.flush();
+    }
+
+    private String ofLoops(double seconds) {
+        LoopProgress now = loops.merged();
+        now.findings().stream()
+                .filter(each -> findings.add(each.substring(0, each.indexOf(':'))))
+                .forEach(each -> out.println((line ? CLEAR : "") + each));
+        double left = DoubleStream.of(
+                        loops.secondsLeft(), approach.nearest(seconds).left(seconds))
+                .filter(Double::isFinite)
+                .min()
+                .orElse(Double.NaN);
+        return String.join("  ", LoopText.parts(now, LoopProgress.evaluatedLoss(row)))
+                + (Double.isNaN(left) ? "" : "  ETA " + Amounts.seconds(left));
+    }
+
+    private String ofRounds(double seconds) {
         long round = approach.round();
         StringBuilder text = new StringBuilder("round ").append(round);
         if (stop.rounds() < Stop.ROUNDS_MOST) {
@@ -171,13 +205,7 @@ final class Progress implements Consumer<Report> {
             from = newer;
             newer = here;
         }
-        if (terminal) {
-            out.print(CLEAR + text);
-            line = true;
-        } else {
-            out.println(text);
-        }
-        out.flush();
+        return text.toString();
     }
 
     private Mark mark(double seconds) {

@@ -3,7 +3,9 @@ package laconic.app;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -11,6 +13,7 @@ import laconic.experiment.Decimal;
 import laconic.experiment.Experiment;
 import laconic.experiment.Trial;
 import laconic.node.Column;
+import laconic.node.LoopProgress;
 import laconic.node.Report;
 import laconic.node.Row;
 import laconic.report.Recorder;
@@ -102,9 +105,11 @@ final class RunText {
                     ? "ended because nothing was left to happen"
                     : switch (finished.outcome()) {
                         case STOPPED ->
-                            finished.deserted()
-                                    ? "stopped because " + finished.reason() + ","
-                                    : "stopped by " + finished.reason();
+                            Report.Finished.isTrainedToEnd(finished.reason())
+                                    ? "finished"
+                                    : finished.deserted()
+                                            ? "stopped because " + finished.reason() + ","
+                                            : "stopped by " + finished.reason();
                         case DIVERGED -> "diverged: " + finished.reason();
                         case FAILED -> "failed: " + finished.reason();
                     };
@@ -115,16 +120,14 @@ final class RunText {
                     + (virtual ? Amounts.seconds(row.get(Column.TIME_S)) + " of virtual time, computed in " : "")
                     + computed
                     + (diverged ? stepHint(row) : missed(finished, row)));
-            out.println((Double.isNaN(row.loss()) && !diverged
-                            ? "  loss unknown"
-                            : String.format(Locale.ROOT, "  loss %.10g", row.loss()))
-                    + (diverged || row.round() < recorder.modelRound() ? " at the last evaluation" : "")
-                    + (Double.isNaN(row.gap()) ? "" : String.format(Locale.ROOT, ", gap %.3g", row.gap()))
-                    + (Double.isNaN(row.get(Column.ACCURACY))
-                            ? ""
-                            : String.format(Locale.ROOT, ", accuracy %.2f %%", 100 * row.get(Column.ACCURACY)))
-                    + ", " + Amounts.bits(row.totalBits())
-                    + (recorder.digest().isEmpty() ? "" : ", digest " + recorder.digest()));
+            LoopProgress loops = RunDirectory.progress(folder.path()).merged();
+            if (!loops.lines().isEmpty()) {
+                out.println("  " + String.join(", ", LoopText.parts(loops, Double.NaN)));
+                loops.findings().forEach(each -> out.println("  " + each));
+            }
+            out.println("  "
+                    + String.join(
+                            ", ", result(recorder, diverged, !loops.lines().isEmpty())));
             if (recorder.mean() != null && !diverged) {
                 out.println("  " + recorder.mean().sentence());
             }
@@ -139,6 +142,26 @@ final class RunText {
         warn(recorder);
         out.println("report: " + folder.file("report.html"));
         out.flush();
+    }
+
+    private static List<String> result(Recorder recorder, boolean diverged, boolean hasProgress) {
+        Row row = recorder.last();
+        List<String> parts = new ArrayList<>();
+        if (diverged || !Double.isNaN(hasProgress ? LoopProgress.evaluatedLoss(row) : row.loss())) {
+            parts.add(String.format(Locale.ROOT, "loss %.10g", row.loss())
+                    + (diverged || row.round() < recorder.modelRound() ? " at the last evaluation" : ""));
+        }
+        if (!Double.isNaN(row.gap())) {
+            parts.add(String.format(Locale.ROOT, "gap %.3g", row.gap()));
+        }
+        if (!Double.isNaN(row.get(Column.ACCURACY))) {
+            parts.add(String.format(Locale.ROOT, "accuracy %.2f %%", 100 * row.get(Column.ACCURACY)));
+        }
+        parts.add(Amounts.bits(row.totalBits()));
+        if (!recorder.digest().isEmpty()) {
+            parts.add("digest " + recorder.digest());
+        }
+        return parts;
     }
 
     /** Another criterion may have come before the gap that the file asks for. */

@@ -40,7 +40,7 @@ final class ProcessProblem implements AutoCloseable {
     static final Key<String> SCRIPT = Key.required(
             "script",
             Kind.text("the name of a script, such as train.py", "\\S(.*\\S)?"),
-            "script with laconic.sync, laconic.steps or laconic.serve; or the socket of "
+            "script with laconic.sync, laconic.prepare, laconic.steps or laconic.serve; or the socket of "
                     + "a running one. On a cluster: in the members' process.scripts");
     private static final Key<List<String>> ARGUMENTS = Key.of(
             "arguments",
@@ -59,6 +59,10 @@ final class ProcessProblem implements AutoCloseable {
             Kind.whole(1, 1 << 16),
             "processes that serve the model on a machine; by default one per worker, as far as processors "
                     + "and memory allow");
+    private static final Key<Long> PROCESSES_PER_WORKER = Key.optional(
+            "processes-per-worker",
+            Kind.whole(1, 64),
+            "processes of each worker's training loop, started as by torchrun; by default one");
     private static final Key<Long> LOOK_ROWS = Key.of(
             "look-rows",
             Kind.orWord("all", Kind.whole(1, Integer.MAX_VALUE)),
@@ -86,6 +90,7 @@ final class ProcessProblem implements AutoCloseable {
                     SampleKeys.DIRICHLET_ALPHA,
                     SampleKeys.WEIGHTS,
                     PROCESSES,
+                    PROCESSES_PER_WORKER,
                     WEIGHT_DECAY,
                     LOOK_ROWS,
                     LAYERS,
@@ -124,7 +129,10 @@ final class ProcessProblem implements AutoCloseable {
             }
             return new Problems.Made(problem(layers(s.get(LAYERS)), given), s);
         }
-        Script script = given.scripts().script(s.get(SCRIPT), s.get(ARGUMENTS));
+        int group = s.get(PROCESSES_PER_WORKER) == null
+                ? 1
+                : s.get(PROCESSES_PER_WORKER).intValue();
+        Script script = given.scripts().script(s.get(SCRIPT), s.get(ARGUMENTS)).inGroupsOf(group);
         if (!Files.exists(script.file()) || Files.isDirectory(script.file())) {
             throw s.place(SCRIPT).refuse("= " + s.get(SCRIPT) + ": there is no file " + script.file());
         }
@@ -154,6 +162,10 @@ final class ProcessProblem implements AutoCloseable {
                     .with(SampleKeys.DATA_DIGEST, digest, about(model));
             check(SampleKeys.DATA_DIGEST, s, found);
             check(LAYERS, s, found);
+            if (group > 1 && !(model.loop() && Files.isRegularFile(script.file()))) {
+                throw s.place(PROCESSES_PER_WORKER)
+                        .refuse("is for a script with laconic.sync or laconic.prepare that Laconic starts");
+            }
             if (model.loop() && s.given(SampleKeys.WEIGHTS)) {
                 throw s.place(SampleKeys.WEIGHTS)
                         .refuse(

@@ -71,7 +71,9 @@ public final class Approach implements Consumer<Report> {
                     : Math.max(0, Math.log(firstGap / row.gap()) / Math.log(firstGap / stop.gap()));
             all.add(new Criterion("gap", stop.gap(), share));
         }
-        add(all, "rounds", stop.rounds(), round, 1);
+        if (stop.rounds() != Stop.ROUNDS_MOST) { // That is only the limit of a run that something else is to end.
+            add(all, "rounds", stop.rounds(), round, 1);
+        }
         add(all, "total-bits", stop.totalBits(), bits, 1);
         add(all, "up-bits", stop.upBits(), row.upBits(), 1);
         add(all, "down-bits", stop.downBits(), row.downBits(), 1);

@@ -12,6 +12,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.ToDoubleFunction;
 import laconic.node.Column;
+import laconic.node.LoopProgress;
 import laconic.node.Report;
 import laconic.node.Row;
 
@@ -53,6 +54,7 @@ public final class LiveRun implements Consumer<Report> {
     private int participants;
     private BitSet responders = new BitSet();
     private BitSet reachable;
+    private final LiveLoops loops = new LiveLoops();
     private Row newest;
     private long newestCame;
     private int stride = 1;
@@ -141,9 +143,13 @@ public final class LiveRun implements Consumer<Report> {
             evaluated(evaluated.row());
         } else if (report instanceof Report.Incident incident) {
             incident(incident);
+        } else if (LoopProgress.isIn(report)) {
+            loops.accept(report);
         } else if (report instanceof Report.Finished finished) {
             active = false;
-            end = finished.outcome().name().toLowerCase(Locale.ROOT) + ": " + finished.reason();
+            end = Report.Finished.isTrainedToEnd(finished.reason())
+                    ? "finished"
+                    : finished.outcome().name().toLowerCase(Locale.ROOT) + ": " + finished.reason();
             event(newestRound, "ends", -1, end);
         }
     }
@@ -166,6 +172,10 @@ public final class LiveRun implements Consumer<Report> {
     }
 
     private void incident(Report.Incident incident) {
+        if (incident.isEndOfLoop()) {
+            event(incident.round(), "script finished", incident.node(), "");
+            return;
+        }
         if (incident.kind() == Report.Incident.Kind.ASKED_AGAIN) {
             wanted = incident.detail();
         }
@@ -178,12 +188,14 @@ public final class LiveRun implements Consumer<Report> {
         event(incident.round(), kind, incident.node(), String.valueOf(incident.detail()));
     }
 
-    /** Adds to the count of its kind where that is among the newest, so that a storm of one kind hides nothing. */
+    /** Adds to the count of its kind where that is among the newest, so that a storm of one kind hides nothing. Each of a few workers is lost by itself. */
     private void event(long round, String kind, int node, String detail) {
         int count = 1;
         Map<String, Object> same = events.stream()
                 .limit(EVENTS_MERGED)
                 .filter(it -> node >= 0 && it.get("kind").equals(kind))
+                .filter(it ->
+                        it.get("node").equals(node) || !kind.startsWith("worker") || outline.n() > EVENTS_MERGED * 2)
                 .findFirst()
                 .orElse(null);
         if (same != null) {
@@ -239,6 +251,7 @@ public final class LiveRun implements Consumer<Report> {
             states.add(state(i));
         }
         view.put("states", states);
+        view.put("loops", loops.view(newest));
         view.put("edges", outline.edges());
         view.put("events", new ArrayList<>(events));
         return view;
@@ -282,7 +295,7 @@ public final class LiveRun implements Consumer<Report> {
         return active && askedAll && !responders.get(node) ? "late" : "live";
     }
 
-    private static Double known(double value) {
+    static Double known(double value) {
         return Double.isFinite(value) ? (Double) value : null;
     }
 }

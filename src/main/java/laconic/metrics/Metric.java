@@ -204,7 +204,38 @@ public enum Metric {
             "Share of its last seconds in which a training loop trained, waited for the link, or waited for other "
                     + "workers; absent for other runs",
             "node = 0 … metrics.nodes-max − 1",
-            "state = train, link_wait, peer_wait");
+            "state = train, link_wait, peer_wait"),
+    NODE_STEP(
+            Where.SERVER,
+            Kind.GAUGE,
+            "node.step",
+            "seconds",
+            "Time of a training loop's step, without its waits",
+            "node = 0 … metrics.nodes-max − 1"),
+    NODE_LINK(
+            Where.SERVER,
+            Kind.GAUGE,
+            "node.link.busy.share",
+            "",
+            "Share of the time in which a training loop's messages are under way; NaN in gossip",
+            "node = 0 … metrics.nodes-max − 1"),
+    SCRIPT_STEP(
+            Where.SERVER,
+            Kind.GAUGE,
+            "script.step",
+            "",
+            "Optimizer steps of the training loop that is furthest behind"),
+    SCRIPT_EPOCH(Where.SERVER, Kind.GAUGE, "script.epoch", "", "Epochs that this loop has done"),
+    SCRIPT_LOSS(Where.SERVER, Kind.GAUGE, "script.loss", "", "Mean training loss that the loops have logged last"),
+    SCRIPT_LEFT(
+            Where.SERVER,
+            Kind.GAUGE,
+            "script.left",
+            "seconds",
+            "Time until the loops end; NaN if the script does not say its length"),
+    SCRIPT_SAMPLES(
+            Where.SERVER, Kind.GAUGE, "script.samples.per.second", "", "Samples that all loops together train on"),
+    SCRIPT_TOKENS(Where.SERVER, Kind.GAUGE, "script.tokens.per.second", "", "Tokens that all loops together train on");
 
     /** Who has the meter. */
     public enum Where {

@@ -13,17 +13,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import laconic.node.Column;
+import laconic.node.LoopProgress;
+import laconic.node.LoopProgress.Field;
 import laconic.node.Report;
-import laconic.node.Report.TimeShares.Share;
 import laconic.node.Row;
 
 /** Turns the reports of runs into meters. Any thread may report or scrape. */
 public final class RunMetrics implements Consumer<Report> {
 
     private static final Row NOTHING = new Row();
-    private static final Share UNKNOWN = new Share(Double.NaN, Double.NaN, Double.NaN);
     private static final int BITS = 8;
     private static final double RATE_MEMORY = 0.98;
 
@@ -81,7 +82,10 @@ public final class RunMetrics implements Consumer<Report> {
 
     private volatile RunOutline outline = RunOutline.unknown(0, false);
     private volatile Row row = NOTHING;
-    private volatile Map<Integer, Share> shares = Map.of();
+    private volatile LoopProgress recent = LoopProgress.NONE;
+    /** Of {@link #recent}. */
+    private volatile LoopProgress loops = LoopProgress.NONE;
+
     private volatile long newestRound;
     private volatile int participants;
     private volatile int responders;
@@ -136,6 +140,12 @@ public final class RunMetrics implements Consumer<Report> {
         gauge(Metric.STALENESS, it -> it.row.stalenessMax());
         gauge(Metric.EPOCH, it -> Math.max(0, it.row.count(Column.EPOCH)));
         gauge(Metric.INCARNATION, it -> it.incarnation);
+        gauge(Metric.SCRIPT_STEP, it -> it.loops.min(Field.STEP));
+        gauge(Metric.SCRIPT_EPOCH, it -> it.loops.min(Field.EPOCH));
+        gauge(Metric.SCRIPT_LOSS, it -> it.loops.mean(Field.TRAIN_LOSS));
+        gauge(Metric.SCRIPT_LEFT, it -> it.active ? it.recent.secondsLeft() : Double.NaN);
+        gauge(Metric.SCRIPT_SAMPLES, it -> it.loops.sum(Field.SAMPLES_PER_S));
+        gauge(Metric.SCRIPT_TOKENS, it -> it.loops.sum(Field.TOKENS_PER_S));
     }
 
     private Total bytes(Metric metric, String... tags) {
@@ -183,7 +193,8 @@ public final class RunMetrics implements Consumer<Report> {
     public synchronized void begins(RunOutline of) {
         outline = of;
         row = NOTHING;
-        shares = Map.of();
+        recent = LoopProgress.NONE;
+        loops = recent;
         newestRound = 0;
         participants = 0;
         responders = 0;
@@ -216,28 +227,36 @@ public final class RunMetrics implements Consumer<Report> {
             evaluated(evaluated.row());
         } else if (report instanceof Report.Incident incident) {
             incident(incident);
-        } else if (report instanceof Report.TimeShares time) {
-            timeShares(time.workers());
+        } else if (LoopProgress.isIn(report)) {
+            progress(report);
         } else if (report instanceof Report.Finished finished) {
             finished(finished);
         }
     }
 
-    private void timeShares(Map<Integer, Share> newest) {
-        shares = newest;
-        for (int node : newest.keySet()) {
+    private void progress(Report report) {
+        active();
+        recent = recent.after(report);
+        loops = recent.merged();
+        for (int node : loops.byWorker().keySet()) {
             if (node < nodesMax && !timed.get(node)) {
                 timed.set(node);
-                timeShare(node, "train", Share::train);
-                timeShare(node, "link_wait", Share::linkWait);
-                timeShare(node, "peer_wait", Share::peerWait);
+                String number = Integer.toString(node);
+                Metric.NODE_TIME.gauge(registry, ofLoop(node, Field.TRAIN_SHARE), number, "train");
+                Metric.NODE_TIME.gauge(registry, ofLoop(node, Field.LINK_WAIT_SHARE), number, "link_wait");
+                Metric.NODE_TIME.gauge(registry, ofLoop(node, Field.PEER_WAIT_SHARE), number, "peer_wait");
+                Metric.NODE_STEP.gauge(registry, ofLoop(node, Field.STEP_S), number);
+                Metric.NODE_LINK.gauge(registry, ofLoop(node, Field.LINK_BUSY_SHARE), number);
             }
         }
     }
 
-    private void timeShare(int node, String state, ToDoubleFunction<Share> part) {
-        Metric.NODE_TIME.gauge(
-                registry, () -> part.applyAsDouble(shares.getOrDefault(node, UNKNOWN)), Integer.toString(node), state);
+    private Supplier<Number> ofLoop(int node, Field field) {
+        return () -> loops.lines().stream()
+                .filter(line -> line.worker() == node)
+                .mapToDouble(line -> line.get(field))
+                .findAny()
+                .orElse(Double.NaN);
     }
 
     private void active() {

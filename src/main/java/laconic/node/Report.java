@@ -4,7 +4,6 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalLong;
 import laconic.coding.Chunks;
 import laconic.math.Ranges;
@@ -108,6 +107,11 @@ public sealed interface Report {
                     : report;
         }
 
+        /** Whether a node is no longer counted only because its script has trained to its end. */
+        public boolean isEndOfLoop() {
+            return (kind == Kind.WORKER_LOST || kind == Kind.PEER_LOST) && detail.endsWith(Finished.LOOP_OVER);
+        }
+
         public enum Kind {
             /** A worker asked for the whole state. */
             JOINED,
@@ -163,15 +167,10 @@ public sealed interface Report {
             /** It has failed, once or for good. */
             EXIT,
             /** The settings that the run has chosen, as lines of an experiment file below a comment. */
-            CHOICE
+            CHOICE,
+            /** How the training loops get on, as {@link LoopProgress} writes it. */
+            PROGRESS
         }
-    }
-
-    /** How the training loops have spent their last seconds, by worker. Only for meters: it is neither stored nor sent. */
-    record TimeShares(Map<Integer, Share> workers) implements Report {
-
-        /** Shares of one worker's time, whose sum is 1. */
-        public record Share(double train, double linkWait, double peerWait) {}
     }
 
     /**
@@ -189,6 +188,14 @@ public sealed interface Report {
 
         /** Between who has left and why, in the reason of a run that cannot go on without them. */
         public static final String LEFT = " left: ";
+
+        /** Why a worker leaves whose script has trained to its end. */
+        public static final String LOOP_OVER = "its training loop is over";
+
+        /** Whether a run with this reason has ended as its scripts meant it to. */
+        public static boolean isTrainedToEnd(String reason) {
+            return reason.matches("(all \\w+ have|worker \\d+ has)" + LEFT + LOOP_OVER);
+        }
 
         public Finished(Outcome outcome, String reason, double[] model, List<Absent> absent) {
             this(outcome, reason, Ranges.of(model), absent, OptionalLong.empty());

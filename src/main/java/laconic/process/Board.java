@@ -19,8 +19,12 @@ final class Board {
     /** A sentence for the run's reader. */
     record Notice(Report.Script.Kind kind, String text) {}
 
-    /** The steps of a round, and the seconds in which the loop trained and stood still. */
-    record Times(int steps, double trained, double waited) {}
+    /**
+     * The steps of a round, and the seconds in which the loop trained and stood still.
+     *
+     * @param status as {@link TimeSpent#status}
+     */
+    record Times(int steps, double trained, double waited, Map<String, Double> status) {}
 
     /** A loop that gets no question for so long after a request is not sampled in this round, and will publish nothing. */
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -42,9 +46,17 @@ final class Board {
     private volatile long idleSince = BUSY;
     private final AtomicReference<Times> times = new AtomicReference<>();
 
+    private volatile TimeSpent place = TimeSpent.NONE;
+
+    /** Where the loop has last said that it is. */
+    TimeSpent place() {
+        return place;
+    }
+
     /** Takes a line that the loop has said before an answer. */
     void take(Lines.Line line) {
         JsonNode fields = line.fields();
+        place = fields.has("step") ? TimeSpent.at(fields) : place;
         if (fields.has("publish") && fields.has("round")) {
             long round = fields.get("round").longValue();
             buffers.put(round, line.bytes());
@@ -58,7 +70,8 @@ final class Board {
             times.set(new Times(
                     fields.get("steps").intValue(),
                     fields.get("trained").doubleValue(),
-                    fields.get("waited").doubleValue()));
+                    fields.get("waited").doubleValue(),
+                    TimeSpent.statusOf(fields)));
         } else if (fields.has("understood")) {
             tell(Report.Script.Kind.UNDERSTOOD, fields.get("understood").textValue());
         } else if (fields.has("warning") || fields.has("note")) { // The package of 467f363 says notes.

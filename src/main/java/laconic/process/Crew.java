@@ -61,7 +61,8 @@ record Crew(Script script, Setup setup, Duration patience, List<Integer> workers
      * @param model that it must have; null for the first process
      */
     ModelProcess loop(int worker, Place place, Model model) throws IOException {
-        Map<String, String> variables = new HashMap<>(place.loopEnvironment());
+        Map<String, String> variables =
+                new HashMap<>(new Place(place.number(), place.processes(), script.groupSize()).loopEnvironment());
         variables.put(Script.RANK, Integer.toString(worker));
         variables.put("LACONIC_WORKERS", Integer.toString(setup.workers()));
         variables.put("LACONIC_RANGE", Integer.toString(setup.range()));

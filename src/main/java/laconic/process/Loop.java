@@ -127,7 +127,8 @@ final class Loop {
             return;
         }
         double exchange = (System.nanoTime() - reported) / 1e9;
-        unreported.accumulateAndGet(new TimeSpent(1, times.trained(), times.waited(), exchange), TimeSpent::plus);
+        unreported.accumulateAndGet(
+                new TimeSpent(1, times.trained(), times.waited(), exchange, times.status()), TimeSpent::plus);
         if (calibration == null || calibration.hasChosen()) {
             return;
         }
@@ -145,12 +146,18 @@ final class Loop {
         }
     }
 
+    /** Since the last time. */
+    TimeSpent takeTimeSpent() {
+        return unreported.getAndSet(TimeSpent.NONE).plus(board.place());
+    }
+
     /** What the script asks for in the midst of a round. */
     private CompletableFuture<byte[]> request(Lines.Line line) {
         JsonNode fields = line.fields();
         return switch (fields.get("ask").textValue()) {
             case "gather" ->
                 first("gather " + fields.get("round") + " " + fields.get("key").textValue(), 0);
+            case "stop" -> all("stop").thenApply(told -> Lines.NO_BYTES);
             case "mean" -> mean(fields.get("round").longValue(), true);
             default -> call(fields.get("worker").intValue(), "state", line.bytes());
         };
@@ -231,10 +238,9 @@ final class Loop {
             case "mean" -> average(Long.parseLong(words[1]), Boolean.parseBoolean(words[2]));
             case "buffers" -> board.buffers(Long.parseLong(words[1]), Boolean.parseBoolean(words[2]));
             case "state" -> process.state(argument);
+            case "stop" ->
+                CompletableFuture.completedFuture(Lines.NO_BYTES).whenComplete((none, e) -> process.askToStop());
             case "choice" -> CompletableFuture.completedFuture(calibration.bytes());
-            case TimeMeter.SPENT ->
-                CompletableFuture.completedFuture(
-                        unreported.getAndSet(TimeSpent.NONE).bytes());
             case "start" ->
                 CompletableFuture.completedFuture(startRange(Integer.parseInt(words[1]), Integer.parseInt(words[2])));
             default -> CompletableFuture.completedFuture(null);

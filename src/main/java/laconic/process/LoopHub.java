@@ -54,6 +54,7 @@ public final class LoopHub implements Node {
     private final Node hub;
     private final Plan plan;
     private final Calls calls;
+    private final LinkClock link = new LinkClock();
     private final TimeMeter meter;
     private final boolean everyModel;
     private long rounds;
@@ -75,7 +76,7 @@ public final class LoopHub implements Node {
         this.hub = hub;
         this.plan = plan;
         calls = new Calls(plan, plan.hub(), process, this::answer);
-        meter = new TimeMeter(plan.n(), worker -> calls.call(worker, TimeMeter.SPENT, Lines.NO_BYTES));
+        meter = new TimeMeter(plan.n(), link, (worker, topic) -> calls.call(worker, topic, Lines.NO_BYTES));
     }
 
     private CompletableFuture<byte[]> answer(String topic, byte[] argument) {
@@ -103,6 +104,7 @@ public final class LoopHub implements Node {
     public void onMessage(int from, Message message, Outbox out) {
         on(out, () -> {
             if (!calls.onMessage(from, message, out) && end == null) {
+                link.note(from, message, false, out.nanos());
                 hub.onMessage(from, message, watched);
             }
         });
@@ -112,7 +114,7 @@ public final class LoopHub implements Node {
     public void onTimer(Timer timer, Outbox out) {
         on(out, () -> {
             if (timer.equals(TimeMeter.POLL) && end == null) {
-                meter.onTimer(out);
+                meter.onTimer(rounds, out);
             } else if (!calls.onTimer(timer, out) && end == null) {
                 hub.onTimer(timer, watched);
             }
@@ -160,6 +162,7 @@ public final class LoopHub implements Node {
             return;
         }
         end = finished;
+        meter.report(rounds, host);
         if (thinRounds > 0) {
             warn(
                     "At most half of the workers trained in " + thinRounds + " of " + rounds
@@ -280,6 +283,7 @@ public final class LoopHub implements Node {
                 held = look.x().length == 0;
                 meter.poll(); // The answers come while the worker evaluates, in time for the row.
             }
+            link.note(to, message, true, host.nanos());
             host.send(to, message);
         }
 

@@ -12,6 +12,7 @@ import laconic.coding.Chunks;
 import laconic.coding.DecodeException;
 import laconic.coding.Saved;
 import laconic.math.Ranges;
+import laconic.node.ForwardingOutbox;
 import laconic.node.Message;
 import laconic.node.News;
 import laconic.node.Node;
@@ -54,6 +55,9 @@ public final class LoopNode implements Node {
     /** Work of the script for which the hub waits, and of which the host has not been told. */
     private final List<CompletableFuture<?>> work = new ArrayList<>();
 
+    private final LinkClock link = new LinkClock();
+
+    private Outbox host;
     private Loop loop;
     private boolean refused;
     private volatile Chunks exported;
@@ -88,6 +92,8 @@ public final class LoopNode implements Node {
                         exported == null
                                 ? null
                                 : exported.all().get(Integer.parseInt(words[1])).bytes());
+            case TimeMeter.SPENT ->
+                CompletableFuture.completedFuture(link.answer(loop.takeTimeSpent(), Long.parseLong(words[1])));
             default -> loop.answer(topic, argument);
         };
     }
@@ -143,14 +149,15 @@ public final class LoopNode implements Node {
     @Override
     public void onStart(Outbox out) {
         calls.onStart(out);
-        on(out, () -> node.onStart(out));
+        on(out, () -> node.onStart(watched));
     }
 
     @Override
     public void onMessage(int from, Message message, Outbox out) {
         on(out, () -> {
             if (!calls.onMessage(from, message, out)) {
-                node.onMessage(from, message, out);
+                link.note(from, message, false, out.nanos());
+                node.onMessage(from, message, watched);
             }
         });
     }
@@ -159,18 +166,19 @@ public final class LoopNode implements Node {
     public void onTimer(Timer timer, Outbox out) {
         on(out, () -> {
             if (!calls.onTimer(timer, out)) {
-                node.onTimer(timer, out);
+                node.onTimer(timer, watched);
             }
         });
     }
 
     @Override
     public void onPeers(BitSet reachable, Outbox out) {
-        on(out, () -> node.onPeers(reachable, out));
+        on(out, () -> node.onPeers(reachable, watched));
     }
 
     /** Reports go first: the event may send what ends the run. */
     private void on(Outbox out, Runnable event) {
+        host = out;
         if (loop == null) {
             loop = processes.loop(worker);
             loop.joins(calls, terms);
@@ -219,4 +227,18 @@ public final class LoopNode implements Node {
     public void restore(Saved snapshot, List<Saved> entries) throws DecodeException {
         node.restore(snapshot, entries);
     }
+
+    /** The host's outbox, whose messages the link's clock notes. */
+    private final Outbox watched = new ForwardingOutbox() {
+        @Override
+        protected Outbox host() {
+            return host;
+        }
+
+        @Override
+        public void send(int to, Message message) {
+            link.note(to, message, true, host.nanos());
+            host.send(to, message);
+        }
+    };
 }

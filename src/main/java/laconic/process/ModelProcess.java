@@ -50,6 +50,7 @@ public final class ModelProcess implements AutoCloseable {
     private Session session;
     private int threads;
     private volatile boolean returning;
+    private volatile boolean stopping;
     private volatile LoopNode.Terms terms;
 
     private volatile CompletableFuture<Void> closed;
@@ -167,6 +168,11 @@ public final class ModelProcess implements AutoCloseable {
     void joins(LoopNode.Terms of) {
         returning |= of.returning();
         terms = of;
+    }
+
+    /** A worker's trainer has stopped early. This loop hears of it with its next round. */
+    void askToStop() {
+        stopping = true;
     }
 
     Board board() {
@@ -330,6 +336,9 @@ public final class ModelProcess implements AutoCloseable {
 
     private Map<String, Object> fieldsOfLoop() {
         Map<String, Object> fields = new HashMap<>(Map.of("returning", returning));
+        if (stopping) {
+            fields.put("stop", true);
+        }
         if (terms != null) {
             fields.putAll(Map.of("sampled", terms.sampled(), "first", terms.firstRound()));
             if (terms.folder() != null) {

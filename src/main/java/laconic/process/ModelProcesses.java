@@ -218,16 +218,19 @@ public final class ModelProcesses implements AutoCloseable {
     /** How many processes answer for so many workers of this JVM, at most. */
     public int count(int here) {
         Model model = first.begun().join();
-        return model.loop() ? here : crew.room(model, here, most);
+        return model.loop() ? here * crew.script().groupSize() : crew.room(model, here, most);
     }
 
     /** What they take of the machine where all workers are in this JVM, as a sentence for people. */
     public String about() {
         Model model = first.begun().join();
         int count = count(crew.setup().workers());
+        int group = crew.script().groupSize();
         return count + (count == 1 ? " process" : " processes")
                 + (model.memory() == 0 ? "" : " of " + (model.memory() >> 20) + " MB")
-                + (model.loop() ? ", one for each worker" : count == 1 ? "" : " at most")
+                + (model.loop()
+                        ? ", " + (group == 1 ? "one" : group) + " for each worker"
+                        : count == 1 ? "" : " at most")
                 + ", with " + new Place(0, count).threads() + " of "
                 + Runtime.getRuntime().availableProcessors()
                 + " processors each";

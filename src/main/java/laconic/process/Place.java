@@ -4,14 +4,20 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
  * A process's place among those that answer on this machine. They share its processors and its accelerators.
  *
  * @param number 0 … processes − 1
+ * @param group of how many processes each of these is the first
  */
-record Place(int number, int processes) {
+record Place(int number, int processes, int group) {
+
+    Place(int number, int processes) {
+        this(number, processes, 1);
+    }
 
     private static final String CUDA = "CUDA_VISIBLE_DEVICES";
     private static final String HIP = "HIP_VISIBLE_DEVICES";
@@ -20,7 +26,7 @@ record Place(int number, int processes) {
 
     /** The threads with which it may compute. */
     int threads() {
-        return Math.max(1, Runtime.getRuntime().availableProcessors() / processes);
+        return Math.max(1, Runtime.getRuntime().availableProcessors() / (processes * group));
     }
 
     /** What tells it so. One that is alone has all, as it finds it. */
@@ -34,7 +40,7 @@ record Place(int number, int processes) {
      */
     Map<String, String> environment(Map<String, String> given, Path devices) {
         Map<String, String> variables = new HashMap<>();
-        if (processes == 1) {
+        if (processes * group == 1) {
             return variables;
         }
         variables.put(THREADS, Integer.toString(Math.min(threads(), threadsAllowed(given))));
@@ -44,7 +50,12 @@ record Place(int number, int processes) {
                 ? names(given.get(name))
                 : numbers(name.equals(HIP) ? names(given.get(ROCR)).size() : nvidiaDevices(devices));
         if (!accelerators.isEmpty()) {
-            variables.put(name, accelerators.get(number % accelerators.size()));
+            variables.put(
+                    name,
+                    IntStream.range(number * group, (number + 1) * group)
+                            .mapToObj(process -> accelerators.get(process % accelerators.size()))
+                            .distinct()
+                            .collect(Collectors.joining(",")));
         }
         return variables;
     }
@@ -56,7 +67,9 @@ record Place(int number, int processes) {
         boolean seesOne = variables.containsKey(CUDA) || variables.containsKey(HIP);
         String allowed = Integer.toString(threadsAllowed(System.getenv()));
         variables.put("LACONIC_LOCAL_RANK", Integer.toString(seesOne ? 0 : number));
-        variables.put("LACONIC_CORES", Integer.toString(Runtime.getRuntime().availableProcessors()));
+        variables.put(
+                "LACONIC_CORES",
+                Integer.toString(Math.max(1, Runtime.getRuntime().availableProcessors() / group)));
         variables.put("LACONIC_THREADS", variables.getOrDefault(THREADS, allowed));
         variables.put("LACONIC_THREADS_MAX", allowed);
         return variables;

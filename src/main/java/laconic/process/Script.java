@@ -36,10 +36,14 @@ public record Script(
     /** The variable with a training loop's worker. */
     static final String RANK = "LACONIC_RANK";
 
+    /** The variable with the number of processes that the launcher makes of a training loop. */
+    private static final String GROUP = "LACONIC_PROCESSES";
+
     /** The file beside the socket that starts a training loop's script. */
     static final String LAUNCHER = "laconic_launch.py";
 
-    private static final Pattern LOOPS = Pattern.compile("\\blaconic\\.(sync|steps)\\(");
+    private static final Pattern LOOPS = Pattern.compile("\\blaconic\\.(sync|steps|prepare)\\(");
+    private static final Pattern SYNCS = Pattern.compile("\\blaconic\\.(sync|prepare)\\(");
     private static final Pattern SERVES = Pattern.compile("\\bserve\\(");
 
     public Script {
@@ -53,6 +57,16 @@ public record Script(
         Map<String, String> all = new HashMap<>(environment);
         all.putAll(further);
         return new Script(python, file, arguments, directory, all, output);
+    }
+
+    /** The same, of which each worker has so many processes. */
+    public Script inGroupsOf(int processes) {
+        return processes == 1 ? this : with(Map.of(GROUP, Integer.toString(processes)));
+    }
+
+    /** The processes of each worker. */
+    int groupSize() {
+        return Integer.parseInt(environment.getOrDefault(GROUP, "1"));
     }
 
     /** The same that prints to another file; null for one that is deleted at the end. */
@@ -70,10 +84,11 @@ public record Script(
         }
     }
 
-    /** Whether a file names {@code laconic.sync}. */
+    /** Whether a file names {@code laconic.sync} or {@code laconic.prepare}. */
     public static boolean seemsToSync(Path file) {
         try {
-            return Files.readString(file, StandardCharsets.ISO_8859_1).contains("laconic.sync(");
+            return SYNCS.matcher(Files.readString(file, StandardCharsets.ISO_8859_1))
+                    .find();
         } catch (IOException e) {
             return false; // Starting it will say why.
         }

@@ -94,7 +94,7 @@ final class Started implements Origin {
                             + (why.startsWith("ModuleNotFoundError")
                                     ? " for " + String.join(" ", script.python()) + "; " + ANOTHER
                                     : why.contains("MASTER_ADDR")
-                                            ? "; leave out init_process_group, whose place Laconic takes"
+                                            ? "; leave out init_process_group, whose place Laconic takes, or give --processes-per-worker"
                                             : ""));
         }
     }

@@ -1,23 +1,68 @@
 package laconic.process;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * A training loop's seconds in some rounds.
+ * A training loop's seconds in some rounds, and what it has done in them.
  *
  * @param train the script's own time
  * @param waiting in which the loop stood still, copies included
  * @param exchange from its reports until the next models were there; may overlap with training
+ * @param status those of {@link #SUMS} and {@link #NEWEST} that the loop knows
  */
-record TimeSpent(long rounds, double train, double waiting, double exchange) {
+record TimeSpent(long rounds, double train, double waiting, double exchange, Map<String, Double> status) {
 
-    static final TimeSpent NONE = new TimeSpent(0, 0, 0, 0);
+    static final TimeSpent NONE = new TimeSpent(0, 0, 0, 0, Map.of());
 
-    private static final int BYTES = Integer.BYTES + 3 * Float.BYTES;
+    /** Over the rounds. The mean loss is {@code loss_sum / loss_steps}. */
+    private static final List<String> SUMS = List.of("steps", "samples", "tokens", "loss_sum", "loss_steps");
 
-    TimeSpent plus(TimeSpent other) {
+    /** After the last round. */
+    private static final List<String> NEWEST = List.of("step", "epoch", "done", "validation_loss");
+
+    private static final List<String> KEYS =
+            Stream.concat(SUMS.stream(), NEWEST.stream()).toList();
+
+    static final int BYTES = Integer.BYTES + 3 * Float.BYTES + KEYS.size() * Double.BYTES;
+
+    /** No time, at the place that a loop's line says. */
+    static TimeSpent at(JsonNode line) {
+        return new TimeSpent(0, 0, 0, 0, numbers(line, NEWEST));
+    }
+
+    private static Map<String, Double> numbers(JsonNode line, List<String> keys) {
+        return new HashMap<>(keys.stream().filter(line::has).collect(Collectors.toMap(key -> key, key -> line.get(key)
+                .doubleValue())));
+    }
+
+    /** The sums in a loop's line about one round. */
+    static Map<String, Double> statusOf(JsonNode line) {
+        Map<String, Double> status = numbers(line, SUMS);
+        if (line.has("loss")) {
+            status.put("loss_sum", line.get("loss").doubleValue() * status.get("steps"));
+            status.put("loss_steps", status.get("steps"));
+        }
+        return status;
+    }
+
+    /** NaN where it is not known. */
+    double get(String key) {
+        return status.getOrDefault(key, Double.NaN);
+    }
+
+    /** @param later of the rounds after these */
+    TimeSpent plus(TimeSpent later) {
+        Map<String, Double> both = new HashMap<>(status);
+        later.status.forEach(
+                (key, value) -> both.merge(key, value, SUMS.contains(key) ? Double::sum : (old, now) -> now));
         return new TimeSpent(
-                rounds + other.rounds, train + other.train, waiting + other.waiting, exchange + other.exchange);
+                rounds + later.rounds, train + later.train, waiting + later.waiting, exchange + later.exchange, both);
     }
 
     boolean isEmpty() {
@@ -25,18 +70,19 @@ record TimeSpent(long rounds, double train, double waiting, double exchange) {
     }
 
     byte[] bytes() {
-        return isEmpty()
-                ? Lines.NO_BYTES
-                : ByteBuffer.allocate(BYTES)
-                        .putInt((int) rounds)
-                        .putFloat((float) train)
-                        .putFloat((float) waiting)
-                        .putFloat((float) exchange)
-                        .array();
+        ByteBuffer out = ByteBuffer.allocate(BYTES)
+                .putInt((int) rounds)
+                .putFloat((float) train)
+                .putFloat((float) waiting)
+                .putFloat((float) exchange);
+        KEYS.forEach(key -> out.putDouble(get(key)));
+        return out.array();
     }
 
-    static TimeSpent of(byte[] bytes) {
-        ByteBuffer in = ByteBuffer.wrap(bytes);
-        return bytes.length < BYTES ? NONE : new TimeSpent(in.getInt(), in.getFloat(), in.getFloat(), in.getFloat());
+    static TimeSpent read(ByteBuffer in) {
+        TimeSpent spent = new TimeSpent(in.getInt(), in.getFloat(), in.getFloat(), in.getFloat(), new HashMap<>());
+        KEYS.forEach(key -> spent.status.put(key, in.getDouble()));
+        spent.status.values().removeIf(value -> value.isNaN());
+        return spent;
     }
 }

@@ -233,7 +233,7 @@ public final class WorkerModel implements Gradients, Looks {
                 return answer;
             }
         }
-        throw new DeclinedException(Report.Outcome.STOPPED, "its training loop is over");
+        throw new DeclinedException(Report.Outcome.STOPPED, Report.Finished.LOOP_OVER);
     }
 
     private void accept(Answer answer) {

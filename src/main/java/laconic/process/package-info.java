@@ -37,7 +37,9 @@
  * start {}                      → {}; it writes its parameters before any training
  *
  * {progress, copy: "read", range}, {progress, copy: "rounded", range}, {progress, copy: "write", range}
- * {progress, steps, trained, waited}; the steps and seconds of the round
+ * {progress, steps, trained, waited, samples, tokens, loss}; of the round, as far as they are known
+ *     {…, step, epoch, done, validation_loss}; in the same line or alone: where the loop is
+ * {progress, ask: "stop"}; each loop's next {@code steps} says {@code stop}
  * {progress, understood: a sentence}, {progress, warning: a sentence}
  * {progress, publish: key, bytes}, {progress, publish: "buffers", round, bytes}
  * {progress, ask: "gather", key, round}, {progress, ask: "mean", round}, {progress, ask: "state", worker, bytes}

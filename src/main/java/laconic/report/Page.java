@@ -145,7 +145,12 @@ final class Page {
             json.writeStartObject();
             json.writeObjectFieldStart("columns");
             for (Column column : Column.ALL) {
-                writeColumn(json, column.key(), column.label(), axis(column.key()));
+                boolean plain = column == Column.LOSS && runs.stream().allMatch(Run::hasScript);
+                writeColumn(
+                        json,
+                        column.key(),
+                        column.label(),
+                        plain ? new Plot.Axis(column.label(), false) : axis(column.key()));
             }
             for (String name : further(runs).toList()) {
                 writeColumn(json, name, axis(name).label(), axis(name));

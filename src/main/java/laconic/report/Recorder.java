@@ -219,7 +219,7 @@ public final class Recorder implements Consumer<Report> {
             declined++;
             lastDeclined = incident;
         }
-        Mark mark = Mark.of(incident);
+        Mark mark = incident.isEndOfLoop() ? null : Mark.of(incident);
         if (mark != null && marks.size() < MARKS_MAX && marks.add(mark)) {
             Mark.append(directory.resolve(INCIDENTS), mark);
         }
@@ -349,7 +349,8 @@ public final class Recorder implements Consumer<Report> {
         script.addTo(summary);
         summary.put("warnings", warnings);
         SummaryJson.write(directory.resolve("summary.json"), summary);
-        laconic.report.Report.write(RunDirectory.read(directory), directory.resolve("report.html"));
+        laconic.report.Report.write(
+                RunDirectory.read(directory), RunDirectory.progress(directory), directory.resolve("report.html"));
     }
 
     /**

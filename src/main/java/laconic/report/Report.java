@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import laconic.node.Column;
+import laconic.node.LoopProgress;
 
 /** The page {@code report.html} of one run: its numbers, its curves, its summary and its experiment file. */
 public final class Report {
@@ -18,23 +19,34 @@ public final class Report {
 
     /** Writes the page, whole or not at all; it needs nothing but itself to be read. */
     public static void write(Run run, Path file) throws IOException {
+        write(run, LoopProgress.NONE, file);
+    }
+
+    /** The same for a run that may have training loops. */
+    static void write(Run run, LoopProgress progress, Path file) throws IOException {
         List<Run> runs = List.of(run);
-        String body = header(run)
+        LoopReport loops = new LoopReport(progress);
+        String body = header(run, loops)
                 + "<main>\n"
                 + warnings(run)
-                + "<section id=\"explorer\" aria-label=\"Convergence\"></section>\n"
+                + loops.sections()
+                + "<section id=\"explorer\" aria-label=\"Convergence\""
+                + (loops.isEmpty() || isEvaluated(run) ? "" : " hidden") + "></section>\n"
                 + Tables.noScript()
-                + Tables.targets(runs, List.of(run.name()))
-                + "<section><h2>At a glance</h2>\n"
-                + Page.charts(convergence(runs), glance(runs))
-                + "</section>\n<section><h2>Traffic and participation</h2>\n"
+                + (run.hasScript()
+                        ? ""
+                        : Tables.targets(runs, List.of(run.name()))
+                                + "<section><h2>At a glance</h2>\n"
+                                + Page.charts(convergence(runs), glance(runs))
+                                + "</section>\n")
+                + "<section><h2>Traffic and participation</h2>\n"
                 + Page.charts(operations(run), List.of(Column.ROUND.key()))
                 + "</section>\n"
                 + peers(run)
                 + summary(run)
                 + Tables.experiment("Experiment", run.experiment(), true)
                 + "</main>\n";
-        Page.write(file, run.name() + " – Laconic", body, runs, List.of(run.name()), List.of(), Column.ROUND.key());
+        Page.write(file, run.name() + " – Laconic", body, runs, List.of(run.name()), loops.plots(), Column.ROUND.key());
     }
 
     /** Gap, loss and consensus distance, as far as they are known. */
@@ -73,7 +85,7 @@ public final class Report {
         }
     }
 
-    private static String header(Run run) {
+    private static String header(Run run, LoopReport loops) {
         String accuracy = run.knows(Column.ACCURACY)
                 ? Tables.tile("Accuracy", Figures.number(100 * run.last(Column.ACCURACY), 4) + " %")
                 : "";
@@ -90,11 +102,14 @@ public final class Report {
                                 escape(run.method()),
                                 run.seed(),
                                 stopReason
-                                        .map(reason -> " · stopped by " + escape(reason))
+                                        .map(reason -> laconic.node.Report.Finished.isTrainedToEnd(reason)
+                                                ? " · finished"
+                                                : " · stopped by " + escape(reason))
                                         .orElse(""),
                                 escape(run.text("version")))
-                + result(run)
+                + result(run, loops.isEmpty())
                 + accuracy
+                + loops.tiles()
                 + Tables.tile("Rounds", Figures.number(run.last(Column.ROUND), 15))
                 + Tables.tile("Total bits", Figures.quantity(run.totalBits(run.rows() - 1), "bit"))
                 + Tables.tile("Time", Figures.duration(run.last(Column.TIME_S)))
@@ -103,7 +118,7 @@ public final class Report {
                 + "</dl>\n</header>\n";
     }
 
-    private static String result(Run run) {
+    private static String result(Run run, boolean withoutLoops) {
         boolean peers = run.knows(Column.CONSENSUS_DISTANCE);
         String of = peers ? " of the peers' mean model" : "";
         String own = "";
@@ -113,9 +128,15 @@ public final class Report {
             own = (Double.isNaN(gap) ? "" : Tables.tile("Gap of their own models", "≤ " + Figures.number(gap, 2)))
                     + Tables.tile("Their distance from the mean", Figures.number(apart, 2));
         }
-        return Tables.tile("Final gap" + of, Figures.number(run.last(Column.GAP), 4))
+        return (run.hasScript() ? "" : Tables.tile("Final gap" + of, Figures.number(run.last(Column.GAP), 4)))
                 + own
-                + Tables.tile("Final loss" + of, Figures.number(run.last(Column.LOSS), 8));
+                + (!withoutLoops && !isEvaluated(run)
+                        ? ""
+                        : Tables.tile("Final loss" + of, Figures.number(run.last(Column.LOSS), 8)));
+    }
+
+    private static boolean isEvaluated(Run run) {
+        return !Double.isNaN(LoopProgress.evaluatedLoss(run.rounds().get(run.rows() - 1)));
     }
 
     /** Who mixes with whom; the picture is drawn by the page's script. */

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import laconic.experiment.Decimal;
@@ -32,6 +33,8 @@ public record Run(
         String experiment,
         List<Mark> marks,
         Peers peers) {
+
+    private static final Pattern SCRIPT = Pattern.compile("\\btype = process\\b");
 
     /** A run to which nothing happened, and of whose peers nothing is known. */
     public Run(
@@ -74,6 +77,11 @@ public record Run(
     /** The names of the columns that the problem brought. */
     Set<String> further() {
         return rounds.get(rows() - 1).further().keySet();
+    }
+
+    /** Whether its model is a script's. */
+    boolean hasScript() {
+        return SCRIPT.matcher(experiment).find();
     }
 
     /** The number of evaluated rounds. */

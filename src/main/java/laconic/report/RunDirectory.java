@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import laconic.node.LoopProgress;
 import laconic.node.Row;
 
 /** The reader of run directories. */
@@ -13,7 +14,15 @@ public final class RunDirectory {
     /** What a script prints; of training loops, what worker 0 prints. */
     public static final String SCRIPT_OUTPUT = "script.txt";
 
+    static final String PROGRESS = "progress.csv";
+
     private RunDirectory() {}
+
+    /** Of the run's training loops; without lines for any other run. */
+    public static LoopProgress progress(Path directory) throws IOException {
+        Path file = directory.resolve(PROGRESS);
+        return Files.exists(file) ? LoopProgress.parse(Files.readString(file)) : LoopProgress.NONE;
+    }
 
     /**
      * Reads {@code rounds.csv}, {@code summary.json} and, where they exist, {@code experiment.conf}, {@code incidents.csv} and

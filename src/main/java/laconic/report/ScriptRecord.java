@@ -10,9 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import laconic.experiment.Trial;
+import laconic.node.LoopProgress;
 import laconic.node.Report;
 
-/** What a run directory holds of its training loops: their output, what Laconic has understood, warnings, and the exit code. */
+/** What a run directory holds of its training loops: their output and progress, what Laconic has understood, warnings, and the exit code. */
 final class ScriptRecord {
 
     /** One a line, written at once, so that a resumed run still has them. */
@@ -57,6 +58,10 @@ final class ScriptRecord {
                 if (!Files.readString(directory.resolve("experiment.conf")).contains(Report.Script.CHOSEN)) {
                     append("experiment.conf", report.text());
                 }
+            }
+            case PROGRESS -> {
+                boolean first = !Files.exists(directory.resolve(RunDirectory.PROGRESS));
+                append(RunDirectory.PROGRESS, (first ? LoopProgress.HEADER : "") + report.text());
             }
             case EXIT -> exitCode = exitCode == 0 ? report.code() : exitCode;
         }

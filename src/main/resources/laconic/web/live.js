@@ -2,8 +2,10 @@
 // The live page: asks /live.json once a second and draws what it says. Texts go in as text, never as HTML.
 
 const byId = id => document.getElementById(id);
-const state = { y: null, x: 'round', picked: null, layout: null, layoutOf: '', logarithmic: new Set() };
-const X_AXES = ['round', 'time_s', 'bits'];
+const state = { y: null, chosen: false, x: 'round', picked: null, layout: null, layoutOf: '', logarithmic: new Set() };
+const X_AXES = ['round', 'step', 'time_s', 'bits'];
+const known = value => value !== null && value !== undefined;
+const percent = share => known(share) ? `${Math.round(100 * share)} %` : '–';
 const nameOf = key => key === 'round' ? 'rounds' : key === 'time_s' ? 'time' : key.replaceAll('_', ' ');
 
 function element(name, attributes = {}, ...children) {
@@ -47,21 +49,62 @@ function stops({ criterion, at }) {
   return value ? value() : quantity(at, 'bit') + { 'up-bits': ' up', 'down-bits': ' down', 'total-bits': '' }[criterion];
 }
 
+// The tiles of training loops. `over` combines what the workers know of a number.
+function loopTiles(run) {
+  const over = (key, combine) => {
+    const values = run.loops.workers.map(worker => worker[key]).filter(known);
+    return values.length ? combine(values) : null;
+  };
+  const sum = values => values.reduce((a, b) => a + b), mean = values => sum(values) / values.length;
+  const least = values => Math.min(...values);
+  const left = [run.loops.left, run.stop.left].filter(known);
+  return [
+    ['step', over('step', least), value => number(value, 9)],
+    ['epoch', over('epoch', least), value => value.toFixed(2)],
+    ['time left', run.active && left.length ? least(left) : null, duration],
+    ['training loss', over('train_loss', mean), number],
+    ['validation loss', over('validation_loss', mean), number],
+    ['evaluated loss', run.loops.evaluated_loss, number],
+    ['samples a second', over('samples_per_s', sum), value => quantity(value, '')],
+    ['tokens a second', over('tokens_per_s', sum), value => quantity(value, '')],
+    ['workers train', over('train_share', mean), percent],
+    ['busiest link', over('link_busy_share', values => Math.max(...values)), percent],
+    ['time', over('time_s', least), duration],
+  ].filter(([, value]) => known(value)).map(([label, value, text]) => [label, text(value)]);
+}
+
+function workers({ findings, workers }) {
+  byId('findings').replaceChildren(...findings.map(text => element('p', { class: 'finding' }, text)));
+  const cell = (text, slow) => slow ? element('td', { class: 'slow' }, `slow: ${text}`) : element('td', {}, text);
+  const part = (kind, share) => {
+    const bar = element('i', { class: kind });
+    bar.style.width = `${100 * share}%`;
+    return bar;
+  };
+  byId('workers').replaceChildren(...workers.map(worker => element('tr', {},
+      cell(String(worker.worker)), cell(number(worker.step, 9)), cell(`${number(worker.step_s, 3)} s`, worker.slow),
+      cell(element('div', { class: 'bar' },
+          part('train', worker.train_share), part('link', worker.link_wait_share), part('peers', worker.peer_wait_share))),
+      cell(percent(worker.train_share)), cell(percent(worker.link_busy_share), worker.slow_link))));
+}
+
 function tiles(run) {
-  const known = value => value !== null && value !== undefined;
   const dead = run.states.filter(s => s === 'dead').length;
-  const rows = [['round', number(run.round, 9)], ['rounds a second', number(run.rounds_per_second, 3)]];
-  if (run.active && run.stop.criterion) rows.push(['stops at', stops(run.stop)], ['left', known(run.stop.left) ? duration(run.stop.left) : '–']);
-  rows.push(['loss', number(run.loss, 6)]);
+  const rows = run.loops ? loopTiles(run) : [['round', number(run.round, 9)], ['rounds a second', number(run.rounds_per_second, 3)]];
+  if (run.active && run.stop.criterion) rows.push(['stops at', stops(run.stop)]);
+  if (run.active && run.stop.criterion && !run.loops) rows.push(['left', duration(run.stop.left)]);
+  if (!run.loops && known(run.loss)) rows.push(['loss', number(run.loss, 6)]);
   if (known(run.gap)) rows.push(['gap', number(run.gap, 3)]);
   if (known(run.accuracy)) rows.push(['accuracy', `${number(100 * run.accuracy)} %`]);
   if (known(run.consensus_distance)) rows.push(['consensus distance', number(run.consensus_distance, 3)]);
   if (known(run.spectral_gap)) rows.push(['spectral gap', number(run.spectral_gap, 3)]);
-  rows.push(['bits', quantity(run.bits, 'bit')], ['on the wire', quantity(run.wire_bytes, 'B')],
-      ['repair', quantity(run.resync_bits, 'bit')], ['time', duration(run.time_s)]);
-  rows.push([run.gossip ? 'live peers' : 'answered', run.gossip ? `${run.n - dead} of ${run.n}`
-      : `${run.responders} of ${run.participants}`]);
-  if (run.epoch) rows.push(['epoch', number(run.epoch)]);
+  if (!run.loops) {
+    rows.push(['bits', quantity(run.bits, 'bit')], ['on the wire', quantity(run.wire_bytes, 'B')],
+        ['repair', quantity(run.resync_bits, 'bit')], ['time', duration(run.time_s)]);
+  }
+  rows.push(run.gossip || run.loops ? [run.gossip ? 'live peers' : 'live workers', `${run.n - dead} of ${run.n}`]
+      : ['answered', `${run.responders} of ${run.participants}`]);
+  if (run.epoch) rows.push(['topology epoch', number(run.epoch)]);
   byId('tiles').replaceChildren(...rows.map(([label, text]) =>
       element('div', {}, element('dt', {}, label), element('dd', {}, text))));
 }
@@ -91,13 +134,18 @@ function ticks(lo, hi, log) {
 }
 
 function chart(run) {
-  const has = key => run.curves[key].some(v => v !== null);
-  const ys = Object.keys(run.curves).filter(key => !X_AXES.includes(key) && has(key));
+  // The training loss comes more often than evaluations do, and so has its own axes.
+  const ofLoops = run.loops && run.loops.curves.step.length ? run.loops.curves : {};
+  const ys = [ofLoops, run.curves].flatMap(curves =>
+      Object.keys(curves).filter(key => !X_AXES.includes(key) && curves[key].some(known)));
+  byId('progress').hidden = !ys.length;
   if (!ys.length) return;
-  if (!ys.includes(state.y)) state.y = ys.includes('gap') ? 'gap' : 'loss';
-  byId('controls').replaceChildren(choice(ys, state.y, 'plot', key => { state.y = key; }),
-      choice(X_AXES, state.x, 'against', key => { state.x = key; }));
-  const points = run.curves[state.x].map((x, i) => [x, run.curves[state.y][i]])
+  if (!state.chosen || !ys.includes(state.y)) state.y = ['gap', 'train_loss', 'loss'].find(key => ys.includes(key)) || ys[0];
+  const curves = state.y in ofLoops ? ofLoops : run.curves, xs = X_AXES.filter(key => key in curves);
+  if (!xs.includes(state.x)) state.x = xs[0];
+  byId('controls').replaceChildren(choice(ys, state.y, 'plot', key => { state.y = key; state.chosen = true; }),
+      choice(xs, state.x, 'against', key => { state.x = key; }));
+  const points = curves[state.x].map((x, i) => [x, curves[state.y][i]])
       .filter(([x, y]) => x !== null && y !== null);
   const positive = points.filter(([, y]) => y > 0), sizes = positive.map(([, y]) => y);
   // Once logarithmic an axis stays so, also where values reach 0.
@@ -145,8 +193,10 @@ function topology(run) {
   }
   const dead = run.states.filter(s => s === 'dead').length, late = run.states.filter(s => s === 'late').length;
   const noun = run.gossip ? 'peers' : 'workers';
+  const slow = new Set((run.loops ? run.loops.workers : []).filter(each => each.slow || each.slow_link).map(each => each.worker));
+  const states = run.states.map((each, i) => each === 'live' && slow.has(i) ? 'slow' : each);
   byId('topology-title').textContent = `${run.n} ${noun}` + (late ? `, ${late} late` : '') + (dead ? `, ${dead} lost` : '');
-  byId('graph').replaceChildren(graphPicture({ n: run.n, edges: run.edges, states: run.states, server: !run.gossip,
+  byId('graph').replaceChildren(graphPicture({ n: run.n, edges: run.edges, states, server: !run.gossip,
     positions: state.layout, label: 'who takes part', pick: i => { state.picked = i; draw(); } }));
   if (state.picked !== null) {
     const i = state.picked, near = run.edges.filter(e => e.includes(i)).map(e => e[0] === i ? e[1] : e[0]);
@@ -159,7 +209,7 @@ function topology(run) {
 
 function events(run) {
   byId('events').replaceChildren(...run.events.map(event => {
-    const who = event.node === run.n ? (run.gossip ? 'coordinator' : 'server') : `node ${event.node}`;
+    const who = event.node === run.n ? (run.gossip ? 'coordinator' : 'server') : `${run.gossip ? 'peer' : 'worker'} ${event.node}`;
     const where = (event.count > 1 ? ` ×${event.count}, newest:` : '') + (event.node >= 0 ? ` ${who}` : '') + (event.round >= 0 ? ` round ${event.round}` : '');
     return element('li', {}, element('time', {}, duration(event.time)),
         element('span', {}, element('b', {}, event.kind), `${where}${event.detail ? ': ' + event.detail : ''}`));
@@ -188,6 +238,7 @@ function draw() {
   members(state.all.members, run);
   const runs = run.n !== undefined;
   for (const id of ['progress', 'topology', 'events-section']) byId(id).hidden = !runs;
+  byId('loops').hidden = !run.loops;
   const status = byId('status');
   status.className = 'meta';
   if (!runs) {
@@ -203,6 +254,7 @@ function draw() {
   }
   document.title = `${run.active ? '▶' : '■'} ${run.name || 'run'} – Laconic`;
   tiles(run);
+  if (run.loops) workers(run.loops);
   chart(run);
   topology(run);
   events(run);

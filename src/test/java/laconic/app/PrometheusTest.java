@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.kubernetes.client.openapi.JSON;
 import java.io.File;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -76,8 +77,15 @@ class PrometheusTest {
     private static final String LOOP = """
             import laconic, torch
             model = torch.nn.Linear(20, 1)
-            for _ in laconic.steps(model, range(100)):
-                model.weight.data += torch.randn(1, 20)
+            optimizer = torch.optim.SGD(model.parameters(), 0.01)
+            with laconic.sync(model, optimizer) as run:
+                for epoch in run.epochs(10**5):
+                    for x in run.shard(torch.utils.data.DataLoader(torch.ones(800, 20), 4)):
+                        loss = (model(x + torch.randn(20)) ** 2).mean()
+                        loss.backward()
+                        optimizer.step()
+                        optimizer.zero_grad()
+                        laconic.log(loss=loss, tokens=80)
             """;
 
     private static final ObjectMapper JSON = new ObjectMapper();

@@ -214,9 +214,7 @@ class FrameCodecTest {
                         .filter(kind -> !kind.isInterface())
                         .collect(Collectors.toSet()));
         assertThat(reports().stream().map(Object::getClass).collect(Collectors.toSet()))
-                .isEqualTo(Arrays.stream(Report.class.getPermittedSubclasses())
-                        .filter(kind -> kind != Report.TimeShares.class) // It stays with the hub.
-                        .collect(Collectors.toSet()));
+                .isEqualTo(Arrays.stream(Report.class.getPermittedSubclasses()).collect(Collectors.toSet()));
     }
 
     /** A frame that comes in pieces means the same, wherever they end. */

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.kubernetes.client.openapi.JSON;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -41,7 +42,7 @@ class DashboardTest {
             metrics.sent(10);
             runs.begins(RunOutline.unknown(4, false));
             RunMetricsTest.run(runs, () -> {});
-            runs.accept(new Report.TimeShares(Map.of(0, new Report.TimeShares.Share(1, 0, 0))));
+            runs.accept(RunMetricsTest.progress(0));
             runs.accept(new Report.Finished(Report.Outcome.STOPPED, "rounds", new double[1]));
             scrape = metrics.scrape();
         }

@@ -3,6 +3,7 @@ package laconic.metrics;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.kubernetes.client.openapi.JSON;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -69,6 +70,7 @@ final class Dashboards {
     static Map<String, ObjectNode> all() {
         Map<String, ObjectNode> all = new LinkedHashMap<>();
         all.put("training", training());
+        all.put("script", script());
         all.put("communication", communication());
         all.put("cluster", cluster());
         all.put("gossip", gossip());
@@ -151,6 +153,69 @@ final class Dashboards {
                         "short",
                         "{{outcome}}",
                         "sum by (outcome) (laconic_runs_total)")
+                .dashboard;
+    }
+
+    private static ObjectNode script() {
+        return new Dashboards("script", "training script", "How far a training loop has come, and what holds it up.")
+                .stat("Step", "Of the worker that is furthest behind.", "none", "max(laconic_script_step)")
+                .stat("Epoch", "Epochs that this worker has done.", "short", "max(laconic_script_epoch)")
+                .stat(
+                        "Time left",
+                        "At the recent pace, if the script says its length.",
+                        "s",
+                        "max(laconic_script_left_seconds)")
+                .stat("Training loss", "The workers' mean.", "short", "max(laconic_script_loss)")
+                .stat(
+                        "Workers train",
+                        "Mean share of their time.",
+                        "percentunit",
+                        "avg(laconic_node_time_share{state=\"train\"} >= 0)")
+                .stat(
+                        "Busiest link",
+                        "Share of the time in which its messages are under way.",
+                        "percentunit",
+                        "max(laconic_node_link_busy_share >= 0)")
+                .series(
+                        "Loss",
+                        "As the script logs it, and at the newest evaluation.",
+                        "short",
+                        "training",
+                        "max(laconic_script_loss)",
+                        "evaluation",
+                        "max(laconic_loss)")
+                .series(
+                        "Throughput",
+                        "Of all workers together.",
+                        "short",
+                        "samples/s",
+                        "max(laconic_script_samples_per_second)",
+                        "tokens/s",
+                        "max(laconic_script_tokens_per_second)")
+                .series(
+                        "Who is slow",
+                        "The time of a step, without waits.",
+                        "s",
+                        "worker {{node}}",
+                        "max by (node) (laconic_node_step_seconds)")
+                .series(
+                        "How full the links are",
+                        "Share of the time in which a worker's messages are under way.",
+                        "percentunit",
+                        "worker {{node}}",
+                        "max by (node) (laconic_node_link_busy_share)")
+                .series(
+                        "Time of training loops",
+                        "Mean share of time that workers train, wait for the link, and wait for other workers.",
+                        "percentunit",
+                        "{{state}}",
+                        "avg by (state) (laconic_node_time_share >= 0)")
+                .series(
+                        "Who waits",
+                        "Share of time that each worker trains.",
+                        "percentunit",
+                        "worker {{node}}",
+                        "max by (node) (laconic_node_time_share{state=\"train\"})")
                 .dashboard;
     }
 
@@ -240,12 +305,6 @@ final class Dashboards {
                         "max(laconic_compression_ratio)",
                         "payoff {{instance}}",
                         "min by (instance) (laconic_payoff_ratio)")
-                .series(
-                        "Time of training loops",
-                        "Mean share of time that workers train, wait for the link, and wait for other workers.",
-                        "percentunit",
-                        "{{state}}",
-                        "avg by (state) (laconic_node_time_share >= 0)")
                 .dashboard;
     }
 

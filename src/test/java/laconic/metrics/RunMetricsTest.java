@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import laconic.node.Column;
 import laconic.node.Report;
 import laconic.node.Row;
@@ -153,12 +155,22 @@ class RunMetricsTest {
         assertThat(values(registry.scrape()).keySet()).noneMatch(line -> line.contains("node=\"3\""));
     }
 
+    /** These workers have the same numbers. */
+    static Report progress(int... workers) {
+        String lines = Arrays.stream(workers)
+                .mapToObj(worker -> "5," + worker + ",20,0.5,0.1,,2.5,10,640,0.25,0.5,0.375,0.125,0.75,4\n")
+                .collect(Collectors.joining());
+        return new Report.Script(Report.Script.Kind.PROGRESS, 4, 0, 0, lines);
+    }
+
     @Test
     void sharesOfTimeAreThoseOfTheNewestReport() {
-        Report.TimeShares.Share share = new Report.TimeShares.Share(0.5, 0.375, 0.125);
         metrics.begins(RunOutline.unknown(4, false));
-        metrics.accept(new Report.TimeShares(Map.of(0, share, 2, share, 3, share)));
-        metrics.accept(new Report.TimeShares(Map.of(2, share, 3, share)));
+        metrics.accept(progress(0, 2, 3));
+        metrics.accept(progress(2, 3));
+        assertThat(value("laconic_script_tokens_per_second")).isEqualTo(2 * 640);
+        assertThat(value("laconic_node_step_seconds{node=\"2\"}")).isEqualTo(0.25);
+        assertThat(value("laconic_node_link_busy_share{node=\"2\"}")).isEqualTo(0.75);
         assertThat(value("laconic_node_time_share{node=\"2\",state=\"train\"}")).isEqualTo(0.5);
         assertThat(value("laconic_node_time_share{node=\"2\",state=\"link_wait\"}"))
                 .isEqualTo(0.375);

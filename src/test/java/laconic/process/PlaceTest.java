@@ -30,6 +30,12 @@ class PlaceTest {
     }
 
     @Test
+    void aGroupSeesOneAcceleratorForEachOfItsProcesses() {
+        assertThat(new Place(1, 2, 2).environment(Map.of("CUDA_VISIBLE_DEVICES", "4,5,6,7"), devices))
+                .containsEntry("CUDA_VISIBLE_DEVICES", "6,7");
+    }
+
+    @Test
     void acceleratorsAreThoseThatTheUserHasChosen() {
         assertThat(ofSecond(Map.of("CUDA_VISIBLE_DEVICES", "4, 7"))).containsEntry("CUDA_VISIBLE_DEVICES", "7");
         assertThat(ofSecond(Map.of("HIP_VISIBLE_DEVICES", "4,7"))).containsEntry("HIP_VISIBLE_DEVICES", "7");

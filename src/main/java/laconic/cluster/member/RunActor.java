@@ -332,9 +332,6 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
                 return;
             }
             watched.accept(report);
-            if (report instanceof Report.TimeShares) {
-                return;
-            }
             long now = System.nanoTime();
             boolean full = report instanceof Report.RoundClosed closed && !closed.missed() && !changed[0];
             changed[0] = report instanceof Report.Incident incident

@@ -1,0 +1,263 @@
+package laconic.node;
+
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.DoubleStream;
+
+/**
+ * How the workers' training loops get on. It travels as the text of a {@link Report.Script.Kind#PROGRESS}, which is lines of
+ * {@code progress.csv}.
+ *
+ * @param lines in the order of time; a worker may have several
+ */
+public record LoopProgress(List<Line> lines) {
+
+    public static final LoopProgress NONE = new LoopProgress(List.of());
+
+    /** The first line of the file. */
+    public static final String HEADER =
+            Arrays.stream(Field.values()).map(Field::key).collect(Collectors.joining(",", "", "\n"));
+
+    /** So many lines of a worker are recent. */
+    private static final int RECENT = 6;
+
+    /** A step that takes so many times as long as the others' is slow. */
+    private static final double SLOW_STEP = 1.5;
+
+    /** A link is slow if it is busy so many times as long as the others', and for {@link #BUSY} of the time. */
+    private static final double SLOW_LINK = 2;
+
+    private static final double BUSY = 0.25;
+
+    /** Seconds of a worker before it or its link is called slow. The first steps of a process load libraries. */
+    private static final double SURE_SECONDS = 20;
+
+    /** The columns of the file, in their order. Those up to {@link #VALIDATION_LOSS} are of a moment, the others of the window before it. */
+    public enum Field {
+        TIME_S,
+        WORKER,
+        STEP,
+        EPOCH,
+        DONE,
+        VALIDATION_LOSS,
+        TRAIN_LOSS,
+        SAMPLES_PER_S,
+        TOKENS_PER_S,
+        STEP_S,
+        TRAIN_SHARE,
+        LINK_WAIT_SHARE,
+        PEER_WAIT_SHARE,
+        LINK_BUSY_SHARE,
+        /** The length of the window; 0 in a line that repeats an earlier one. */
+        WINDOW_S;
+
+        /** The name in the header, and in JSON. */
+        public String key() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** One worker's numbers; NaN where one is not known. */
+    public static final class Line {
+
+        private final Map<Field, Double> values = new EnumMap<>(Field.class);
+
+        public double get(Field field) {
+            return values.getOrDefault(field, Double.NaN);
+        }
+
+        public Line set(Field field, double value) {
+            values.put(field, Double.isFinite(value) ? value : Double.NaN);
+            return this;
+        }
+
+        public int worker() {
+            return (int) get(Field.WORKER);
+        }
+
+        /** The line of the file. */
+        public String text() {
+            return Arrays.stream(Field.values()).map(this::cell).collect(Collectors.joining(",", "", "\n"));
+        }
+
+        private String cell(Field field) {
+            double value = get(field);
+            MathContext digits = field.compareTo(Field.DONE) <= 0 ? new MathContext(9) : new MathContext(5);
+            return Double.isNaN(value)
+                    ? ""
+                    : new BigDecimal(value, digits).stripTrailingZeros().toPlainString();
+        }
+    }
+
+    /** Reads the file or a part of it. Skips the header, and a line that a crash has cut short. */
+    public static LoopProgress parse(String text) {
+        List<Line> lines = new ArrayList<>();
+        for (String[] cells : text.lines().map(line -> line.split(",", -1)).toList()) {
+            if (cells.length == Field.values().length
+                    && Arrays.stream(cells).allMatch(cell -> cell.matches("(-?[0-9]+(\\.[0-9]+)?)?"))) {
+                Line line = new Line();
+                for (Field field : Field.values()) {
+                    String cell = cells[field.ordinal()];
+                    line.set(field, cell.isEmpty() ? Double.NaN : Double.parseDouble(cell));
+                }
+                lines.add(line);
+            }
+        }
+        return new LoopProgress(lines);
+    }
+
+    /** Whether a report is one of these. */
+    public static boolean isIn(Report report) {
+        return report instanceof Report.Script script && script.kind() == Report.Script.Kind.PROGRESS;
+    }
+
+    /** The loss of a script's {@code evaluate}; NaN without one, where the row has the training loss in its place. */
+    public static double evaluatedLoss(Row row) {
+        return row == null || row.loss() == row.get("batch_loss") ? Double.NaN : row.loss();
+    }
+
+    public String text() {
+        return lines.stream().map(Line::text).collect(Collectors.joining());
+    }
+
+    /** The recent lines after a report, of the workers that it names. Any other report changes nothing. */
+    public LoopProgress after(Report report) {
+        if (!isIn(report)) {
+            return this;
+        }
+        Map<Integer, List<Line>> before = byWorker();
+        List<Line> recent = new ArrayList<>();
+        for (Line line : parse(((Report.Script) report).text()).lines) {
+            List<Line> own = new ArrayList<>(before.getOrDefault(line.worker(), List.of()));
+            if (own.isEmpty() || line.get(Field.WINDOW_S) > 0) {
+                own.add(line);
+            }
+            recent.addAll(own.subList(Math.max(0, own.size() - RECENT), own.size()));
+        }
+        return new LoopProgress(recent);
+    }
+
+    /** Each worker's lines. */
+    public Map<Integer, List<Line>> byWorker() {
+        return lines.stream().collect(Collectors.groupingBy(Line::worker, TreeMap::new, Collectors.toList()));
+    }
+
+    /** One line for each worker: where it is at the end, and its means over the time. */
+    public LoopProgress merged() {
+        return new LoopProgress(
+                byWorker().values().stream().map(LoopProgress::merged).toList());
+    }
+
+    private static Line merged(List<Line> own) {
+        Line all = new Line();
+        for (Field field : Field.values()) {
+            double sum = 0;
+            double weights = 0;
+            for (Line line :
+                    own.stream().filter(each -> !Double.isNaN(each.get(field))).toList()) {
+                double weight = Math.max(line.get(Field.WINDOW_S), Double.MIN_NORMAL);
+                if (field == Field.STEP_S) { // by its steps
+                    weight *= line.get(Field.TRAIN_SHARE) / line.get(field);
+                }
+                sum += weight * line.get(field);
+                weights += weight;
+                all.set(field, field.compareTo(Field.TRAIN_LOSS) <= 0 ? line.get(field) : sum / weights);
+            }
+        }
+        return all.set(Field.WINDOW_S, new LoopProgress(own).sum(Field.WINDOW_S));
+    }
+
+    private DoubleStream known(Field field) {
+        return lines.stream().mapToDouble(line -> line.get(field)).filter(value -> !Double.isNaN(value));
+    }
+
+    /** Over the lines that know it; NaN if none does. So are {@link #min}, {@link #max} and {@link #sum}. */
+    public double mean(Field field) {
+        return known(field).average().orElse(Double.NaN);
+    }
+
+    public double min(Field field) {
+        return known(field).min().orElse(Double.NaN);
+    }
+
+    public double max(Field field) {
+        return known(field).max().orElse(Double.NaN);
+    }
+
+    public double sum(Field field) {
+        return known(field).reduce(Double::sum).orElse(Double.NaN);
+    }
+
+    /** Until the last worker is done, at the pace of its lines; NaN if the script does not say its length. */
+    public double secondsLeft() {
+        return byWorker().values().stream()
+                .mapToDouble(LoopProgress::secondsLeft)
+                .filter(Double::isFinite)
+                .max()
+                .orElse(Double.NaN);
+    }
+
+    private static double secondsLeft(List<Line> own) {
+        Line first = own.get(0);
+        Line last = own.get(own.size() - 1);
+        double pace =
+                (last.get(Field.DONE) - first.get(Field.DONE)) / (last.get(Field.TIME_S) - first.get(Field.TIME_S));
+        return pace > 0 ? Math.max(0, 1 - last.get(Field.DONE)) / pace : Double.NaN;
+    }
+
+    /** Whether a worker's steps take much longer than the others'. For {@link #merged} lines, as is all below. */
+    public boolean isSlow(Line worker) {
+        return worker.get(Field.WINDOW_S) >= SURE_SECONDS
+                && worker.get(Field.STEP_S) > SLOW_STEP * ofOthers(worker, Field.STEP_S);
+    }
+
+    /** Whether a worker's messages are under way much longer than the others'. */
+    public boolean hasSlowLink(Line worker) {
+        double busy = worker.get(Field.LINK_BUSY_SHARE);
+        return worker.get(Field.WINDOW_S) >= SURE_SECONDS
+                && busy >= BUSY
+                && busy > SLOW_LINK * ofOthers(worker, Field.LINK_BUSY_SHARE);
+    }
+
+    /** The median. Of two in the middle it is the larger, because the worker on the server's machine has no link to speak of. */
+    private double ofOthers(Line worker, Field field) {
+        double[] others = new LoopProgress(
+                        lines.stream().filter(line -> line != worker).toList())
+                .known(field)
+                .sorted()
+                .toArray();
+        return others.length == 0 ? Double.NaN : others[others.length / 2];
+    }
+
+    /** A sentence for each slow worker and each slow link. What stands before its colon stays the same while that lasts. */
+    public List<String> findings() {
+        List<String> findings = new ArrayList<>();
+        for (Line line : lines) {
+            if (isSlow(line)) {
+                double seconds = line.get(Field.STEP_S);
+                findings.add(String.format(
+                        Locale.ROOT,
+                        "Worker %d is slow: its steps take %.1f times as long as the others'.",
+                        line.worker(),
+                        seconds / ofOthers(line, Field.STEP_S)));
+            }
+            if (hasSlowLink(line)) {
+                findings.add(String.format(
+                        Locale.ROOT,
+                        "The link of worker %d is slow: it is busy for %.0f %% of the time, and the others for %.0f %%.",
+                        line.worker(),
+                        100 * line.get(Field.LINK_BUSY_SHARE),
+                        100 * ofOthers(line, Field.LINK_BUSY_SHARE)));
+            }
+        }
+        return findings;
+    }
+}

@@ -1,0 +1,271 @@
+"""The processes of one worker, as with `--processes-per-worker 8`. DistributedDataParallel keeps their models equal.
+
+Only the first process, the leader, talks to Laconic. The followers run the same code, and get the leader's results: each
+line from Laconic, and the parameters whenever an exchange has changed them. So all processes take the same decisions.
+"""
+
+from __future__ import annotations
+
+import functools
+import os
+import signal
+import socket
+import subprocess
+import sys
+import threading
+import time
+from collections.abc import Iterable
+from contextlib import suppress
+from multiprocessing.connection import Connection, Pipe
+from queue import SimpleQueue
+from typing import TYPE_CHECKING, Any, Callable, NamedTuple, NoReturn, TypeVar, cast
+
+from laconic.channel import sentence
+from laconic.unfit import Unfit
+
+if TYPE_CHECKING:
+    import torch
+
+T = TypeVar("T")
+Method = TypeVar("Method", bound=Callable[..., Any])
+
+NOTICE_SECONDS = 5
+"""For the leader to notice a follower's error, and to report it. Then the leader just exits."""
+
+SIGNALS = 128
+"""A shell adds this to the number of the signal that has killed a process."""
+
+
+class Failure(NamedTuple):
+    """A follower's last message."""
+
+    text: str
+    refused: bool
+
+
+class Group:
+    """A worker with one process."""
+
+    process, size = 0, 1
+
+    def on_leader(self, compute: Callable[[], T]) -> T | None:
+        """Runs in the leader alone."""
+        return compute()
+
+    def shared(self, compute: Callable[[], T]) -> T:
+        """Runs in the leader. All processes get the result."""
+        return compute()
+
+    def gather(self, value: T) -> list[T]:
+        """The leader gets the values of all processes, and a follower its own."""
+        return [value]
+
+    def broadcast(self, tensors: Iterable[torch.Tensor]) -> None:
+        """Gives the followers the leader's numbers."""
+
+    def release(self) -> None:
+        """The run is over. From now on one process's error does not end the others."""
+
+    def disband(self, error: BaseException) -> BaseException:
+        """Ends the followers after an error in any process. Returns the error that came first."""
+        return error
+
+    def end(self, waits: bool) -> int:
+        """The script is over. Returns the exit code of a follower that has failed, or 0."""
+        return 0
+
+
+class Leader(Group):
+    """Starts the followers. If one of them dies the leader exits, and Laconic starts the group again."""
+
+    def __init__(self, size: int) -> None:
+        self.size = size
+        self._alone = self._released = self._disbanded = False
+        self._followers: list[tuple[subprocess.Popen[bytes], Connection, SimpleQueue[Any]]] = []
+        self._error: BaseException | None = None
+        self._failed = threading.Event()
+        os.environ.update(_torchrun_variables(size))
+        if sys.platform == "linux":  # The group is on one machine.
+            os.environ.setdefault("GLOO_SOCKET_IFNAME", "lo")
+        for process in range(1, size):
+            self._start(process)
+
+    def _start(self, process: int) -> None:
+        own, other = Pipe()
+        variables = {name: value for name, value in os.environ.items() if name != "LACONIC_SOCKET"}
+        variables.update(RANK=str(process), LOCAL_RANK=str(process), LACONIC_LEADER=str(other.fileno()))
+        command = [sys.executable, "-c", "from laconic.launch import main; main()", *sys.argv]
+        with other:
+            follower = subprocess.Popen(command, env=variables, pass_fds=[other.fileno()])
+        values: SimpleQueue[Any] = SimpleQueue()
+        self._followers.append((follower, own, values))
+        threading.Thread(target=self._listen, args=[process, own, values], daemon=True).start()
+        threading.Thread(target=self._watch, args=[process, follower, values], daemon=True).start()
+
+    def _listen(self, process: int, connection: Connection, values: SimpleQueue[Any]) -> None:
+        with suppress(EOFError, OSError):
+            while not isinstance(value := connection.recv(), Failure):
+                values.put(value)
+            text = f"process {process} of the worker: {value.text}"
+            self._error = self._error or (Unfit(text) if value.refused else RuntimeError(text))
+            self._failed.set()
+
+    def _watch(self, process: int, follower: subprocess.Popen[bytes], values: SimpleQueue[Any]) -> None:
+        code = follower.wait()
+        if code >= 0:
+            values.put(Failure(f"process {process} of the worker has ended with exit code {code}", False))
+            time.sleep(NOTICE_SECONDS)
+        if code and not self._released and not self._disbanded:
+            print(f"laconic: process {process} has ended, and its worker's other processes with it", file=sys.stderr)
+            self.end(waits=False)
+            os._exit(_exit_code(code))
+
+    def on_leader(self, compute: Callable[[], T]) -> T:
+        before, self._alone = self._alone, True
+        try:
+            return compute()
+        finally:
+            self._alone = before
+
+    def shared(self, compute: Callable[[], T]) -> T:
+        result = self.on_leader(compute)
+        for _, connection, _ in self._followers if self._is_followed() else ():
+            with suppress(ConnectionError):  # `_watch` deals with that.
+                connection.send((compute.__name__, result))
+        return result
+
+    def gather(self, value: T) -> list[T]:
+        others = [values.get() for _, _, values in self._followers] if self._is_followed() else []
+        for each in others:
+            if isinstance(each, Failure):
+                raise RuntimeError(each.text)  # noqa: TRY004
+        return [value, *others]
+
+    def broadcast(self, tensors: Iterable[torch.Tensor]) -> None:
+        if self._is_followed():
+            _broadcast(tensors)
+
+    def _is_followed(self) -> bool:
+        return not self._alone and not self._disbanded
+
+    def release(self) -> None:
+        self._released = True
+
+    def disband(self, error: BaseException) -> BaseException:
+        if self._disbanded:
+            return error
+        # The error may only be torch's complaint that a follower is gone. If that one was killed, `_watch` exits meanwhile.
+        if not isinstance(error, Unfit) and self._failed.wait(1):
+            error = self._error or error
+        self.end(waits=False)
+        return error
+
+    def end(self, waits: bool) -> int:
+        if waits and not self._disbanded:
+            self._released = True
+            return next(filter(None, [_exit_code(follower.wait()) for follower, _, _ in self._followers]), 0)
+        self._disbanded = True
+        for follower, _, _ in self._followers:
+            follower.kill()
+        return 0
+
+
+class Follower(Group):
+    """Exits when its leader does."""
+
+    def __init__(self, descriptor: int) -> None:
+        self.process, self.size = int(os.environ["RANK"]), int(os.environ["WORLD_SIZE"])
+        os.set_inheritable(descriptor, False)
+        self._leader = Connection(descriptor)
+        signal.signal(signal.SIGINT, signal.SIG_IGN)  # A terminal sends it to all processes.
+        threading.Thread(target=_end_with, args=[os.getppid()], daemon=True).start()
+
+    def on_leader(self, compute: Callable[[], T]) -> None:
+        return None
+
+    def shared(self, compute: Callable[[], T]) -> T:
+        try:
+            name, result = self._leader.recv()
+        except (EOFError, ConnectionError):
+            os._exit(1)
+        if name != compute.__name__:
+            self.disband(Unfit("all processes of a worker must take the same steps, and make the same calls of run"))
+        return cast(T, result)
+
+    def gather(self, value: T) -> list[T]:
+        self._leader.send(value)
+        return [value]
+
+    def broadcast(self, tensors: Iterable[torch.Tensor]) -> None:
+        _broadcast(tensors)
+
+    def disband(self, error: BaseException) -> NoReturn:
+        with suppress(ConnectionError):
+            self._leader.send(Failure(sentence(error), isinstance(error, Unfit)))
+        os._exit(1)
+
+
+current = Group()
+"""This process's."""
+
+
+def start() -> None:
+    """Takes the part that Laconic or the leader has given this process. `sys.argv` is the script's."""
+    global current
+    size, leader = int(os.environ.pop("LACONIC_PROCESSES", "1")), os.environ.pop("LACONIC_LEADER", None)
+    current = Follower(int(leader)) if leader else Leader(size) if size > 1 else Group()
+
+
+def led(method: Method) -> Method:
+    """The method runs in the leader. All processes get its result."""
+
+    @functools.wraps(method)
+    def in_leader(*arguments: Any, **named: Any) -> Any:
+        return current.shared(functools.wraps(method)(lambda: method(*arguments, **named)))
+
+    return cast(Method, in_leader)
+
+
+def sets_parameters(method: Method) -> Method:
+    """The method runs in the leader. All processes then get the leader's `self.parameters`."""
+    in_leader = led(method)
+
+    @functools.wraps(method)
+    def then_broadcast(self: Any, *arguments: Any, **named: Any) -> None:
+        in_leader(self, *arguments, **named)
+        current.broadcast(self.parameters)
+
+    return cast(Method, then_broadcast)
+
+
+def _broadcast(tensors: Iterable[torch.Tensor]) -> None:
+    import torch.distributed
+
+    for tensor in tensors:
+        dense = tensor.detach().contiguous()
+        torch.distributed.broadcast(dense, 0)
+        if not tensor.is_contiguous():
+            tensor.detach().copy_(dense)
+
+
+def _torchrun_variables(size: int) -> dict[str, str]:
+    with socket.socket() as probe:
+        probe.bind(("127.0.0.1", 0))
+        port = probe.getsockname()[1]
+    return {
+        **dict.fromkeys(["RANK", "LOCAL_RANK", "GROUP_RANK"], "0"),
+        **dict.fromkeys(["WORLD_SIZE", "LOCAL_WORLD_SIZE"], str(size)),
+        "MASTER_ADDR": "127.0.0.1",
+        "MASTER_PORT": str(port),
+        "TORCHELASTIC_RUN_ID": "laconic",
+    }
+
+
+def _exit_code(returned: int) -> int:
+    return returned if returned >= 0 else SIGNALS - returned
+
+
+def _end_with(parent: int) -> None:
+    while os.getppid() == parent:
+        time.sleep(0.2)
+    os._exit(1)

@@ -1,0 +1,190 @@
+"""What `laconic.prepare` does with any trainer. The trainer has the loop, and calls in here between its steps."""
+
+from __future__ import annotations
+
+import functools
+import os
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
+from itertools import count
+from typing import Any, Callable, NoReturn
+
+import torch
+
+from laconic import loop as loops
+from laconic.loop import Loop
+from laconic.passes import END, Passes
+from laconic.sized import Sized
+from laconic.unfit import Unfit
+
+INTERFACE = "laconic.prepare"
+
+Method = Callable[..., Any]
+
+
+class TrainerLoop:
+    """A subclass connects one library's trainer. Its `state_dict` has the place of the trainer after its last step."""
+
+    def __init__(self, trainer: Any) -> None:
+        if "LACONIC_RANK" not in os.environ:
+            raise Unfit(f"{INTERFACE} needs a script that Laconic starts: name the script in place of the socket")
+        if "_laconic" in vars(trainer):
+            raise Unfit(f"{INTERFACE} has had this trainer already")
+        trainer._laconic = self
+        self.trainer = trainer
+        self.writes = os.environ["LACONIC_RANK"] == "0"
+        self.restored: dict[str, Any] | None = None
+        """What an earlier process or another worker has saved."""
+        self.training = False
+        self._loop: Loop | None = None
+        self._averaged_at = 0
+
+    def model(self) -> torch.nn.Module:
+        raise NotImplementedError
+
+    def place(self) -> dict[str, Any]:
+        """What the trainer needs to continue, besides optimizers and schedules."""
+        raise NotImplementedError
+
+    def first_batch(self) -> tuple[int, int] | None:
+        """The present epoch, and how many of its batches are done; None while the trainer is in no epoch."""
+        raise NotImplementedError
+
+    def stops_early(self) -> bool:
+        """Whether a callback has ended the training."""
+        raise NotImplementedError
+
+    def state_dict(self) -> dict[str, Any]:
+        return {**self.place(), "stopping": self.loop.stopping}
+
+    def load_state_dict(self, state: dict[str, Any]) -> None:
+        self.restored = state
+        self.loop.stopping |= state["stopping"]
+
+    @property
+    def loop(self) -> Loop:
+        """Connects at the first use."""
+        if not self._loop:
+            if loops.current:
+                raise Unfit(f"a script trains once: with one trainer of {INTERFACE}, or in one block of laconic.sync")
+            self._loop = loops.connected(self.model(), {"trainer": self}, None, INTERFACE)
+            assert self._loop
+            self._passes = Passes(self._loop)
+        return self._loop
+
+    @property
+    def ended(self) -> bool:
+        """Whether the trainer is to stop now."""
+        return self.loop.over or self.loop.stopping
+
+    def refuse(self, why: str) -> NoReturn:
+        self.loop.fail(Unfit(why))
+
+    @contextmanager
+    def in_run(self, checkpoint: Any, objects: Mapping[str, Any]) -> Iterator[None]:
+        """The block trains. Behind it the model is the run's.
+
+        checkpoint: from which the script wants the trainer to resume. objects: further ones to save.
+        """
+        loop = self.loop
+        if loop.started:
+            raise Unfit(f"a script trains once: a trainer of {INTERFACE} cannot train again")
+        loop.recovery.named.update(objects)
+        loop.start(True, None)
+        if checkpoint and not self.restored and not loop.over:
+            self.refuse(
+                f"the trainer is to resume from {checkpoint}: leave that out, because Laconic continues a run by itself;"
+                " to begin with that model, load it before the trainer is made"
+            )
+        self._passes.draw_alike(loop.sharing.seed, "block")
+        self._averaged_at, self.training = loop.recovery.position.step, True
+        try:
+            yield
+        except Exception as error:
+            self.training, loop.left_by = False, type(error).__name__
+            raise
+        self.leave()
+
+    def arrive(self) -> None:
+        """The trainer has made its schedules, and is about to take its first step."""
+        if self.loop.recovery.target:
+            self.loop.recovery.load_again()
+            self.loop.recovery.arrived()
+
+    def shard(self, loader: Any) -> Sized[Any]:
+        """This worker's share of a training loader."""
+        loop = self.loop
+        turns: dict[int, Iterator[int]] = {}  # A shorter one of several loaders starts again within an epoch.
+
+        def batches() -> Iterator[Any]:
+            first = self.first_batch() if self.training and not self.ended else None
+            if not first:
+                return
+            epoch, done = first
+            turn = next(turns.setdefault(epoch, count()))
+            shard = self._passes.shard(loader)
+            self._passes.draw_own(loop.sharing.seed, epoch, turn, done)
+            items = shard.batches((loop.sharing.seed, epoch, turn), 0 if turn else done % (shard.count() or done + 1))
+            while (batch := self._passes.next(items)) is not END:
+                yield batch
+
+        return Sized(loader, batches, lambda: self._passes.shard(loader).count())
+
+    def before_step(self) -> None:
+        self.loop.rounds.before_step()
+
+    def after_step(self) -> None:
+        """Counts a step, and exchanges if that is due. `place` must be that after this step."""
+        loop = self.loop
+        if not loop.over:
+            loop.count_step()
+            self._passes.describe("steps of the trainer", "")
+            self._tell_early_stop()
+        if not loop.over and loop.rounds.due:
+            loop.rounds.exchange()
+
+    def average(self) -> None:
+        """Gives the trainer the common model, unless it has that."""
+        if self.training and not self.loop.over and self._averaged_at != self.loop.recovery.position.step:
+            self._averaged_at = self.loop.recovery.position.step
+            self._tell_early_stop()
+            self.loop.average()
+
+    def with_common_model(self, method: Method, *arguments: Any, **named: Any) -> Any:
+        self.average()
+        return method(*arguments, **named)
+
+    def _tell_early_stop(self) -> None:
+        if not self.ended and self.stops_early():
+            self.loop.stopping = True
+            self.loop.peers.stop_all()
+
+    def leave(self) -> None:
+        """The trainer has no more steps. Returns when the run is over, with the run's model."""
+        if self.training:
+            self.arrive()
+            self._tell_early_stop()
+            self.training = False
+            self.loop.tell_place()
+            self.loop.leave()
+            self.loop.common.restore_final()
+            self.loop.recovery.hook.remove()
+
+
+def wrap(owner: Any, name: str, around: Method) -> None:
+    """Replaces a method of one object. around: gets the method, and then its arguments."""
+    method = getattr(owner, name)
+    setattr(owner, name, functools.wraps(method)(functools.partial(around, method)))
+
+
+def override(owner: Any, **values: Any) -> None:
+    """Gives properties of one object fixed values."""
+    owner.__class__ = type(type(owner).__name__, (type(owner),), values)
+
+
+def rows_of(batch: Any) -> int:
+    """The length of the first tensor in a batch; 0 if it has none."""
+    if isinstance(batch, torch.Tensor):
+        return len(batch) if batch.dim() else 0
+    parts = batch.values() if isinstance(batch, Mapping) else batch if isinstance(batch, (list, tuple)) else ()
+    return next(filter(None, map(rows_of, parts)), 0)

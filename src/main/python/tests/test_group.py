@@ -1,0 +1,85 @@
+"""Workers of two processes, with gloo."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+
+SCRIPT = """
+    import json
+    import torch.distributed as dist
+    from torch.nn.parallel import DistributedDataParallel
+
+    def record(**fields):
+        print(json.dumps(fields), file=open(f"process-{{run.rank}}", "a"))
+
+    dist.init_process_group("gloo")
+    model, data = {model}, toy.numbered(32)
+    optimizer = torch.optim.SGD(model.parameters(), 0.1, 0.9)
+    loader = DataLoader(data, 2, {order})
+    with laconic.sync(model, optimizer, evaluate=lambda: dist.barrier() or {{"loss": 1}}) as run:
+        for epoch in run.epochs(2):
+            for rows, _ in run.shard(loader):
+                {inside}
+                noise = torch.rand(()).item()
+                record(epoch=epoch, rows=rows.tolist(), noise=noise)
+                toy.loss(model, rows, noise).backward()
+                toy.step(optimizer)
+                laconic.log(tokens=10, loss=float(run.rank))
+            run.average()
+    record(workers=run.workers, final={{name: each.tolist() for name, each in model.module.state_dict().items()}})
+    dist.destroy_process_group()
+"""
+
+
+def script(model="DistributedDataParallel(toy.network())", order="shuffle=True", inside=""):
+    return SCRIPT.format(model=model, order=order, inside=inside)
+
+
+def records(run):
+    return [list(map(json.loads, file.read_text().splitlines())) for file in sorted(run.folder.glob("process-*"))]
+
+
+def assert_all_have_the_runs_model(run):
+    assert set(run.codes.values()) == {0}
+    final = {"workers": 4, "final": {name: each.tolist() for name, each in run.model.items()}}
+    assert [each[-1] for each in records(run)] == [final] * 4
+
+
+@pytest.mark.parametrize("order", ["shuffle=True", "sampler=DistributedSampler(data)"])
+def test_all_processes_share_the_rows_and_end_with_one_model(new_run, order):
+    run = new_run(script(order=order), processes=2).start().train(1)
+    assert run.ask("look", 0)[0] == {"loss": 1}
+    run.train().finish()
+    assert_all_have_the_runs_model(run)
+    steps = [step for each in records(run) for step in each[:-1]]
+    for epoch in range(2):
+        assert sorted(row for step in steps if step["epoch"] == epoch for row in step["rows"]) == list(range(32))
+    assert len({step["noise"] for step in steps}) == len(steps)
+    assert [run.answers[0][worker]["loss"] for worker in range(2)] == [0.5, 2.5]
+    assert run.understood[0].startswith("2 workers of 2 processes; 4 batches of 2 in each epoch")
+
+
+def test_a_group_ends_with_any_of_its_processes_and_returns_where_the_run_is(new_run):
+    dies = 'if run.rank == 3 and run.step == 2 and not os.path.exists("died"): open("died", "w"), os.kill(os.getpid(), 9)'
+    run = new_run(script(inside=dies), processes=2).start().train(1)
+    with pytest.raises(AssertionError, match="worker 1 has hung up"):
+        run.train(1, without=[0])
+    assert run.workers.pop(1).end() == 128 + 9
+    run.train(1).start(1, returning=True).train().finish()
+    assert_all_have_the_runs_model(run)
+    assert [len(each) - 1 for each in records(run)[:2]] == [8, 8]
+    assert all(each[-2]["epoch"] == 1 and len(each) - 1 < 8 for each in records(run)[2:])
+
+
+@pytest.mark.parametrize(
+    ("changes", "error", "code"),
+    [
+        ({"model": "toy.network()"}, "have different models after their steps: wrap all", 2),
+        ({"inside": "assert run.rank == 0, 'no data'"}, "process 1 of the worker: AssertionError: no data (train.py, line", 1),
+    ],
+)
+def test_an_error_of_the_group_is_the_workers_answer(finished, changes, error, code):
+    answer = finished(script(**changes), workers=1, processes=2).errors[0]
+    assert error in answer["error"] and answer["code"] == code

@@ -1,0 +1,143 @@
+package laconic.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import laconic.process.PythonScripts;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The scripts of docs/recipes.md, and both trainers with faults. {@link LoopExamplesTest} has LoRA and the loop without a loader. */
+@Tag("long")
+class RecipesTest {
+
+    private static final Path RECIPES = Path.of("docs/examples/recipes");
+    private static final Path TRAINERS = Path.of("src/test/resources/trainers");
+
+    @TempDir
+    private Path directory;
+
+    /** Two workers run a copy of a folder's script. */
+    private Cli train(Path folder, String script, String options, Object... arguments) throws Exception {
+        PythonScripts.assumePython("transformers", "accelerate", "lightning", "pytest");
+        try (Stream<Path> files = Files.list(folder)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                Files.copy(file, directory.resolve(file.getFileName()));
+            }
+        }
+        List<Object> words = new ArrayList<>(List.of("run", "--out", directory.resolve("run"), "--set", "workers=2"));
+        words.addAll(options.isEmpty() ? List.of() : List.of(options.split(" ")));
+        words.addAll(List.of(directory.resolve(script), "--"));
+        words.addAll(List.of(arguments));
+        return Cli.run(words.toArray());
+    }
+
+    private String printed(String script, String options, Object... arguments) throws Exception {
+        Cli run = train(RECIPES, script, options, arguments);
+        assertThat(run.code()).as(run.toString()).isZero();
+        assertThat(run.out()).contains("finished after");
+        return run.out();
+    }
+
+    private void python(String... words) throws Exception {
+        List<String> command = new ArrayList<>(PythonScripts.PYTHON);
+        command.addAll(List.of(words));
+        Path said = directory.resolve("said.txt");
+        Process python = new ProcessBuilder(command)
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(said.toFile())
+                .start();
+        assertThat(python.waitFor(5, TimeUnit.MINUTES)).isTrue();
+        assertThat(python.exitValue()).as(Files.readString(said)).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "transformers, kill, --set local.steps=3",
+        "transformers, stop, --set local.steps=auto",
+        "transformers, group, --set local.steps=3 --processes-per-worker 2",
+        "lightning, kill, --set local.steps=3",
+        "lightning, stop, --set local.steps=auto",
+        "lightning, group, --set local.steps=3 --processes-per-worker 2"
+    })
+    void aTrainerSharesRowsFollowsItsScheduleAndEndsWithTheRunsModel(String library, String mode, String options)
+            throws Exception {
+        Cli run = train(TRAINERS, "with_" + library + ".py", options, mode);
+
+        assertThat(run.code()).as(run.toString()).isZero();
+        python("check.py", mode);
+    }
+
+    @Test
+    void theTrainerOfHuggingFace() throws Exception {
+        PythonScripts.assumePython("transformers");
+        python("-c", """
+                from transformers import ByT5Tokenizer, GPT2Config, GPT2LMHeadModel
+                ByT5Tokenizer().save_pretrained("tiny")
+                GPT2LMHeadModel(GPT2Config(vocab_size=384, n_positions=64, n_embd=16, n_layer=1, n_head=1)).save_pretrained("tiny")
+                """);
+
+        assertThat(printed(
+                        "language_model.py", "", Path.of("LICENSE").toAbsolutePath(), "--model", "tiny", "--rows", 80))
+                .contains("after 20 steps, learning rate 0.0")
+                .containsPattern("step 20, epoch 2.00, loss \\S+, eval \\S+, \\d+ tokens/s");
+        assertThat(directory.resolve("fine-tuned/model.safetensors")).exists();
+        assertThat(directory.resolve("run/report.html"))
+                .content()
+                .contains("Tokens per second", "· finished")
+                .doesNotContain("Final gap");
+    }
+
+    @Test
+    void theTrainerOfLightning() throws Exception {
+        PythonScripts.assumePython("torch");
+        python("-c", """
+                import gzip
+                for part in "train", "t10k":  # An image of class k has a white row at 2 k.
+                    labels = bytes(row % 10 for row in range(1280))
+                    images = b"".join(bytes(56 * k) + b"\\xff" * 28 + bytes(756 - 56 * k) for k in labels)
+                    open(f"{part}-labels-idx1-ubyte.gz", "wb").write(gzip.compress(bytes(8) + labels))
+                    open(f"{part}-images-idx3-ubyte.gz", "wb").write(gzip.compress(bytes(16) + images))
+                """);
+
+        assertThat(printed("classifier.py", "", ".")).contains("accuracy 1.0000 after 30 steps");
+    }
+
+    @Test
+    void accelerate() throws Exception {
+        assertThat(printed("accelerated.py", "")).containsPattern("accuracy 0\\.9\\d+ after 192 steps");
+    }
+
+    @Test
+    void twoOptimizers() throws Exception {
+        assertThat(printed("gan.py", "")).containsPattern("mean (2\\.[6-9]|3\\.[0-3])\\d after 1200 steps");
+    }
+
+    @Test
+    void aGroupOfProcessesWithTheAutomaticSettings() throws Exception {
+        assertThat(printed("ddp.py", "--processes-per-worker 2 --set local.steps=auto"))
+                .contains("2 workers of 2 processes; 64 batches of 16")
+                .containsPattern("accuracy 0\\.9\\d+ after 192 steps");
+    }
+
+    @Test
+    void aShardedModelIsRefused() throws Exception {
+        String script =
+                Files.readString(RECIPES.resolve("ddp.py")).replace("= DistributedDataParallel(", "= fully_shard(");
+        Files.writeString(directory.resolve("fsdp.py"), "from torch.distributed.fsdp import fully_shard\n" + script);
+
+        Cli run = train(RECIPES, "fsdp.py", "--processes-per-worker 2");
+
+        assertThat(run.code()).as(run.toString()).isEqualTo(2);
+        assertThat(run.err()).contains("the model is sharded, as by FSDP");
+    }
+}

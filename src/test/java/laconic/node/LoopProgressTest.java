@@ -1,0 +1,40 @@
+package laconic.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+import laconic.node.LoopProgress.Field;
+import org.junit.jupiter.api.Test;
+
+class LoopProgressTest {
+
+    /** Worker 1 has a slow link, and worker 2 takes slow steps. Worker 0 is beside the server. A crash has cut the last line short. */
+    private static final String FILE = LoopProgress.HEADER + """
+            10,0,10,0.5,0.1,,3,8,,0.2,0.3,0,0.7,0,10
+            10,1,10,0.5,0.1,,3,8,,0.2,0.3,0.7,0,0.8,10
+            10,2,10,0.5,0.05,,3,8,,0.7,0.9,0.1,0,0.1,10
+            40,0,40,2,0.4,2.5,2,4,,0.2,0.1,0,0.9,0,30
+            40,1,40,2,0.4,2.5,2,4,,0.2,0.3,0.7,0,0.8,30
+            40,2,40,2,0.2,2.5,2,4,,0.7,0.9,0.1,0,0.1,30
+            45,0,4""";
+
+    private final LoopProgress progress = LoopProgress.parse(FILE);
+
+    @Test
+    void theSlowWorkerAndTheSlowLinkAreNamed() {
+        assertThat(progress.merged().findings())
+                .containsExactly(
+                        "The link of worker 1 is slow: it is busy for 80 % of the time, and the others for 10 %.",
+                        "Worker 2 is slow: its steps take 3.5 times as long as the others'.");
+        assertThat(new LoopProgress(progress.lines().subList(0, 3)).findings())
+                .as("after 10 s")
+                .isEmpty();
+    }
+
+    @Test
+    void meansGoByTimeAndTheSlowestWorkerSaysWhatIsLeft() {
+        assertThat(progress.merged().lines().get(0).text()).isEqualTo("40,0,40,2,0.4,2.5,2,5,,0.2,0.15,0,0.85,0,40\n");
+        assertThat(progress.merged().sum(Field.TOKENS_PER_S)).isNaN();
+        assertThat(progress.secondsLeft()).as("80 % at 15 % in 30 s").isCloseTo(160, within(1e-9));
+    }
+}
