@@ -14,6 +14,16 @@
       <fileMode>0644</fileMode>
     </file>
     <file>
+      <source>${project.build.directory}/${project.build.finalName}-sources.jar</source>
+      <destName>laconic-sources.jar</destName>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
+      <source>${project.build.directory}/${project.build.finalName}-javadoc.jar</source>
+      <destName>laconic-javadoc.jar</destName>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
       <source>${project.build.directory}/bom.json</source>
       <destName>laconic-bom.json</destName>
       <fileMode>0644</fileMode>

@@ -102,6 +102,42 @@ class ExamplesTest {
                                 + " path here; LACONIC_CLASSPATH must name its jar");
     }
 
+    /** With a trigger of 0 it sends in every round, as EF21 does. With a huge one only the first gradients travel. */
+    @Test
+    void aLazyWorkerSendsNothing() throws IOException, InterruptedException {
+        JsonNode lazy = lazy("simulate");
+        JsonNode eager = lazy("simulate", "--set", "method.trigger=0");
+        JsonNode ef21 =
+                lazy("simulate", "--set", "method={ type = ef21, step = 0.5, up { type = top-k, ratio = 0.25 } }");
+        JsonNode silent = lazy("simulate", "--set", "method.trigger=1e30", "--set", "stop.rounds=20");
+
+        assertThat(eager.get("digest")).isEqualTo(ef21.get("digest"));
+        assertThat(lazy.get("gap").asDouble()).isLessThan(1e-6);
+        assertThat(lazy.get("up_bits").asLong()).isLessThan(eager.get("up_bits").asLong() * 2 / 3);
+        assertThat(silent.get("theory_bits").asDouble())
+                .as("5 first gradients, and 20 models for each, of 20 float32")
+                .isEqualTo(5 * 21 * 20 * 32);
+        assertThat(lazy("run").get("digest")).isEqualTo(lazy.get("digest"));
+        JsonNode swarm = new ObjectMapper()
+                .readTree(java(
+                        "laconic.app.Main",
+                        "simulate",
+                        PROJECT.resolve("lazy.conf").toString(),
+                        "--json",
+                        "--swarm",
+                        "--seeds",
+                        "1..20"));
+        assertThat(swarm.get("violations").asInt()).isZero();
+    }
+
+    private static JsonNode lazy(String command, String... options) throws IOException, InterruptedException {
+        List<String> words = new ArrayList<>(List.of(
+                "laconic.app.Main", command, PROJECT.resolve("lazy.conf").toString(), "--json"));
+        words.addAll(List.of("--out", Files.createTempDirectory(classes, "lazy").toString()));
+        words.addAll(List.of(options));
+        return new ObjectMapper().readTree(java(words.toArray(String[]::new)));
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"own-parts", "djl"})
     void dependsOnThisVersion(String project) throws Exception {

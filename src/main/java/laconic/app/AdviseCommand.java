@@ -18,6 +18,7 @@ import laconic.cluster.client.ClusterLink;
 import laconic.cluster.protocol.ClusterException;
 import laconic.compress.Payoff;
 import laconic.experiment.BadInputException;
+import laconic.experiment.Decimal;
 import laconic.experiment.Experiment;
 import laconic.experiment.Trial;
 import laconic.node.Row;
@@ -294,6 +295,7 @@ final class AdviseCommand extends Subcommand {
                 + any.trial().dimension() + "; link " + rate(link.up()) + " up, " + rate(link.down()) + " down"
                 + (link.equals(Link.of(file.network())) ? ", " : " as the server's allows, ")
                 + time(link.latencySeconds()) + " one way"
+                + (link.loss() == 0 ? "" : ", loss " + Decimal.exact(link.loss()))
                 + (measured == null ? "" : ", the worst of " + measured.members() + " members") + "; target "
                 + (Double.isNaN(any.trial().optimum())
                         ? String.format(Locale.ROOT, "loss %.6g", loss)

@@ -109,6 +109,12 @@ final class ClusterProgram implements Program.Assembler {
             return earlier.trial.experiment().text();
         }
         Trial trial = trial(text, List.of());
+        try {
+            ExperimentOptions.checkedForCluster(trial.experiment());
+        } catch (BadInputException e) {
+            trial.close();
+            throw e;
+        }
         if (trial.experiment().hasLoop() && trial.runsScripts()) {
             Waiting now = new Waiting(text, trial);
             close(waiting.getAndSet(now));
@@ -186,6 +192,9 @@ final class ClusterProgram implements Program.Assembler {
         contract.put("data", trial.dataDigest());
         if (!trial.methodCode().isEmpty()) {
             contract.put("the method's code", trial.methodCode());
+        }
+        if (!trial.extensionCode().isEmpty()) {
+            contract.put(Program.EXTENSIONS, trial.extensionCode());
         }
         return new Program(
                 trial.n(),

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import laconic.experiment.BadInputException;
 import laconic.report.Comparison;
 import laconic.report.PaperTable;
@@ -48,7 +49,17 @@ final class CompareCommand extends Subcommand {
     @Override
     public Integer call() throws IOException {
         Map<Path, Run> runs = new LinkedHashMap<>();
-        for (Path directory : directories) {
+        List<Path> unfinished =
+                directories.stream().filter(RunDirectory::isUnfinished).toList();
+        boolean others = unfinished.size() < directories.size();
+        if (others && !unfinished.isEmpty()) {
+            Progress.notices(false, err())
+                    .accept("warning: not ended, and left out: "
+                            + unfinished.stream().map(Path::toString).collect(Collectors.joining(", ")));
+        }
+        for (Path directory : directories.stream()
+                .filter(each -> !others || !unfinished.contains(each))
+                .toList()) {
             runs.putAll(
                     SweepFile.isIn(directory)
                             ? SweepFile.read(directory).runs(directory)

@@ -147,7 +147,11 @@ final class ExperimentOptions {
      * @throws BadInputException also if processes are to die there
      */
     Experiment readForCluster() {
-        Experiment experiment = read(true);
+        return checkedForCluster(read(true));
+    }
+
+    /** The same check for an experiment that has come over the network. */
+    static Experiment checkedForCluster(Experiment experiment) {
         experiment.checkActors();
         if (!experiment.faults().crashes().isEmpty()) {
             throw new BadInputException(

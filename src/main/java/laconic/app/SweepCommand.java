@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import laconic.batch.By;
+import laconic.batch.Criterion;
 import laconic.batch.Grid;
 import laconic.batch.Outcome;
 import laconic.batch.Seeds;
@@ -59,11 +61,13 @@ final class SweepCommand extends Subcommand {
 
     @Option(
             names = "--by",
+            completionCandidates = UsualCriteria.class,
             paramLabel = "WHAT",
-            description = "Criterion for the best: bits, rounds or seconds to stop.gap (default: bits, if the file has "
-                    + "stop.gap); gap (default if the optimum is known), loss (default otherwise), accuracy, or "
-                    + "consensus (distance of the peers from their mean).")
-    private By by;
+            description =
+                    "Criterion for the best. A cost to stop.gap: bits, up_bits, down_bits, rounds or seconds. Or a column of "
+                            + "evaluations: gap, loss, accuracy, consensus, test_loss, 'highest f1'. By default bits if the file has stop.gap, else the "
+                            + "metric of keep.best or stop.metric, else gap or loss.")
+    private String criterionText;
 
     @Option(
             names = "--seeds",
@@ -94,12 +98,22 @@ final class SweepCommand extends Subcommand {
             description = "Continues an interrupted sweep; needs no other option.")
     private Path resumed;
 
+    private By by;
+    private Criterion criterion;
     private Study study;
     private Sweep sweep;
     private RunFolder folder;
     private SweepFile request;
     private double gap;
     private boolean concluded;
+
+    /** What the shell completes. */
+    static final class UsualCriteria implements Iterable<String> {
+        @Override
+        public Iterator<String> iterator() {
+            return By.USUAL.stream().map(By::name).iterator();
+        }
+    }
 
     @Override
     public Integer call() throws Exception {
@@ -120,6 +134,7 @@ final class SweepCommand extends Subcommand {
 
     private int search() throws Exception {
         SweepFile asked = asked();
+        by = asked.by() == null ? null : By.parse(asked.by());
         study = new Study(
                 Grid.parse("--over", asked.over()),
                 Grid.parse("--tune", asked.tune()),
@@ -133,12 +148,15 @@ final class SweepCommand extends Subcommand {
             throw new BadInputException("--by " + by
                     + " needs stop.gap: what a run costs says something where all come to" + " the same gap");
         }
-        if (by == By.SECONDS
+        if (By.SECONDS.equals(by)
                 && points.stream()
                         .anyMatch(each -> read(each.values()).network().instant())) {
             throw new BadInputException("--by seconds needs a section network, such as --set"
                     + " 'network={ latency = 10ms, up = 10 Mbit, down = 100 Mbit }': without one nothing takes time");
         }
+        List<String> compared = (asked.tune().isEmpty() ? asked.over() : asked.tune())
+                .stream().map(each -> each.split("=", 2)[0].strip()).toList();
+        criterion = new Criterion(by, first, compared, !asked.tune().isEmpty());
         if (resumed != null && !asked.experiments().equals(experiments)) {
             throw new BadInputException(resumed + " is of another experiment: " + asked.file() + " has changed since");
         }
@@ -186,13 +204,12 @@ final class SweepCommand extends Subcommand {
             }
             SweepFile asked = SweepFile.read(resumed);
             experiment = ExperimentOptions.of(asked.file(), asked.set());
-            by = asked.by();
             return asked;
         }
         if (over.isEmpty() && tune.isEmpty()) {
             throw new BadInputException("sweep needs --over KEY=V,V,… or --tune KEY=V,V,…");
         }
-        return new SweepFile(experiment.file(), experiment.overrides(), over, tune, by, seeds, "", Map.of());
+        return new SweepFile(experiment.file(), experiment.overrides(), over, tune, criterionText, seeds, "", Map.of());
     }
 
     private Experiment read(Sweep.Point point) {
@@ -209,22 +226,18 @@ final class SweepCommand extends Subcommand {
         return read;
     }
 
-    /** What is compared: what was asked for, else what runs of this kind differ in. */
     private By criterion() {
-        if (by != null) {
-            return by;
-        }
-        return gap >= 0
-                ? By.BITS
-                : sweep.outcomes().stream().anyMatch(each -> !Double.isNaN(each.of(By.GAP))) ? By.GAP : By.LOSS;
+        return criterion.of(sweep.outcomes());
     }
 
     private void ended(Outcome outcome) {
         if (by != null && !outcome.diverged() && Double.isNaN(outcome.of(by))) {
             throw new BadInputException("--by " + by + " is not known of these runs; "
-                    + (by == By.ACCURACY
+                    + (by.equals(By.ACCURACY)
                             ? "give problem.test"
-                            : by == By.CONSENSUS ? "it is for methods without a server" : "take loss"));
+                            : by.equals(By.CONSENSUS)
+                                    ? "it is for methods without a server"
+                                    : "take loss, or another column of rounds.csv"));
         }
         progress(line(outcome));
     }
@@ -263,7 +276,8 @@ final class SweepCommand extends Subcommand {
     /** Says and writes what was found; whether there is a best. */
     private synchronized boolean conclude() throws IOException {
         concluded = true;
-        SweepResult result = new SweepResult(study, sweep.outcomes(), criterion(), gap);
+        SweepResult result =
+                new SweepResult(study, sweep.outcomes(), criterion(), gap, criterion.obstacle(criterion()));
         PrintWriter out = out();
         Map<String, List<String>> best = new LinkedHashMap<>();
         result.best()

@@ -18,6 +18,7 @@ import laconic.report.RunDirectory;
  * The file {@code sweep.json}: what a sweep was asked, so that it can go on, and the runs that are its answer.
  *
  * @param file the experiment, as {@link ExperimentOptions#file} has it
+ * @param by as {@link By#parse} takes it; null for the default
  * @param seeds with which the best are run again; null for none
  * @param experiments a hash of all experiments, by which a changed file is found
  * @param best the directories of the best runs, one for each seed, by the names of their configurations
@@ -27,7 +28,7 @@ record SweepFile(
         List<String> set,
         List<String> over,
         List<String> tune,
-        By by,
+        String by,
         String seeds,
         String experiments,
         Map<String, List<String>> best) {

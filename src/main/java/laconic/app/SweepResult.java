@@ -20,11 +20,10 @@ import laconic.report.SweepPage;
 /** What a sweep has found so far: in a table, in sentences, and in a figure. */
 final class SweepResult {
 
-    private static final String[] COSTS = {"total bits", "rounds", "seconds"};
-
     private final Study study;
     private final By by;
     private final double gap;
+    private final String obstacle;
     private final List<Found> found = new ArrayList<>();
 
     /**
@@ -45,8 +44,11 @@ final class SweepResult {
         }
     }
 
-    /** @param gap at which runs stop; negative where they do not */
-    SweepResult(Study study, List<Outcome> outcomes, By by, double gap) {
+    /**
+     * @param gap at which runs stop; negative where they do not
+     * @param obstacle why none is best; null if one may be
+     */
+    SweepResult(Study study, List<Outcome> outcomes, By by, double gap, String obstacle) {
         this.study = study;
         this.by = by;
         this.gap = gap;
@@ -57,6 +59,7 @@ final class SweepResult {
                 found.add(new Found(each, tuning, best, study.again(best, outcomes)));
             }
         }
+        this.obstacle = found.size() > 1 ? obstacle : null;
     }
 
     /** The best configuration first. */
@@ -76,7 +79,7 @@ final class SweepResult {
 
     private boolean isBest(Found of, Combination combination) {
         return study.keys().isEmpty()
-                ? !none() && ranked().get(0) == of
+                ? obstacle == null && !none() && ranked().get(0) == of
                 : combination == of.best && combination.ranks(by);
     }
 
@@ -90,12 +93,13 @@ final class SweepResult {
 
     /** The columns of the table, of which some are there where they are known only. */
     private List<By> columns() {
-        return Stream.of(By.ROUNDS, By.LOSS, By.GAP, By.ACCURACY, By.CONSENSUS, By.BITS, By.SECONDS)
-                .filter(what -> switch (what) {
-                    case ACCURACY, GAP -> knows(what);
-                    case CONSENSUS, SECONDS -> by == what || all().stream().anyMatch(each -> each.of(what) > 0);
-                    default -> true;
-                })
+        return Stream.concat(By.USUAL.stream(), Stream.of(by))
+                .distinct()
+                .filter(what -> what.equals(By.ACCURACY) || what.equals(By.GAP)
+                        ? knows(what)
+                        : what.equals(by)
+                                || !what.equals(By.CONSENSUS) && !what.equals(By.SECONDS)
+                                || all().stream().anyMatch(each -> each.of(what) > 0))
                 .toList();
     }
 
@@ -132,13 +136,12 @@ final class SweepResult {
         if (Double.isNaN(value)) {
             return "-";
         }
-        return switch (what) {
-            case BITS -> Amounts.bits(value);
-            case SECONDS -> Amounts.seconds(value);
-            case ROUNDS -> String.format(Locale.ROOT, "%.0f", value);
-            case LOSS -> String.format(Locale.ROOT, "%.6g", value);
-            case ACCURACY -> String.format(Locale.ROOT, "%.4f", value);
-            default -> String.format(Locale.ROOT, "%.3g", value);
+        return switch (what.name()) {
+            case "seconds" -> Amounts.seconds(value);
+            case "rounds" -> String.format(Locale.ROOT, "%.0f", value);
+            case "accuracy" -> String.format(Locale.ROOT, "%.4f", value);
+            case "gap", "consensus" -> String.format(Locale.ROOT, "%.3g", value);
+            default -> what.cost() ? Amounts.bits(value) : String.format(Locale.ROOT, "%.6g", value);
         };
     }
 
@@ -153,6 +156,8 @@ final class SweepResult {
                             ? "every run diverged"
                             : "no configuration came to a gap of " + Decimal.exact(gap)
                                     + " with all seeds; give more stop.rounds");
+        } else if (obstacle != null) {
+            sentences.add(obstacle);
         } else if (study.keys().isEmpty()) {
             sentences.add("best by " + what + ": " + ranked.get(0).configuration.name());
         } else {
@@ -194,6 +199,9 @@ final class SweepResult {
                 object.put("consensus_distance", known(combination.of(By.CONSENSUS)));
                 object.put("total_bits", known(combination.of(By.BITS)));
                 object.put("time_s", known(combination.of(By.SECONDS)));
+                if (!By.USUAL.contains(by)) {
+                    object.put(by.column(), known(combination.of(by)));
+                }
                 object.put(
                         "digests",
                         combination.runs().stream().map(Outcome::digest).toList());
@@ -241,11 +249,16 @@ final class SweepResult {
                 }
             }
             if (!curves.isEmpty()) {
-                String result = by.cost() ? COSTS[by.ordinal()] + " to a gap of " + Decimal.exact(gap) : by.toString();
+                String result = by.cost()
+                        ? (by.equals(By.BITS) ? "total bits" : by.name()) + " to a gap of " + Decimal.exact(gap)
+                        : by.toString();
                 plots.add(new Plot(
                         result + " against " + key,
                         new Plot.Axis(key, true),
-                        new Plot.Axis(result, by == By.BITS ? "bit" : by == By.SECONDS ? "s" : "", by != By.ACCURACY),
+                        new Plot.Axis(
+                                result,
+                                by.name().contains("bits") ? "bit" : by.equals(By.SECONDS) ? "s" : "",
+                                !by.highest()),
                         curves));
             }
         }

@@ -54,7 +54,7 @@ public record Combination(Map<String, String> values, List<Outcome> runs) {
         return by.cost()
                 ? diverged.thenComparing(each -> !each.met())
                         .thenComparingDouble(each -> each.of(each.met() ? by : By.GAP))
-                : diverged.thenComparingDouble(each -> by == By.ACCURACY ? -each.of(by) : each.of(by));
+                : diverged.thenComparingDouble(each -> by.highest() ? -each.of(by) : each.of(by));
     }
 
     /** Whether it can be called best: it has an end, and the number that counts. */

@@ -34,8 +34,13 @@ public record Outcome(Map<String, String> values, Path directory, Run run, boole
         return "gap".equals(run.summary().get("stop_reason"));
     }
 
+    /** At the last evaluation; for the metric of {@code keep.best}, at the best model. */
     public double of(By by) {
-        return run.last(by.column());
+        return run.summary().get("best_model") instanceof Map<?, ?> best
+                        && by.column().equals(best.get("metric"))
+                        && best.get("value") instanceof Number value
+                ? value.doubleValue()
+                : run.last(by.column());
     }
 
     public String digest() {

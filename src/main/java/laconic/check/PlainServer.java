@@ -205,6 +205,7 @@ public final class PlainServer {
             streams.tell(server.coins());
             gradients.begin(step.round);
             half.step(step.round, gradients.awaited());
+            streams.endStep(step.round);
         }
 
         /** The step counts: both ends move. */

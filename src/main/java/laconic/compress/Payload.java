@@ -66,6 +66,14 @@ public final class Payload {
         return payload;
     }
 
+    /** What a worker sends that has written nothing: the zero vector, in no bytes. */
+    public static Payload nothing(int dimension, Draw draw) {
+        Payload payload = new Payload(new byte[0], dimension, draw, new Levels(), 0);
+        payload.entries = Entries.NONE;
+        payload.looked = true;
+        return payload;
+    }
+
     /** The encoded form; not to be written to. */
     public byte[] bytes() {
         return bytes;
@@ -144,8 +152,10 @@ public final class Payload {
     /** The same for its decoded entries, too. They are decoded again if somebody needs them. */
     public void shrink() {
         rest();
-        entries = null;
-        looked = false;
+        if (bytes.length > 0) {
+            entries = null;
+            looked = false;
+        }
     }
 
     /** Bits of the encoded form. */

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.Reader;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.Iterator;
 
 /** One pass over the cells of a table, from left to right and line by line, without the blanks around them. */
 abstract class Cells extends AbstractBaseCsvCallbackHandler<Boolean> {
@@ -24,6 +25,11 @@ abstract class Cells extends AbstractBaseCsvCallbackHandler<Boolean> {
     /** The end of a line that had so many cells. */
     abstract void row(int cells, long line);
 
+    /** Whether the rest of the file is not needed. */
+    boolean hasEnough() {
+        return false;
+    }
+
     /**
      * Reads a file.
      *
@@ -39,7 +45,9 @@ abstract class Cells extends AbstractBaseCsvCallbackHandler<Boolean> {
                         .trimWhitespacesAroundQuotes(true)
                         .allowUnclosedQuote(false)
                         .build(this, text)) {
-            csv.forEach(row -> {});
+            for (Iterator<Boolean> rows = csv.iterator(); !hasEnough() && rows.hasNext(); ) {
+                rows.next();
+            }
         } catch (IOException e) {
             throw DataFile.explain(file, Table.NEEDED, "in its text", e);
         } catch (UncheckedIOException e) {

@@ -87,7 +87,7 @@ record Header(List<String> names, boolean skipped) {
         return names;
     }
 
-    private static boolean isNumber(String cell) {
+    static boolean isNumber(String cell) {
         return !cell.isEmpty() && Numeral.form(cell.toCharArray(), 0, cell.length()) != Numeral.Form.NONE;
     }
 

@@ -36,6 +36,9 @@ public record SampleFile(
     /** What is understood of columns that are not used. */
     public static final String LEFT_OUT = "left out";
 
+    /** The key of what was skipped above the header. */
+    public static final String TITLE = "title";
+
     /** What is understood of words in a test file. */
     public static final String UNKNOWN = "unknown";
 

@@ -8,7 +8,7 @@ import java.util.List;
 
 /** What stands in a table, seen in a first pass over all of it: no cell alone says what a column is. */
 final class Survey extends Cells {
-    static final String HEADER = "; the header must be the first line, right above the samples";
+    static final String HEADER = "; the header must be right above the samples";
 
     /** After so many lines nobody is still above the samples. */
     private static final int TOP = 5;
@@ -26,14 +26,16 @@ final class Survey extends Cells {
     /** Whether a column has the word again that the first line has there. */
     boolean[] again = {};
 
+    private final long skipped;
     private final List<String> begin = new ArrayList<>();
     private int[] blanks = new int[16];
     private int blank;
     private int width;
 
     /** @throws DataException if there is no line, or lines have different numbers of cells */
-    Survey(Path file, Dialect dialect) {
+    Survey(Path file, Dialect dialect, Title title) {
         this.file = file;
+        skipped = title.lastLine();
         read(file, dialect);
         if (first == null) {
             throw new DataException(file + " holds no samples: it is empty");
@@ -92,16 +94,24 @@ final class Survey extends Cells {
 
     /** The lines above the second one of the table. */
     private void begin(long line) {
-        boolean comments = begin.get(0).matches("(?s)#([# ].*)?")
-                || begin.size() == 1 && begin.get(0).startsWith("#");
-        if (comments) {
+        if (isComment(begin)) {
             comment = List.copyOf(begin);
-        } else if (!begin.stream().allMatch(String::isEmpty) && !begin.get(0).startsWith("sep=")) {
+        } else if (!isNothing(begin) && line > skipped) {
             first = List.copyOf(begin);
             firstLine = line;
             again = new boolean[first.size()];
         }
         begin.clear();
+    }
+
+    static boolean isComment(List<String> cells) {
+        return cells.get(0).matches("(?s)#([# ].*)?")
+                || cells.size() == 1 && cells.get(0).startsWith("#");
+    }
+
+    /** Whether a line is empty, or says the separator to Excel. */
+    static boolean isNothing(List<String> cells) {
+        return cells.stream().allMatch(String::isEmpty) || cells.get(0).startsWith("sep=");
     }
 
     /** Takes the first line for a sample, too. */

@@ -29,7 +29,8 @@ final class Table {
     static SampleFile read(Path file, char separator, Reading reading, Layout training) {
         Charset encoding = reading.encoding() == null ? StandardCharsets.UTF_8 : reading.encoding();
         Dialect dialect = new Dialect(separator, encoding);
-        Survey survey = new Survey(file, dialect);
+        Title title = new Title(file, dialect);
+        Survey survey = new Survey(file, dialect, title);
         boolean named = training != null
                 && !training.names().isEmpty()
                 && survey.first.contains(training.label().name());
@@ -51,6 +52,7 @@ final class Table {
 
         boolean headed = header.skipped() || !header.names().isEmpty();
         Map<String, String> understood = new LinkedHashMap<>();
+        understood.put(SampleFile.TITLE, title.text());
         understood.put("header", header.skipped() ? "line " + survey.firstLine : headed ? "the comment above" : "none");
         understood.put("label", found.label().name() + ", " + found.why());
         String leftOut = found.leftOut().entrySet().stream()

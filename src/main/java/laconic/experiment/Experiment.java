@@ -329,6 +329,11 @@ public final class Experiment {
         return Scripts.beside(directory);
     }
 
+    /** Whether its problem has samples to test on. */
+    public boolean hasTestSet() {
+        return problem().settings().has(SampleKeys.TEST) && problem().settings().get(SampleKeys.TEST) != null;
+    }
+
     public ParticipationConfig participation() {
         return participation;
     }

@@ -5,16 +5,19 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import laconic.compress.Compressor;
 import laconic.method.Method;
@@ -45,9 +48,12 @@ final class Extensions {
     private final List<Entry<MethodMaker>> methods = new ArrayList<>();
     private final Map<Entry<?>, String> origins = new IdentityHashMap<>();
 
+    private final Map<String, Class<?>> classes = new HashMap<>();
+
     Extensions(Iterable<Extension> extensions) {
         for (Extension extension : extensions) {
             String name = extension.getClass().getName();
+            classes.put(name, extension.getClass());
             for (Entry<Function<Settings, Compressor>> entry : extension.compressors()) {
                 check(name, "compressor", entry, Compressors.ENTRIES, compressors);
                 add(name, with(entry, CompressorKeys.BLOCKS, entry.builder()), compressors);
@@ -122,6 +128,17 @@ final class Extensions {
             }
         }
         return Experiment.hash(code.toString());
+    }
+
+    /** A hash of all classes of the extensions that an experiment's text names in its {@link #comment}s; empty for none. */
+    String codeOfAll(String experiment) {
+        return ORIGIN.matcher(experiment)
+                .results()
+                .map(origin -> classes.get(origin.group(1)))
+                .filter(Objects::nonNull)
+                .distinct()
+                .map(ExtensionCode::hash)
+                .collect(Collectors.joining(" "));
     }
 
     /** The extension that a type is from, as its {@link #comment} says; null where there is none. */

@@ -69,7 +69,7 @@ final class SampleKeys {
     static final Key<String> START = Key.optional(
             "start",
             Kind.text("a file, such as runs/mine/model.npz", ".*\\S.*"),
-            "initial model, from an earlier run on data with the same columns");
+            "initial model, from an earlier run; the run directory around it says its columns, which are matched by name");
     static final Key<String> START_DIGEST = Key.optional(
             "start-digest",
             Kind.text("16 hexadecimal digits", "[0-9a-f]{16}"),

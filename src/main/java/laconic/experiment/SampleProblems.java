@@ -43,6 +43,7 @@ import laconic.objective.Accuracy;
 import laconic.objective.ClassAccuracy;
 import laconic.objective.DenseRows;
 import laconic.objective.GeneratedProblems;
+import laconic.objective.Layer;
 import laconic.objective.LinearAccuracy;
 import laconic.objective.LinearModel;
 import laconic.objective.Loss;
@@ -117,21 +118,50 @@ final class SampleProblems {
             Problems.Given given) {
         Settings settings = dealt.settings;
         double[] start = usual;
-        if (settings.get(START) != null) {
-            Path file = DataSource.file(settings.get(START)).in(given.directory(), settings.get(START_DIGEST) != null);
-            start = refusing(
-                    settings, START, () -> StartFile.read(file, locals.get(0).layers()));
-            settings = digested(START_DIGEST, Vectors.digest(start), "weights", settings)
-                    .with(START, absolute(file), null);
-        }
         List<String> names = new ArrayList<>(sources.names);
         if (!names.isEmpty() && settings.has(BIAS) && settings.get(BIAS)) {
             names.add(BIAS.name());
         }
-        Problem problem = Problem.of(name, locals, start).ofData(sources.classes, names, sources.cautions());
+        List<String> cautions = sources.cautions();
+        if (settings.get(START) != null) {
+            Path file = DataSource.file(settings.get(START)).in(given.directory(), settings.get(START_DIGEST) != null);
+            StartModel data = new StartModel(names, sources.classes, Boolean.TRUE.equals(settings.get(STANDARDISE)));
+            String digest = settings.get(START_DIGEST);
+            start = refusing(settings, START, () -> start(file, locals.get(0).layers(), data, digest, cautions));
+            settings = digested(START_DIGEST, Vectors.digest(start), "weights", settings)
+                    .with(START, absolute(file), null);
+        }
+        Problem problem = Problem.of(name, locals, start).ofData(sources.classes, names, cautions);
         problem = accuracy == null ? problem : problem.withAccuracy(accuracy);
         int[] rows = Arrays.stream(dealt.rows).mapToInt(own -> own.length).toArray();
         return new Problems.Made(weighed(settings, problem, rows), settings, null, dealt.rows);
+    }
+
+    /**
+     * The model of a file, with its inputs in the order of the data.
+     *
+     * @param digest of the start with which this run has begun; null for a new run
+     */
+    private static double[] start(
+            Path file, List<Layer> layers, StartModel data, String digest, List<String> cautions) {
+        if (digest != null) {
+            double[] stored = StartFile.read(file, layers);
+            if (HexFormat.of().toHexDigits(Vectors.digest(stored)).equals(digest)) {
+                return stored;
+            }
+        }
+        StartModel model = StartModel.beside(file);
+        if (model == null ? !data.features().isEmpty() : model.isUnmatched(data)) {
+            cautions.add("The inputs of problem.start are taken in the order of the columns: "
+                    + (model == null
+                            ? "it has no run directory around it that names them."
+                            : "only one of the two tables has a header."));
+        }
+        if (model == null) {
+            return StartFile.read(file, layers);
+        }
+        model.check(data);
+        return model.reordered(StartFile.read(file, layers), layers.get(0), data);
     }
 
     /**
@@ -310,7 +340,9 @@ final class SampleProblems {
                     : source.reading().withLabel(s.get(DataSource.LABEL));
             SampleFile data = refusing(s, DATA, () -> SampleFile.of(file, reading));
             String leftOut = data.understood().get(SampleFile.LEFT_OUT);
-            String where = (leftOut == null ? "" : "without " + leftOut + "; ")
+            String title = data.understood().get(SampleFile.TITLE);
+            String where = (title == null ? "" : "the title " + title + "; ")
+                    + (leftOut == null ? "" : "without " + leftOut + "; ")
                     + (data.labels().isEmpty() ? LABELS : LABELS + " in " + data.labels());
             Sources all = of(
                     data.samples(),

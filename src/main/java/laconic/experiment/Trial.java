@@ -219,6 +219,11 @@ public final class Trial implements Processes {
         return Extensions.all().code(experiment.method().entry());
     }
 
+    /** The same for all classes of all extensions that the experiment uses. */
+    public String extensionCode() {
+        return Extensions.all().codeOfAll(experiment.text());
+    }
+
     /** For each node the numbers of its training samples, in its order; read only. Null if this process has no data. */
     public int[][] rows() {
         return rows;

@@ -254,20 +254,14 @@ public final class Hub {
             inquire(rounds, stamped(rounds, counts, out), there, out);
             return false;
         }
-        if (rounds % schedule.evaluateEvery() == 0 && evaluated != rounds) {
+        if (due && evaluated != rounds) {
             evaluate(rounds, counts, out);
             if (finished) {
                 return false;
             }
             met = met(rounds, gap, counts, out);
         }
-        if (met == null) {
-            return true;
-        }
-        if (evaluated != rounds) {
-            evaluate(rounds, counts, out);
-        }
-        return !finished && finish(Report.Outcome.STOPPED, met, out);
+        return met == null || !finished && finish(Report.Outcome.STOPPED, met, out);
     }
 
     /** Whether a message is for {@link #hears}. */

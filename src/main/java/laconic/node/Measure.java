@@ -1,11 +1,51 @@
 package laconic.node;
 
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
 /**
  * A column that evaluations bring, and which of its values are good.
  *
  * @param highest whether higher ones are better
  */
 public record Measure(String column, boolean highest) {
+
+    /** What {@link #parse} takes, for messages. */
+    public static final String ALLOWED =
+            "a column of evaluations, such as accuracy, test_loss or perplexity; others with highest or lowest before them, as in highest f1";
+
+    private static final Pattern SAID = Pattern.compile("(?:(highest|lowest) +)?(\\S+)");
+
+    /** What evaluations bring besides the problem's own columns. */
+    private static final Set<Column> MEASURED =
+            Set.of(Column.LOSS, Column.GAP, Column.GRAD_NORM_SQ, Column.ACCURACY, Column.CONSENSUS_DISTANCE);
+
+    /** Null if the text names no column, or does not say which values are better. */
+    public static Measure parse(String text) {
+        Matcher said = SAID.matcher(text.strip());
+        if (!said.matches()) {
+            return null;
+        }
+        String column = said.group(2);
+        boolean named = Column.of(column) == null ? Column.isFree(column) : MEASURED.contains(Column.of(column));
+        Boolean highest = said.group(1) == null
+                ? highestIsBest(column)
+                : Boolean.valueOf(said.group(1).equals("highest"));
+        return named && highest != null ? new Measure(column, highest) : null;
+    }
+
+    /** Null where the name does not say it. */
+    private static Boolean highestIsBest(String column) {
+        boolean lowest = column.matches(".*(loss|perplexity)") || Column.of(column) != null;
+        return column.endsWith("accuracy") ? Boolean.TRUE : lowest ? Boolean.FALSE : null;
+    }
+
+    /** As {@link #parse} takes it. */
+    public String text() {
+        return (Boolean.valueOf(highest).equals(highestIsBest(column)) ? "" : highest ? "highest " : "lowest ")
+                + column;
+    }
 
     public double of(Row row) {
         return row.get(column);

@@ -38,11 +38,11 @@ public record Stop(
 
     /** The criterion that is met, in words; null where none is. Ask with the gap NaN where it was not evaluated. */
     String met(long round, double gap, long up, long down, long gossip, long nanos) {
-        if (round >= rounds) {
-            return "rounds";
-        }
         if (gap <= this.gap) {
             return "gap";
+        }
+        if (round >= rounds) {
+            return "rounds";
         }
         if (up >= upBits) {
             return "up-bits";

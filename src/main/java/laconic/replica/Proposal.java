@@ -27,6 +27,13 @@ public final class Proposal extends WritingReplica {
         return payload;
     }
 
+    /** The step of a round is over. If it has written nothing, that is its increment. */
+    public void endStep(long round) {
+        if (pending == null) {
+            append(round, Payload.nothing(stream().width(), draw(round)));
+        }
+    }
+
     /** The increment that waits for its acknowledgement; null where there is none. */
     public Increment pending() {
         return pending;

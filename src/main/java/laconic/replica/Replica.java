@@ -121,7 +121,9 @@ public class Replica implements Reader {
 
     /** Decodes an increment, and checks that its bytes fit the stream. */
     public final Payload decode(Increment increment) throws DecodeException {
-        return Payload.decode(increment.bytes(), stream.width(), draw(increment.round()));
+        return increment.bits() == 0 && stream.way() == Stream.Way.UP
+                ? Payload.nothing(stream.width(), draw(increment.round()))
+                : Payload.decode(increment.bytes(), stream.width(), draw(increment.round()));
     }
 
     /** The random choices of a round's increment. */
@@ -138,7 +140,9 @@ public class Replica implements Reader {
             if (keepsBefore) {
                 keep(touched);
             }
-            move(payload, touched);
+            if (payload.bits() > 0) { // Else nothing was sent, which is not the same as a state of zeros.
+                move(payload, touched);
+            }
             version++;
         }
         newest = payload;

@@ -3,7 +3,7 @@ package laconic.replica;
 import laconic.compress.Payload;
 import laconic.math.Formula;
 
-/** The end of a stream that makes increments. */
+/** The end of a stream that makes increments. A worker may write none in a step: that costs no payload bits, and leaves the state as it is. */
 public interface Writer {
 
     /** The shared state, shape (d); not to be written to. */

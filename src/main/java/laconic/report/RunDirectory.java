@@ -18,6 +18,11 @@ public final class RunDirectory {
 
     private RunDirectory() {}
 
+    /** Whether a run has begun there, and is under way or was killed. */
+    public static boolean isUnfinished(Path directory) {
+        return Files.exists(directory.resolve("experiment.conf")) && !Files.exists(directory.resolve("summary.json"));
+    }
+
     /** Of the run's training loops; without lines for any other run. */
     public static LoopProgress progress(Path directory) throws IOException {
         Path file = directory.resolve(PROGRESS);

@@ -1,13 +1,17 @@
 package laconic.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The words of {@code advise}; its numbers are {@link laconic.app.advise.ForecastTest}'s. */
 class AdviseTest {
@@ -92,5 +96,27 @@ class AdviseTest {
 
         assertThat(ran.code()).isEqualTo(1);
         assertThat(ran.out()).contains("nothing comes to the target");
+    }
+
+    @Test
+    void lostPacketsCostWhatTheSimulatorSays(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("lossy.conf"), """
+                workers = 8, problem { type = quadratic, dimension = 5, strong-convexity = 0.1 }, method.type = gd
+                network { latency = 100ms, loss = 0.05 }, stop.rounds = 4000, evaluate.every = 1000
+                """);
+
+        JsonNode simulated = new ObjectMapper()
+                .readTree(Cli.run("simulate", file, "--json", "--out", directory.resolve("run"))
+                        .out());
+        JsonNode advised = new ObjectMapper()
+                .readTree(Cli.run("advise", file, "--json", "--set", "evaluate.every=1", "--target", "1e-3")
+                        .out()
+                        .lines()
+                        .findFirst()
+                        .orElseThrow());
+
+        double round = simulated.get("time_s").asDouble() / 4000;
+        assertThat(round).as("without loss 0.2 s").isGreaterThan(0.3);
+        assertThat(advised.get("round_s").asDouble()).isCloseTo(round, withinPercentage(5));
     }
 }

@@ -9,7 +9,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Random;
 import laconic.Laconic;
 import laconic.experiment.Experiment;
 import laconic.experiment.Trial;
@@ -116,5 +119,55 @@ class StartAndWeightsTest {
                         .err())
                 .contains("start-digest = 0123456789abcdef, but the weights have ")
                 .contains("these are other weights");
+    }
+
+    /** Heat less rain says the label. */
+    private String table(String name, String columns, String... labels) throws IOException {
+        Random random = new Random(1);
+        StringBuilder text = new StringBuilder(columns + ",label\n");
+        for (int row = 0; row < 100; row++) {
+            Map<String, Double> cells =
+                    Map.of("heat", random.nextGaussian(), "wind", random.nextGaussian(), "rain", random.nextGaussian());
+            Arrays.stream(columns.split(","))
+                    .forEach(column -> text.append(cells.getOrDefault(column, cells.get("wind")))
+                            .append(','));
+            text.append(labels[cells.get("heat") > cells.get("rain") ? 0 : 1]).append('\n');
+        }
+        return "problem.data="
+                + Files.writeString(directory.resolve(name), text).getFileName();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"type = logistic, bias = true", "type = softmax", "type = mlp, hidden = [4]"})
+    void aStartIsMatchedByTheNamesOfItsColumns(String keys) throws IOException {
+        String problem = "problem={ l2 = 0.01, " + keys + " }";
+        run("first", problem, table("first.csv", "heat,wind,rain", "dry", "wet"));
+
+        Laconic.Result later = trained(
+                problem,
+                table("later.csv", "wind,rain,heat", "dry", "wet"),
+                "problem.start=first/model.npz",
+                "stop.rounds=1");
+
+        assertThat(later.rows().get(0).loss())
+                .isCloseTo(summary("first").get("loss").asDouble(), within(1e-12));
+    }
+
+    @Test
+    void aStartForOtherDataIsRefusedWithTheDifference() throws IOException {
+        String start = "problem.start=first/model.npz";
+        String first = table("first.csv", "heat,wind,rain", "dry", "wet");
+        run("first", first);
+
+        assertThat(run("a", start, table("a.csv", "heat,snow,rain", "dry", "wet"))
+                        .err())
+                .contains("only the model has wind, and only these data have snow");
+        assertThat(run("b", start, table("b.csv", "heat,wind,rain", "hot", "wet"))
+                        .err())
+                .contains("it has the classes dry, wet, and these data have the classes hot, wet");
+        assertThat(run("c", start, first, "problem.standardise=true").err())
+                .contains("it was trained on raw features: give problem.standardise = false");
+        Files.copy(directory.resolve("first/model.npz"), directory.resolve("alone.npz"));
+        assertThat(run("d", "problem.start=alone.npz", first).err()).contains("are taken in the order of the columns");
     }
 }

@@ -10,10 +10,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import laconic.Child;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code laconic sweep}, from the words on the command line to its directory. */
 class SweepTest {
@@ -194,6 +198,89 @@ class SweepTest {
                 + "\nmethod { type = 2direction, smoothness = 3, step = 0.1 }");
         assertThat(Cli.run("run", directory.resolve("s.conf")).err())
                 .contains("method.step is 1/smoothness, which is given, too; give one of them");
+    }
+
+    /** Of 30 rows with 25 features only the first says anything, so a model with little l2 learns the noise. */
+    private void ridge(String more) throws IOException {
+        Random random = new Random(1);
+        StringBuilder rows = new StringBuilder();
+        for (int row = 0; row < 230; row++) {
+            double[] x = random.doubles(25, -2, 2).toArray();
+            Arrays.stream(x).forEach(cell -> rows.append(cell).append(','));
+            rows.append(x[0] + random.nextGaussian()).append('\n');
+        }
+        Files.writeString(directory.resolve("few.csv"), rows);
+        conf("workers = 2, method.type = gd, stop.rounds = 200, problem { type = least-squares, data = few.csv }\n"
+                + more);
+    }
+
+    private static JsonNode best(List<JsonNode> lines) {
+        return lines.stream()
+                .filter(line -> line.get("best").asBoolean())
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @Test
+    void differentFunctionsAreComparedOnTheTestSet() throws IOException {
+        ridge("problem.test = 200");
+
+        List<JsonNode> lines = lines(sweep("s", "--json", "--tune", "problem.l2=0.001,0.1,1,10"));
+
+        assertThat(best(lines).get("problem.l2").asText()).isEqualTo("1");
+        assertThat(lines)
+                .allMatch(line -> line.get("test_loss").asDouble()
+                        >= best(lines).get("test_loss").asDouble());
+        assertThat(sweep("t", "--tune", "problem.l2=0.1,1", "--by", "gap").err())
+                .contains("makes different functions");
+        ridge("");
+        assertThat(sweep("u", "--tune", "problem.l2=0.1,1").code()).isEqualTo(2);
+        assertThat(sweep("v", "--over", "problem.l2=0.1,1").out())
+                .contains("none is best: problem.l2 makes different functions");
+    }
+
+    @Test
+    void theExperimentsOwnMetricChoosesWithTheModelThatIsKept() throws IOException {
+        ridge("problem.test = 200, keep.best = test_loss");
+
+        JsonNode best = best(lines(sweep("s", "--json", "--over", "method.step=0.01,0.1")));
+
+        JsonNode summary = new ObjectMapper()
+                .readTree(Path.of(best.at("/run_directories/0").asText(), "summary.json")
+                        .toFile());
+        assertThat(best.get("test_loss").asDouble())
+                .isEqualTo(summary.at("/best_model/value").asDouble())
+                .isLessThan(summary.get("test_loss").asDouble());
+        assertThat(Cli.run("sweep", "--resume", directory.resolve("s")).out()).contains("best by test_loss");
+    }
+
+    /** With a step of 1/4 on (x − 1)² the gap is 4^-t: below 1e-6 from round 10 on. */
+    @ParameterizedTest
+    @ValueSource(ints = {5, 7})
+    void aGapThatIsMetInTheLastRoundIsMet(int every) throws IOException {
+        Files.writeString(directory.resolve("one.csv"), "x,y\n1,1.0\n-1,-1.0\n1,1.0\n");
+        conf(
+                "workers = 1, problem { type = least-squares, data = one.csv, l2 = 0 }, method.type = gd, stop { gap = 1e-6, rounds = 10 }, evaluate.every = "
+                        + every);
+
+        List<JsonNode> lines = lines(sweep("s", "--json", "--over", "method.step=0.125,0.25", "--by", "up_bits"));
+
+        assertThat(lines).extracting(line -> line.get("met").asBoolean()).containsExactly(false, true);
+        assertThat(best(lines).get("rounds").asInt()).isEqualTo(10);
+    }
+
+    @Test
+    void compareLeavesOutRunsThatHaveNotEnded() throws IOException {
+        Path file = conf(COUNTEREXAMPLE.replace("3000", "3"));
+        Path[] runs = {directory.resolve("a"), directory.resolve("b")};
+        Arrays.stream(runs).forEach(run -> Cli.run("simulate", file, "--out", run));
+        Files.delete(runs[1].resolve("summary.json"));
+
+        Cli ran = Cli.run("compare", "--json", "--out", directory.resolve("c.html"), runs[0], runs[1]);
+
+        assertThat(ran.code()).isZero();
+        assertThat(lines(ran)).hasSize(1);
+        assertThat(ran.err()).contains("not ended, and left out: " + runs[1]);
     }
 
     private static List<JsonNode> lines(Cli ran) throws IOException {

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tables as spreadsheets, R, pandas and people write them. */
 class TableTest {
@@ -241,15 +242,29 @@ class TableTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '!', quoteCharacter = '`', textBlock = """
-            Houses\\nrooms,area,price\\n3,54,181.5      ! `, line 1: 1 cell, 'Houses'; the lines below have 3`
-            Houses,,\\nrooms,area,price\\n3,54,181.5    ! `, line 2, column Houses: 'rooms' is no number`
             rooms,area,price\\n,m2,EUR\\n3,54,181.5     ! `, line 2, column area: 'm2' is no number`
             """)
     void linesAboveTheHeader(String text, String message) throws IOException {
         Path file = file(text);
         assertThatThrownBy(() -> SampleFile.read(file, null))
                 .hasMessageStartingWith(file + message)
-                .hasMessageContaining("; the header must be the first line, right above the samples");
+                .hasMessageContaining("; the header must be right above the samples");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "Houses\nrooms,area,price\n",
+                "Houses,,\n,,\nrooms,area,price\n",
+                "Houses, 2024\nSource: ours,,\n\nrooms,area,price\n",
+                ",Houses,\r\nrooms,area,price\r\n",
+                "Houses,,\n"
+            })
+    void aTitleIsSkippedAndMentioned(String top) throws IOException {
+        SampleFile data = SampleFile.read(file(top + "3,54,181.5\n2,41,99.5\n4,80,250.25\n"), null);
+
+        assertThat(rows(data)).isDeepEqualTo(new double[][] {{3, 54}, {2, 41}, {4, 80}});
+        assertThat(data.understood().get("title")).startsWith("'Houses").endsWith(" is skipped");
     }
 
     /** A word that is written in two ways, and a number that is not written as one. */

@@ -3,6 +3,7 @@ package laconic.experiment;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.typesafe.config.Config;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,6 +54,39 @@ class HoconTest {
         thread.start();
         thread.join();
         assertThat(result.get()).hasToString("[a, b]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "aNEXT = ${aTHIS}${aTHIS}",
+                "aNEXT = [${aTHIS}, ${?aTHIS}]",
+                "aNEXT { x = ${aTHIS}, y = ${aTHIS} }",
+                "a0 = ${a0}${a0}",
+                "b = ${c}, b { xNEXT = ${b.xTHIS}${b.xTHIS} }",
+                "\"}NEXT\" = \"${\" ${\"}THIS\"}${\"}THIS\"}"
+            })
+    void substitutionsThatDoubleAreRefused(String line) {
+        StringBuilder text = new StringBuilder("a0 = x, c { x0 = x }, \"}0\" = x\n");
+        for (int i = 0; i < 30; i++) {
+            text.append(line.replace("THIS", "" + i).replace("NEXT", "" + (i + 1)))
+                    .append('\n');
+        }
+        assertThatThrownBy(() -> Hocon.parse(text.toString(), "request", List.of()))
+                .isInstanceOf(BadInputException.class)
+                .hasMessageEndingWith(
+                        ": the substitutions may add more than 1000000 characters, which is the most allowed");
+    }
+
+    @Test
+    void usualSubstitutionsWork() {
+        String text =
+                "m { up { k = ${k} }, down = ${m.up} }, k = 3, list = [1], list += 2, list += ${k}, n = ${m} { up.k = 4 }";
+
+        Config read = Hocon.parse(text, "request", List.of()).toConfig();
+
+        assertThat(List.of(read.getInt("n.down.k"), read.getInt("n.up.k"), read.getIntList("list")))
+                .isEqualTo(List.of(3, 4, List.of(1, 2, 3)));
     }
 
     @Test

@@ -3,7 +3,6 @@ package laconic.metrics;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.kubernetes.client.openapi.JSON;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

@@ -150,6 +150,7 @@ class TimeMeterTest {
     void metersShowTheNewestRoundsAndColumnsAll() {
         meter.onTimer(0, out);
         answer(spent(1, 1, 3, 3), spent(1, 1, 3, 3));
+        reported();
         answer(spent(1, 3, 1, 1), spent(1, 3, 1, 1));
         answer(TimeSpent.NONE, null);
 

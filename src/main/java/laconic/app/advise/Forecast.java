@@ -7,7 +7,7 @@ import laconic.node.Row;
 
 /**
  * What a configuration will take to its target on a link. A round is two latencies, its work, one downlink and one uplink; a
- * tick of peers one latency, its work, and a message to each peer that the busiest one meets. Bits beyond the probe grow
+ * tick of peers one latency, its work, and a message to each peer that the busiest one meets. Lost packets add their mean wait. Bits beyond the probe grow
  * as they did within it.
  */
 public final class Forecast {
@@ -54,13 +54,17 @@ public final class Forecast {
             double bits = probe.last().gossipBits() / senders + Probe.degree(probe.trial()) * HEADER_BITS;
             double looks =
                     link.latencySeconds() * 2 / probe.trial().experiment().evaluateEvery();
-            fixedSeconds = r * (link.latencySeconds() + work + looks);
+            fixedSeconds =
+                    r * (link.latencySeconds() + link.lostSeconds(Probe.degree(probe.trial()), 1) + work + looks);
             linkBits = r * bits;
         } else {
             double up = probe.last().upBits() / (double) Math.max(1, probe.answered()) + HEADER_BITS;
             double down = probe.last().downBits() / (double) Math.max(1, probe.asked()) + HEADER_BITS;
             double exchanges = r + probe.openings();
-            fixedSeconds = exchanges * (2 * link.latencySeconds() + work);
+            fixedSeconds = exchanges
+                    * (2 * link.latencySeconds()
+                            + link.lostSeconds(Math.max(1, probe.asked() / (last + probe.openings())), 2)
+                            + work);
             linkBits = exchanges * (up + link.downInUp() * down);
         }
     }
@@ -86,7 +90,7 @@ public final class Forecast {
         return new Forecast(
                 this,
                 own,
-                r * (gradientSeconds + 2 * (n - 1) * own.latencySeconds()),
+                r * (gradientSeconds + 2 * (n - 1) * (own.latencySeconds() + own.lostSeconds(1, 1))),
                 r * bits * Math.max(1, own.downInUp()));
     }
 

@@ -1,5 +1,7 @@
 package laconic.app.advise;
 
+import java.util.Map;
+import java.util.TreeMap;
 import laconic.experiment.Experiment;
 import laconic.experiment.NetworkConfig;
 
@@ -9,18 +11,53 @@ import laconic.experiment.NetworkConfig;
  * @param up bits per second towards others, &gt; 0; infinite for no limit, as in {@code down}
  * @param down bits per second towards it
  * @param latencySeconds one way, &ge; 0
+ * @param loss the probability that a message loses a packet
  */
-public record Link(double up, double down, double latencySeconds) {
+public record Link(double up, double down, double latencySeconds, double loss) {
+
+    /** A message that is lost more often than this does not count. */
+    private static final int LOSSES_MAX = 30;
+
+    /** TCP's longest wait before it sends a packet again. */
+    private static final double WAIT_MAX_SECONDS = 60;
 
     /** The link that an experiment's network block describes. */
     public static Link of(NetworkConfig network) {
-        return new Link(network.up(), network.down(), network.latencyNanos() / 1e9);
+        return new Link(network.up(), network.down(), network.latencyNanos() / 1e9, network.loss());
     }
 
     /** What each worker, or peer, has of the links of a file where all that take part in a round use the server's at once. */
     public static Link of(Experiment file) {
         double asked = Math.max(1, file.workers() * file.participation().fraction());
         return of(file.gossips() ? file.network() : file.network().shared(asked));
+    }
+
+    /**
+     * The mean time that lost packets add to the slowest of several paths. A packet is sent again after a round trip, and after twice as long
+     * each further time.
+     *
+     * @param messages of each path, one after the other
+     */
+    double lostSeconds(double paths, int messages) {
+        Map<Double, Double> delays = Map.of(0.0, 1.0);
+        for (int message = 0; message < messages; message++) {
+            Map<Double, Double> longer = new TreeMap<>();
+            delays.forEach((before, probability) -> {
+                double delay = before;
+                for (int losses = 0; losses <= LOSSES_MAX; losses++) {
+                    longer.merge(delay, probability * Math.pow(loss, losses) * (1 - loss), Double::sum);
+                    delay += Math.min(WAIT_MAX_SECONDS, Math.scalb(2 * latencySeconds, losses));
+                }
+            });
+            delays = longer;
+        }
+        double mean = 0;
+        double below = 0;
+        for (Map.Entry<Double, Double> each : delays.entrySet()) {
+            mean += each.getKey() * (Math.pow(below + each.getValue(), paths) - Math.pow(below, paths));
+            below += each.getValue();
+        }
+        return mean;
     }
 
     /** How many bits of an uplink take as long as one of a downlink. */

@@ -26,7 +26,9 @@ public record LoopAdvice(Choice choice, double step, double exchange) {
     public static LoopAdvice of(Probe probe, Link link) {
         Trial trial = probe.trial();
         double step = probe.gradientSeconds() / trial.localSteps();
-        double fixed = Math.max(0, probe.pathSeconds() - probe.gradientSeconds()) + 2 * link.latencySeconds();
+        double fixed = Math.max(0, probe.pathSeconds() - probe.gradientSeconds())
+                + 2 * link.latencySeconds()
+                + link.lostSeconds(trial.n() * (trial.n() - 1.0), 2);
         double perBit = 2.0 * (trial.n() - 1) / trial.n() * trial.dimension() / Math.min(link.up(), link.down());
         Choice choice = Choice.of(step, fixed, perBit, fixed + perBit * Float.SIZE);
         return new LoopAdvice(choice, step, fixed + perBit * Choice.bits(choice.ratio()));

@@ -105,12 +105,7 @@ public final class ClusterSubmission implements AutoCloseable {
             String first,
             Consumer<String> notices)
             throws ClusterException, InterruptedException {
-        if (experiment.length() > Control.EXPERIMENT_MAX) {
-            throw new ClusterException(
-                    ClusterException.BAD_INPUT,
-                    "the experiment has " + experiment.length() + " characters; a cluster takes "
-                            + Control.EXPERIMENT_MAX);
-        }
+        ClusterException.checkLength(experiment);
         return begin(
                 hostPort,
                 client,

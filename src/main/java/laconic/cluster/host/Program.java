@@ -75,10 +75,13 @@ public record Program(
         }
     }
 
+    /** A name in the contract. Releases up to 467f363 lack it, and so do their stored runs. */
+    public static final String EXTENSIONS = "the extensions' code";
+
     /** The first thing in which this contract differs from the server's, in words; null where they agree. */
     public String difference(Map<String, String> servers) {
         TreeSet<String> names = new TreeSet<>(servers.keySet());
-        names.addAll(contract.keySet());
+        contract.keySet().stream().filter(name -> !name.equals(EXTENSIONS)).forEach(names::add);
         for (String name : names) {
             String there = servers.getOrDefault(name, "missing");
             String here = contract.getOrDefault(name, "missing");

@@ -73,6 +73,7 @@ record OwnRuns(
     @Override
     public long submit(String experiment, int members) throws Exception {
         String resolved = assembler.resolve(experiment);
+        ClusterException.checkLength(resolved);
         Commands.Submit answer =
                 ask(client -> new Control.Submit(resolved, members, false, FrameVersions.OURS, client));
         if (answer instanceof Control.Rejected rejected) {

@@ -46,6 +46,12 @@ record RunsPages(String name, Runs runs) implements WebServer.Pages {
     /** Every JSON text is an experiment file's syntax, too. */
     private static final List<String> CONTENTS = List.of("application/hocon", "application/json");
 
+    /** A character has four bytes at most. */
+    private static final int BODY_MAX = 4 * Control.EXPERIMENT_MAX;
+
+    private static final Answer TOO_LONG =
+            Answer.sentence(413, "an experiment file has at most " + Control.EXPERIMENT_MAX + " characters");
+
     private static final Pattern CHARSET = Pattern.compile("(?i);\\s*charset\\s*=\\s*\"?([^\\s\";]+)");
     private static final Pattern PATH = Pattern.compile("/runs(?:/([0-9a-fA-F]{16})(/directory)?)?/?");
     private static final Pattern MEMBERS = Pattern.compile("members=([0-9]{1,6})");
@@ -115,9 +121,9 @@ record RunsPages(String name, Runs runs) implements WebServer.Pages {
         if (!CONTENTS.contains(type.replaceFirst(";.*", "").strip().toLowerCase(Locale.ROOT))) {
             return Answer.sentence(415, "an experiment file is needed, with Content-Type: " + CONTENTS.get(0));
         }
-        byte[] body = exchange.getRequestBody().readNBytes(Control.EXPERIMENT_MAX + 1);
-        if (body.length > Control.EXPERIMENT_MAX) {
-            return Answer.sentence(413, "an experiment file has at most " + Control.EXPERIMENT_MAX + " bytes");
+        byte[] body = exchange.getRequestBody().readNBytes(BODY_MAX + 1);
+        if (body.length > BODY_MAX) {
+            return TOO_LONG;
         }
         String query = String.valueOf(exchange.getRequestURI().getQuery());
         Matcher members = MEMBERS.matcher(query);
@@ -135,6 +141,9 @@ record RunsPages(String name, Runs runs) implements WebServer.Pages {
             return Answer.sentence(
                     415,
                     "the experiment file is no text in the charset that Content-Type says, or in utf-8 where it says none");
+        }
+        if (text.length() > Control.EXPERIMENT_MAX) {
+            return TOO_LONG;
         }
         long session = runs.submit(text, members.matches() ? Integer.parseInt(members.group(1)) : 0);
         return json(201, Map.of("run", HexFormat.of().toHexDigits(session)));

@@ -39,4 +39,14 @@ public final class ClusterException extends Exception {
     public int exitCode() {
         return exitCode;
     }
+
+    /** Refuses an experiment that, with all its defaults, is longer than a cluster takes. */
+    public static void checkLength(String experiment) throws ClusterException {
+        if (experiment.length() > Control.EXPERIMENT_MAX) {
+            throw new ClusterException(
+                    BAD_INPUT,
+                    "the experiment has " + experiment.length() + " characters; a cluster takes "
+                            + Control.EXPERIMENT_MAX);
+        }
+    }
 }

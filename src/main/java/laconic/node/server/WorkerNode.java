@@ -399,6 +399,7 @@ public final class WorkerNode implements Node {
                 settle(false);
                 return;
             }
+            streams.endStep(round);
             increments = pending();
         } catch (NonFiniteException | DeclinedException e) {
             settle(false);

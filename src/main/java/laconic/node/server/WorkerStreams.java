@@ -70,6 +70,15 @@ public final class WorkerStreams implements ServerMethod.WorkerEnds {
         }
     }
 
+    /** As {@link Proposal#endStep}, for all uplinks. */
+    public void endStep(long round) {
+        for (Replica end : ends) {
+            if (end instanceof Proposal uplink) {
+                uplink.endStep(round);
+            }
+        }
+    }
+
     /** Tells the gradients what the open uplink has carried of each range of the model. */
     void tellSent(List<Stream> model, boolean counted, StepGradients gradients) {
         int from = 0;

@@ -105,7 +105,7 @@ class ForecastTest {
     /** Five workers pass a fifth of 2000 numbers on, eight times. */
     @Test
     void addsGradientsUpInARing() {
-        Link link = new Link(1e6, 1e6, 5e-3);
+        Link link = new Link(1e6, 1e6, 5e-3, 0);
         Forecast dense = new Forecast(Probe.of(Trial.of(experiment())), DENSE, link, LOSS);
 
         Forecast ring = dense.inRing(5, 2000, 3e-3, link);

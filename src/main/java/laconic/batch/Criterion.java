@@ -1,0 +1,78 @@
+package laconic.batch;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import laconic.experiment.BadInputException;
+import laconic.experiment.Experiment;
+import laconic.node.Measure;
+
+/** Chooses what a sweep compares its runs by. */
+public final class Criterion {
+
+    /** Keys that change the function which is minimised. Its gaps and losses then mean something else. */
+    private static final Pattern OF_FUNCTION =
+            Pattern.compile("problem(\\.(?!(batch|split|split-file|dirichlet-alpha|start)$).*)?");
+
+    private static final By TEST_LOSS = By.of(new Measure("test_loss", false));
+
+    private final By asked;
+    private final Experiment experiment;
+    private final String changing;
+
+    /**
+     * @param asked null where the command does not say it
+     * @param experiment any of the sweep
+     * @param compared the keys among whose values the best is chosen
+     * @param tunes whether these are tuned, so that the sweep needs a best
+     * @throws BadInputException if it would tune by the gaps of different functions
+     */
+    public Criterion(By asked, Experiment experiment, Collection<String> compared, boolean tunes) {
+        this.asked = asked;
+        this.experiment = experiment;
+        changing = experiment.hasScript()
+                ? null
+                : compared.stream()
+                        .filter(OF_FUNCTION.asMatchPredicate())
+                        .findFirst()
+                        .orElse(null);
+        if (tunes
+                && changing != null
+                && (asked != null ? asked.needsOneFunction() : measure() == null && !experiment.hasTestSet())) {
+            throw new BadInputException(
+                    "--tune " + changing
+                            + " makes different functions, whose gaps cannot be compared: give problem.test, and --by test_loss or --by accuracy");
+        }
+    }
+
+    private Measure measure() {
+        return experiment.keep().best() != null
+                ? experiment.keep().best()
+                : experiment.stop().measure();
+    }
+
+    /** What was asked for; else what the experiment judges its model by, or what these runs differ in. */
+    public By of(List<Outcome> outcomes) {
+        if (asked != null) {
+            return asked;
+        }
+        boolean toGap = experiment.stop().gap() >= 0;
+        if (measure() != null && (!toGap || changing != null)) {
+            return By.parse(measure().text());
+        }
+        Stream<By> tests = changing == null ? Stream.of() : Stream.of(TEST_LOSS, By.ACCURACY);
+        return Stream.concat(tests, Stream.of(toGap ? By.BITS : By.GAP))
+                .filter(by -> by.cost() || outcomes.stream().anyMatch(each -> !Double.isNaN(each.of(by))))
+                .findFirst()
+                .orElse(By.LOSS);
+    }
+
+    /** Why no run can be called best by this; null if one can. */
+    public String obstacle(By by) {
+        return changing != null && by.needsOneFunction()
+                ? "none is best: " + changing
+                        + " makes different functions, whose gaps cannot be compared; with problem.test the test set decides"
+                : null;
+    }
+}

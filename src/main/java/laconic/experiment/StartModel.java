@@ -1,0 +1,116 @@
+package laconic.experiment;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
+import java.math.BigDecimal;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import laconic.data.DataException;
+import laconic.objective.Layer;
+
+/**
+ * What the run directory around a start model says of the data that it was trained on.
+ *
+ * @param features the names of its inputs; empty where the data had none
+ * @param classes empty for a regression
+ */
+record StartModel(List<String> features, List<String> classes, boolean standardised) {
+
+    private static final int SHOWN = 5;
+
+    /** Null for a model that has left its run directory. */
+    static StartModel beside(Path file) {
+        Path summary = file.resolveSibling("summary.json");
+        Path experiment = file.resolveSibling("experiment.conf");
+        if (!Files.exists(summary)
+                || !Files.exists(experiment)
+                || !file.getFileName().toString().matches("model(-\\w+)?\\.npz")) {
+            return null;
+        }
+        try {
+            Config facts = ConfigFactory.parseFile(summary.toFile());
+            Config keys = ConfigFactory.parseFile(experiment.toFile());
+            return new StartModel(
+                    facts.hasPath("features") ? facts.getStringList("features") : List.of(),
+                    facts.hasPath("classes") ? facts.getStringList("classes") : List.of(),
+                    keys.hasPath("problem.standardise") && keys.getBoolean("problem.standardise"));
+        } catch (ConfigException e) {
+            throw new DataException("the files beside it cannot be read: " + e.getMessage(), e);
+        }
+    }
+
+    /** @throws DataException with the difference, if the model does not fit other data */
+    void check(StartModel data) {
+        if (standardised != data.standardised) {
+            throw new DataException("it was trained on " + (standardised ? "standardised" : "raw")
+                    + " features: give problem.standardise = " + standardised);
+        }
+        if (!plain(classes).equals(plain(data.classes))) {
+            throw new DataException("it has " + classesInWords() + ", and these data have " + data.classesInWords());
+        }
+        if (isReordered(data)) {
+            List<String> lacking = features.stream()
+                    .filter(name -> !data.features.contains(name))
+                    .toList();
+            List<String> more = data.features.stream()
+                    .filter(name -> !features.contains(name))
+                    .toList();
+            if (!lacking.isEmpty() || !more.isEmpty()) {
+                throw new DataException("it is for other columns: only the model has " + some(lacking)
+                        + ", and only these data have " + some(more));
+            }
+            if (Stream.of(features, data.features)
+                    .anyMatch(names -> Set.copyOf(names).size() < names.size())) {
+                throw new DataException(
+                        "its columns have another order, and cannot be matched because some have the same name");
+            }
+        }
+    }
+
+    private boolean isReordered(StartModel data) {
+        return !features.isEmpty() && !data.features.isEmpty() && !features.equals(data.features);
+    }
+
+    /** Whether only one of the two has names for its columns. */
+    boolean isUnmatched(StartModel data) {
+        return features.isEmpty() != data.features.isEmpty();
+    }
+
+    /**
+     * The model for data that it has been {@link #check}ed against.
+     *
+     * @param first its first layer, which has a row or a number for each input
+     */
+    double[] reordered(double[] x, Layer first, StartModel data) {
+        double[] matched = x.clone();
+        for (int k = 0; isReordered(data) && k < features.size(); k++) {
+            int width = first.size() / features.size();
+            System.arraycopy(x, features.indexOf(data.features.get(k)) * width, matched, k * width, width);
+        }
+        return matched;
+    }
+
+    /** Numbers without their zeros at the end. */
+    private static List<String> plain(List<String> labels) {
+        return labels.stream()
+                .map(label -> label.matches("-?[0-9]+(\\.[0-9]+)?(E[-+]?[0-9]+)?")
+                        ? new BigDecimal(label).stripTrailingZeros().toString()
+                        : label)
+                .toList();
+    }
+
+    private String classesInWords() {
+        return classes.isEmpty() ? "no classes" : "the classes " + some(classes);
+    }
+
+    private static String some(List<String> names) {
+        return names.isEmpty()
+                ? "none"
+                : String.join(", ", names.subList(0, Math.min(SHOWN, names.size())))
+                        + (names.size() > SHOWN ? ", … " + names.size() + " in all" : "");
+    }
+}
