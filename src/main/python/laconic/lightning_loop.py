@@ -2,7 +2,11 @@
 
 from __future__ import annotations
 
+import fcntl
+import os
+import sys
 from collections.abc import Mapping
+from contextlib import suppress
 from importlib import import_module
 from typing import Any
 
@@ -38,6 +42,7 @@ class LightningLoop(TrainerLoop):
         trainer.callbacks.insert(before_checkpoints, type("Laconic", (self._package.Callback,), hooks)())
         wrap(trainer, "fit", self._fit)
         wrap(trainer, "save_checkpoint", self.with_common_model)
+        wrap(trainer._data_connector, "prepare_data", _one_at_a_time)
         wrap(trainer.strategy, "process_dataloader", self._loader)
         wrap(trainer.fit_loop, "run", self._run)
         wrap(trainer.fit_loop, "on_run_end", self._on_run_end)
@@ -132,7 +137,7 @@ class LightningLoop(TrainerLoop):
         trainer, epoch = self.trainer, self.trainer.current_epoch
         self._next = (epoch + 1, 0) if trainer.is_last_batch else (epoch, index + 1)
         self._first = None if trainer.is_last_batch else self._first
-        self.loop.status.epoch = epoch + (index + 1) / trainer.num_training_batches
+        self.loop.status.epoch = self._next[0] + self._next[1] / trainer.num_training_batches
         loss = outputs.get("loss") if isinstance(outputs, Mapping) else outputs
         logged = {} if loss is None else {"loss": loss * trainer.accumulate_grad_batches}
         self.loop.logged.add({"samples": rows_of(batch), **logged})
@@ -159,6 +164,15 @@ class LightningLoop(TrainerLoop):
     def _on_run_end(self, end: Method) -> None:
         self.leave()
         end()
+
+
+def _one_at_a_time(prepare_data: Method) -> None:
+    """Workers of one machine would download into the same files. They take turns, with a lock on the script."""
+    with open(sys.modules["__main__"].__file__ or os.devnull) as script:
+        if not group.current.process:
+            with suppress(OSError):  # Some network file systems lock no file that is only read.
+                fcntl.flock(script, fcntl.LOCK_EX)
+        prepare_data()
 
 
 def _set(tracker: Any, count: int) -> None:

@@ -73,7 +73,10 @@ def shard_of(loader: Any, sharing: Sharing) -> Shard:
         return Whole(loader, inner, sharing)
     if inner is not None and not isinstance(inner.dataset, IterableDataset):
         sampler = _row_sampler(inner)
-        if isinstance(sampler, DistributedSampler) and sampler.num_replicas not in (1, sharing.processes):
+        if isinstance(sampler, DistributedSampler) and sampler.num_replicas == sharing.processes:
+            if sampler.rank != sharing.process:
+                raise Unfit("the DistributedSampler is not that of the worker's process group: make it without rank=")
+        elif isinstance(sampler, DistributedSampler) and sampler.num_replicas > 1:
             if (sampler.num_replicas, sampler.rank) != (sharing.workers, sharing.worker):
                 raise Unfit(
                     f"the DistributedSampler is that of rank {sampler.rank} of {sampler.num_replicas}, this is worker"

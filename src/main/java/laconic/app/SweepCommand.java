@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import laconic.batch.By;
@@ -237,7 +238,7 @@ final class SweepCommand extends Subcommand {
                             ? "give problem.test"
                             : by.equals(By.CONSENSUS)
                                     ? "it is for methods without a server"
-                                    : "take loss, or another column of rounds.csv"));
+                                    : "take a column of " + outcome.directory().resolve("rounds.csv")));
         }
         progress(line(outcome));
     }
@@ -278,6 +279,7 @@ final class SweepCommand extends Subcommand {
         concluded = true;
         SweepResult result =
                 new SweepResult(study, sweep.outcomes(), criterion(), gap, criterion.obstacle(criterion()));
+        Optional.ofNullable(criterion.caution(criterion())).ifPresent(caution -> say("warning: " + caution));
         PrintWriter out = out();
         Map<String, List<String>> best = new LinkedHashMap<>();
         result.best()

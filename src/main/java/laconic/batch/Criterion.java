@@ -42,7 +42,7 @@ public final class Criterion {
                 && (asked != null ? asked.needsOneFunction() : measure() == null && !experiment.hasTestSet())) {
             throw new BadInputException(
                     "--tune " + changing
-                            + " makes different functions, whose gaps cannot be compared: give problem.test, and --by test_loss or --by accuracy");
+                            + " makes different functions, whose gaps cannot be compared: give problem.test and no --by, and the test set decides");
         }
     }
 
@@ -66,6 +66,14 @@ public final class Criterion {
                 .filter(by -> by.cost() || outcomes.stream().anyMatch(each -> !Double.isNaN(each.of(by))))
                 .findFirst()
                 .orElse(By.LOSS);
+    }
+
+    /** What the reader of the best must know; null for nothing. */
+    public String caution(By by) {
+        return changing != null && by.equals(By.LOSS)
+                ? changing
+                        + " makes different functions, whose training losses say nothing of the better model; with problem.test the test set decides"
+                : null;
     }
 
     /** Why no run can be called best by this; null if one can. */

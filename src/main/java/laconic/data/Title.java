@@ -83,7 +83,7 @@ final class Title extends Cells {
     String text() {
         return count == 0
                 ? ""
-                : "'" + String.join(" ", lines.get(0).filled) + "'"
-                        + (count == 1 ? " in line " : " and all up to line ") + lastLine() + " is skipped";
+                : "'" + String.join(" ", lines.get(0).filled) + "'" + (count == 1 ? " in line " : ", up to line ")
+                        + lastLine() + (count == 1 ? "" : ",") + " is skipped";
     }
 }

@@ -96,7 +96,11 @@ final class ExperimentKeys {
             "wire", Kind.choice(Wire.class), Wire.FLOAT32, "type of values in messages; state is always float64");
     static final Key<Settings> PRECISION = Settings.section("precision", List.of(WIRE), "precision of numbers");
 
-    static final Key<Long> EVERY = Key.of("every", Kind.whole(1, Long.MAX_VALUE), 1L, "rounds between evaluations");
+    static final Key<Long> EVERY = Key.of(
+            "every",
+            Kind.whole(1, Long.MAX_VALUE),
+            1L,
+            "rounds between evaluations; for a script by default 50, and 500 with the automatic settings");
     static final Key<Boolean> SEND_MODEL = Key.optional(
             "send-model",
             Kind.flag(),

@@ -18,15 +18,18 @@ final class LiveLoops {
     /** The step, the seconds and the mean training loss. */
     private final List<double[]> points = new ArrayList<>();
 
-    void accept(Report report) {
+    /** Returns whether the loops have finished a round since the last report. */
+    boolean accept(Report report) {
+        double before = recent.max(Field.TIME_S);
         recent = recent.after(report);
         LoopProgress now = recent.merged();
         if (Double.isFinite(now.mean(Field.TRAIN_LOSS))) {
-            points.add(new double[] {now.mean(Field.STEP), now.max(Field.TIME_S), now.mean(Field.TRAIN_LOSS)});
+            points.add(new double[] {now.min(Field.STEP), now.max(Field.TIME_S), now.mean(Field.TRAIN_LOSS)});
         }
         for (int k = points.size() > POINTS_MAX ? POINTS_MAX / 2 : 0; k > 0; k--) {
             points.remove(2 * k - 1);
         }
+        return recent.max(Field.TIME_S) > before;
     }
 
     /** For a writer of JSON; null for a run without training loops, and before their first report. */

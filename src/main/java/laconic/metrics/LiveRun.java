@@ -144,7 +144,7 @@ public final class LiveRun implements Consumer<Report> {
         } else if (report instanceof Report.Incident incident) {
             incident(incident);
         } else if (LoopProgress.isIn(report)) {
-            loops.accept(report);
+            wanted = loops.accept(report) ? null : wanted; // Slices report few of their rounds.
         } else if (report instanceof Report.Finished finished) {
             active = false;
             end = Report.Finished.isTrainedToEnd(finished.reason())

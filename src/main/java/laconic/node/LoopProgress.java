@@ -4,6 +4,7 @@ import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -33,9 +34,9 @@ public record LoopProgress(List<Line> lines) {
     private static final double SLOW_STEP = 1.5;
 
     /** A link is slow if it is busy so many times as long as the others', and for {@link #BUSY} of the time. */
-    private static final double SLOW_LINK = 2;
+    private static final double SLOW_LINK = 3;
 
-    private static final double BUSY = 0.25;
+    private static final double BUSY = 0.15;
 
     /** Seconds of a worker before it or its link is called slow. The first steps of a process load libraries. */
     private static final double SURE_SECONDS = 20;
@@ -196,12 +197,11 @@ public record LoopProgress(List<Line> lines) {
         return known(field).reduce(Double::sum).orElse(Double.NaN);
     }
 
-    /** Until the last worker is done, at the pace of its lines; NaN if the script does not say its length. */
+    /** Until the worker that is furthest behind is done, at the pace of its lines; NaN if the script does not say its length. */
     public double secondsLeft() {
         return byWorker().values().stream()
-                .mapToDouble(LoopProgress::secondsLeft)
-                .filter(Double::isFinite)
-                .max()
+                .min(Comparator.comparingDouble(own -> own.get(own.size() - 1).get(Field.DONE)))
+                .map(LoopProgress::secondsLeft)
                 .orElse(Double.NaN);
     }
 
