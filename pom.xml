@@ -773,24 +773,13 @@
             </executions>
           </plugin>
           <plugin>
-            <!-- The packages with names that extensions may use. -->
+            <!-- The packages with names that extensions may use, and those that these refer to. -->
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-javadoc-plugin</artifactId>
             <version>3.11.3</version>
             <configuration>
-              <sourceFileIncludes>
-                <include>laconic/*.java</include>
-                <include>laconic/compress/*.java</include>
-                <include>laconic/experiment/*.java</include>
-                <include>laconic/math/*.java</include>
-                <include>laconic/method/*.java</include>
-                <include>laconic/node/*.java</include>
-                <include>laconic/objective/*.java</include>
-                <include>laconic/replica/*.java</include>
-              </sourceFileIncludes>
-              <sourceFileExcludes>
-                <exclude>**/WideKernels.java</exclude>
-              </sourceFileExcludes>
+              <excludePackageNames>laconic.actor:laconic.app:laconic.app.*:laconic.batch:laconic.check:laconic.cluster.*:laconic.frame:laconic.lab.*:laconic.metrics:laconic.report:laconic.sim:laconic.store</excludePackageNames>
+              <additionalOptions>--add-modules jdk.incubator.vector</additionalOptions>
               <doclint>none</doclint>
               <quiet>true</quiet>
               <detectOfflineLinks>false</detectOfflineLinks>

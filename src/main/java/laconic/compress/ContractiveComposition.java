@@ -5,7 +5,7 @@ package laconic.compress;
  * (Beznosikov et al. 2002.12410, section 2.2).
  *
  * <p>With a contractive inner compressor α = α_outer α_inner. With an unbiased one, at the k picked coordinates,
- * α = α_outer (1 - ω) where ω < 1, and none otherwise: {@link #of} scales it by 1/(1 + ω), which gives
+ * α = α_outer (1 - ω) where ω &lt; 1, and none otherwise: {@link #of} scales it by 1/(1 + ω), which gives
  * α = α_outer/(1 + ω); unscaled it is in B1 and B2 with (α_outer, 1 + ω).
  *
  * @param outer a contractive sparsifier

@@ -8,7 +8,7 @@ import laconic.math.Draw;
  * outputs for one vector is that vector (Szlendak, Tyurin, Richtárik 2110.03300, definitions 2 and 3); θ = 0.
  *
  * <p>n ≤ d: the coordinates, padded to D = n ⌈d/n⌉, are permuted, and member i keeps the i-th block of D/n, scaled by n; each
- * has ω = n - 1. n > d: with n = q d + r, coordinate j goes to m_j members (q + 1 of them for j < r, else q) in
+ * has ω = n - 1. n > d: with n = q d + r, coordinate j goes to m_j members (q + 1 of them for j &lt; r, else q) in
  * permuted order, scaled by n/m_j; ω ≤ n/q - 1.
  */
 public record PermK() implements Sparsifier, Compressor.Unbiased {

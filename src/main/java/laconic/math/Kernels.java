@@ -50,7 +50,7 @@ public interface Kernels {
     int collect(double[] x, int offset, int from, int to, long bound, int[] position, long[] magnitude, int found);
 
     /**
-     * {@code level[to + j]} := sign(x) min(⌊|x| factor + u⌋, most) of {@code x[from + j]} and {@code uniform[j]} = 2^53 u for j < n, all
+     * {@code level[to + j]} := sign(x) min(⌊|x| factor + u⌋, most) of {@code x[from + j]} and {@code uniform[j]} = 2^53 u for j &lt; n, all
      * below 2^31; false, and nothing is done, where the caller's own loops are as good.
      */
     boolean even(double[] x, int from, int n, double factor, int most, long[] uniform, int[] level, int to);

@@ -2,7 +2,7 @@ package laconic.math;
 
 /**
  * Kernels that turn entries of a vector into small integers, at random, with the uniforms given: entry {@code x[from + j]}
- * becomes {@code level[to + j]} by {@code uniform[j]}, j < n ≤ {@link #BLOCK}. It holds scratch space and serves one thread at
+ * becomes {@code level[to + j]} by {@code uniform[j]}, j &lt; n ≤ {@link #BLOCK}. It holds scratch space and serves one thread at
  * a time.
  *
  * <p>Uniforms come as {@link Draw#integers} gives them and are used up: their array serves as scratch too. Each kernel is a
