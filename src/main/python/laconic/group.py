@@ -32,6 +32,9 @@ Method = TypeVar("Method", bound=Callable[..., Any])
 NOTICE_SECONDS = 5
 """For the leader to notice a follower's error, and to report it. Then the leader just exits."""
 
+FOLLOWER = "import sys; sys.path[0] = sys.path[1]; from laconic.launch import main; main()"
+"""Until the script begins, its folder is not on the path: a file there may have the name of one of Python's modules."""
+
 SIGNALS = 128
 """A shell adds this to the number of the signal that has killed a process."""
 
@@ -94,7 +97,7 @@ class Leader(Group):
         own, other = Pipe()
         variables = {name: value for name, value in os.environ.items() if name != "LACONIC_SOCKET"}
         variables.update(RANK=str(process), LOCAL_RANK=str(process), LACONIC_LEADER=str(other.fileno()))
-        command = [sys.executable, "-c", "from laconic.launch import main; main()", *sys.argv]
+        command = [sys.executable, "-c", FOLLOWER, *sys.argv]
         with other:
             follower = subprocess.Popen(command, env=variables, pass_fds=[other.fileno()])
         values: SimpleQueue[Any] = SimpleQueue()
@@ -116,7 +119,8 @@ class Leader(Group):
             values.put(Failure(f"process {process} of the worker has ended with exit code {code}", False))
             time.sleep(NOTICE_SECONDS)
         if code and not self._released and not self._disbanded:
-            print(f"laconic: process {process} has ended, and its worker's other processes with it", file=sys.stderr)
+            if code < 0:  # Else its own last line says why.
+                print(f"laconic: process {process} of this worker was killed by signal {-code}", file=sys.stderr)
             self.end(waits=False)
             os._exit(_exit_code(code))
 
