@@ -112,7 +112,9 @@ final class SweepCommand extends Subcommand {
     static final class UsualCriteria implements Iterable<String> {
         @Override
         public Iterator<String> iterator() {
-            return By.USUAL.stream().map(By::name).iterator();
+            return Stream.of(By.BITS, By.ROUNDS, By.SECONDS, By.GAP, By.LOSS, By.ACCURACY, By.CONSENSUS)
+                    .map(By::name)
+                    .iterator();
         }
     }
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The scripts of docs/examples/loop do what docs/training-loop.md says, and the page shows their lines. */
+/** The scripts of docs/examples/loop do what docs/recipes.md says, and the page shows lines of the examples. */
 class LoopExamplesTest {
 
     private static final Path SCRIPTS = Path.of("docs", "examples", "loop");
@@ -25,8 +25,11 @@ class LoopExamplesTest {
     /** Code that leaves something out, with an ellipsis, is nobody's script. */
     @Test
     void thePageShowsTheirLines() throws IOException {
-        String scripts = Files.readString(SCRIPTS.resolve("train.py")) + Files.readString(SCRIPTS.resolve("lora.py"));
-        Matcher code = CODE.matcher(Files.readString(Path.of("docs", "training-loop.md")));
+        StringBuilder scripts = new StringBuilder(Files.readString(SCRIPTS.resolve("lora.py")));
+        for (String recipe : List.of("language_model.py", "accelerated.py", "gan.py")) {
+            scripts.append(Files.readString(SCRIPTS.resolveSibling("recipes").resolve(recipe)));
+        }
+        Matcher code = CODE.matcher(Files.readString(Path.of("docs", "recipes.md")));
         List<String> shown = code.results()
                 .map(each -> each.group(1))
                 .filter(each -> !each.contains("..."))
