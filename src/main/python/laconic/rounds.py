@@ -38,7 +38,7 @@ class Rounds:
         self.unsent: Unsent | None = None
         """None unless the model has the residual, and this process began with the run."""
         self.restored_step: int | None = None
-        """At which this process has continued. It does not call `average` there."""
+        """At which this process has continued. It may or may not call `average` there, so nobody waits at this step."""
         self._question: dict[str, Any] = {}
         self._ahead = False  # whether the loop has reported a round, and not merged its answer
         self._averaging = self._averaged = False
@@ -132,7 +132,8 @@ class Rounds:
         while not loop.over:
             self.exchange_now()
             present = [each for each in loop.peers.gathered("waiting") if each and each["round"] >= loop.round]
-            awaited = [each for each in present if leaves or each.get("restored") != loop.recovery.position.step]
+            step = loop.recovery.position.step
+            awaited = [each for each in present if leaves or step not in (each.get("restored"), self.restored_step)]
             if all("since" in each and each["since"] <= loop.round and each["leaves"] >= leaves for each in awaited):
                 break
         self._waiting = {}

@@ -37,7 +37,7 @@ final class LoopReport {
                 + tile("Samples per second", workers.sum(Field.SAMPLES_PER_S), value -> Figures.quantity(value, ""))
                 + tile("Tokens per second", workers.sum(Field.TOKENS_PER_S), value -> Figures.quantity(value, ""))
                 + tile("Workers train", workers.mean(Field.TRAIN_SHARE), value -> percent(value) + " of the time")
-                + tile("Busiest link", workers.max(Field.LINK_BUSY_SHARE), LoopReport::percent);
+                + tile("Fullest link, busy", workers.max(Field.LINK_BUSY_SHARE), LoopReport::percent);
     }
 
     private static String tile(String label, double value, DoubleFunction<String> text) {
@@ -58,7 +58,7 @@ final class LoopReport {
         html.append("""
                 <div class="scroll"><table>
                 <thead><tr><th>worker</th><th>steps</th><th>time of a step</th>\
-                <th class="shares"><i class="train"></i>trains <i class="link"></i>waits for the link \
+                <th class="shares"><i class="train"></i>trains <i class="link"></i>waits for the exchange \
                 <i class="peers"></i>waits for others</th><th>trains</th><th>link busy</th></tr></thead>
                 <tbody>
                 """);

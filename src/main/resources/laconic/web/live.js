@@ -67,8 +67,8 @@ function loopTiles(run) {
     ['evaluated loss', run.loops.evaluated_loss, number],
     ['samples a second', over('samples_per_s', sum), value => quantity(value, '')],
     ['tokens a second', over('tokens_per_s', sum), value => quantity(value, '')],
-    ['workers train', over('train_share', mean), percent],
-    ['busiest link', over('link_busy_share', values => Math.max(...values)), percent],
+    ['time spent training', over('train_share', mean), percent],
+    ['fullest link, busy', over('link_busy_share', values => Math.max(...values)), percent],
     ['time', over('time_s', least), duration],
   ].filter(([, value]) => known(value)).map(([label, value, text]) => [label, text(value)]);
 }

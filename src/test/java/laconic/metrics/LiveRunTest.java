@@ -39,6 +39,20 @@ class LiveRunTest {
     }
 
     @Test
+    void oneKillIsOneLossAndScriptsThatFinishAreNone() {
+        live.begins(RunOutline.unknown(3, false));
+        incident(Report.Incident.Kind.WORKER_LOST, 1);
+        for (int node : new int[] {0, 2}) {
+            live.accept(new Report.Incident(
+                    Report.Incident.Kind.WORKER_LOST, node, 9, "it has left: " + Report.Finished.LOOP_OVER));
+        }
+
+        assertThat(events())
+                .extracting(event -> event.get("kind") + " " + event.get("count"))
+                .containsExactly("script finished 2", "worker lost 1", "begins 1");
+    }
+
+    @Test
     void nothingIsShownBeforeTheFirstRun() {
         assertThat(live.view()).isEmpty();
     }
