@@ -54,8 +54,8 @@ final class RecordedRun {
         }
     }
 
-    /** Computes it again and compares the model's digest with the recorded one; the exit code. */
-    int replay(PrintWriter out) throws IOException, DecodeException {
+    /** Computes it again and compares the model's digest with the recorded one. Returns whether they are equal. */
+    boolean replay(PrintWriter out) throws IOException, DecodeException {
         for (String each : overrides) {
             if (!WHERE.contains(each.replaceFirst("=.*", "").strip())) {
                 throw new BadInputException(
@@ -107,7 +107,7 @@ final class RecordedRun {
         boolean equal = again.equals(digest);
         out.println(rounds + participation + ": digest " + again
                 + (equal ? ", as recorded" : ", but the run recorded " + digest));
-        return equal ? Exit.DONE : Exit.FAILED;
+        return equal;
     }
 
     private static long count(Run run, String key) {

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Function;
 import laconic.batch.Seeds;
 import laconic.check.Invariants;
 import laconic.check.Shrinking;
@@ -41,7 +42,8 @@ final class SeedSweep {
     /** What is left to do for the first run that failed. */
     private boolean shrinks = true;
 
-    private final ExperimentOptions options;
+    private final Function<List<String>, Experiment> reader;
+    private final String arguments;
     private final Seeds seeds;
     private final boolean allMethods;
     private final boolean swarm;
@@ -49,25 +51,32 @@ final class SeedSweep {
     private final boolean json;
     private final PrintWriter out;
 
-    /** @param swarm whether each seed draws its experiment's size, network and faults */
+    /**
+     * @param reader reads the experiment with more overrides
+     * @param arguments name that experiment on a command line
+     * @param swarm whether each seed draws its experiment's size, network and faults
+     */
     SeedSweep(
-            ExperimentOptions options,
+            Function<List<String>, Experiment> reader,
+            String arguments,
             Seeds seeds,
             boolean allMethods,
             boolean swarm,
-            OutputOptions output,
+            boolean quiet,
+            boolean json,
             PrintWriter out) {
-        this.options = options;
+        this.reader = reader;
+        this.arguments = arguments;
         this.seeds = seeds;
         this.allMethods = allMethods;
         this.swarm = swarm;
-        quiet = output.quiet() || output.json();
-        json = output.json();
+        this.quiet = quiet || json;
+        this.json = json;
         this.out = out;
     }
 
-    /** Runs all seeds, as many at once as there are processors; the exit code. */
-    int run() throws IOException {
+    /** Runs all seeds, as many at once as there are processors. Returns whether all invariants held. */
+    boolean run() throws IOException {
         long started = System.nanoTime();
         long runs = 0;
         long violations = 0;
@@ -100,13 +109,13 @@ final class SeedSweep {
             out.println(
                     String.format(Locale.ROOT, "%d runs, %d violations, %.0f runs a minute", runs, violations, rate));
         }
-        return violations == 0 ? Exit.DONE : Exit.FAILED;
+        return violations == 0;
     }
 
     /** The overrides of each experiment to run: none, or those that put in each method of the catalogue. */
     private List<List<String>> variants() {
         if (!allMethods) {
-            return List.of(swarm ? Catalogue.problemOverrides(options.read().methodName()) : List.of());
+            return List.of(swarm ? Catalogue.problemOverrides(read(List.of()).methodName()) : List.of());
         }
         List<List<String>> variants = new ArrayList<>();
         for (Entry<?> method : Catalogue.entries(Catalogue.Section.METHODS)) {
@@ -123,7 +132,7 @@ final class SeedSweep {
                 "optimum=none",
                 "stop={ rounds = 1 }"));
         overrides.addAll(variant);
-        boolean sliced = options.read().slices() > 0;
+        boolean sliced = read(List.of()).slices() > 0;
         if (sliced) {
             overrides.add("slices=2");
         }
@@ -150,7 +159,7 @@ final class SeedSweep {
     }
 
     private Experiment read(List<String> overrides) {
-        return options.read(overrides.toArray(String[]::new));
+        return reader.apply(overrides);
     }
 
     private Found run(long seed, List<String> variant, Swarm.Abilities can) {
@@ -254,7 +263,7 @@ final class SeedSweep {
 
     /** The command that runs this seed and nothing else. */
     private String command(long seed, List<String> variant) {
-        StringBuilder command = new StringBuilder("./laconic simulate ").append(options.arguments());
+        StringBuilder command = new StringBuilder("./laconic simulate ").append(arguments);
         command.append("--seeds ").append(seed).append("..").append(seed).append(swarm ? " --swarm" : "");
         for (String override : variant) {
             command.append(" --set '").append(override).append("'");

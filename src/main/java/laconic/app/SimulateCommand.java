@@ -53,11 +53,21 @@ final class SimulateCommand extends Subcommand {
     public Integer call() throws Exception {
         PrintWriter out = out();
         if (replay != null) {
-            return new RecordedRun(replay, experiment.overrides(), Progress.notices(output.quiet(), err())).replay(out);
+            RecordedRun recorded =
+                    new RecordedRun(replay, experiment.overrides(), Progress.notices(output.quiet(), err()));
+            return recorded.replay(out) ? Exit.DONE : Exit.FAILED;
         }
         if (seeds != null) {
-            boolean draws = swarm || !experiment.named();
-            return new SeedSweep(experiment, Seeds.parse(seeds), allMethods, draws, output, out).run();
+            SeedSweep sweep = new SeedSweep(
+                    more -> experiment.read(more.toArray(String[]::new)),
+                    experiment.arguments(),
+                    Seeds.parse(seeds),
+                    allMethods,
+                    swarm || !experiment.named(),
+                    output.quiet(),
+                    output.json(),
+                    out);
+            return sweep.run() ? Exit.DONE : Exit.FAILED;
         }
         if (allMethods || swarm) {
             throw new BadInputException((swarm ? "--swarm" : "--all-methods") + " needs --seeds A..B");

@@ -1,6 +1,8 @@
 package laconic.experiment;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import laconic.math.Randomness;
 import laconic.math.SeededRandomness;
@@ -12,6 +14,7 @@ import laconic.node.Durable;
 import laconic.node.Plan;
 import laconic.node.Retry;
 import laconic.node.gossip.CoordinatorNode;
+import laconic.node.server.Slices;
 import laconic.objective.Problem;
 import laconic.process.Scripts;
 import laconic.process.Setup;
@@ -63,7 +66,7 @@ final class Assembly {
             return trial;
         } catch (RuntimeException e) {
             if (made.elsewhere() != null) {
-                made.elsewhere().close();
+                made.elsewhere().processes().close();
             }
             throw e;
         }
@@ -94,7 +97,10 @@ final class Assembly {
                 experiment.asynchronous(),
                 experiment.settings().get(ExperimentKeys.LOCAL),
                 new ScriptKind(
-                        loop, made.elsewhere() == null ? null : made.elsewhere().calibration()));
+                        loop,
+                        made.elsewhere() == null
+                                ? null
+                                : made.elsewhere().processes().calibration()));
         Method method = how.entry().builder().maker().apply(recipe);
         if (ranged) {
             method = Ranging.method(experiment, recipe, problem, 0, problem.dimension());
@@ -109,7 +115,7 @@ final class Assembly {
                 .settings()
                 .with(ExperimentKeys.PROBLEM, part, null)
                 .with(ExperimentKeys.METHOD, how.with(recipe.resolved()), null);
-        if (made.elsewhere() != null && made.elsewhere().ends()) {
+        if (made.elsewhere() != null && made.elsewhere().description().ends()) {
             settings =
                     settings.with(ExperimentKeys.STOP, StopConfig.withScript(settings.get(ExperimentKeys.STOP)), null);
         }
@@ -140,7 +146,7 @@ final class Assembly {
                 made.elsewhere(),
                 made.rows(),
                 method,
-                Slicing.slices(experiment, recipe, problem),
+                slices(experiment, recipe, problem),
                 mixing,
                 randomness,
                 note,
@@ -229,5 +235,28 @@ final class Assembly {
     private static String identity(Experiment experiment, Part<Problems.Builder> problem) {
         String text = problem.text() + "workers = " + experiment.workers() + "\nseed = " + experiment.dataSeed();
         return text.replaceAll("\\s+", " ");
+    }
+
+    /**
+     * The slices of an experiment; null for none.
+     *
+     * @param recipe that the method for all coordinates was made from
+     */
+    private static Slices slices(Experiment experiment, Recipe recipe, Problem problem) {
+        if (experiment.slices() == 0) {
+            return null;
+        }
+        if (experiment.slices() > problem.dimension()) {
+            throw experiment
+                    .settings()
+                    .place(ExperimentKeys.SLICES)
+                    .refuse("= " + experiment.slices() + " is more than the " + problem.dimension() + " coordinates");
+        }
+        int[] bounds = Slices.bounds(problem.dimension(), experiment.slices());
+        List<ServerMethod> methods = new ArrayList<>();
+        for (int s = 0; s < experiment.slices(); s++) {
+            methods.add(Ranging.method(experiment, recipe, problem, bounds[s], bounds[s + 1]));
+        }
+        return new Slices(List.copyOf(methods), bounds, problem.n());
     }
 }

@@ -33,7 +33,7 @@ final class ExtensionCode {
             URL file =
                     hashes.containsKey(name) ? null : extension.getClassLoader().getResource(name + ".class");
             boolean laconic = name.startsWith("laconic/")
-                    && String.valueOf(ExtensionCode.class.getResource("Extension.class"))
+                    && String.valueOf(Extension.class.getResource("Extension.class"))
                             .startsWith(home);
             if (file != null && (name.equals(own) || file.toString().startsWith(home) && !laconic)) {
                 try (InputStream in = file.openStream()) {
@@ -67,5 +67,18 @@ final class ExtensionCode {
             }
         }
         return texts;
+    }
+
+    /** A hash of a method's own classes. */
+    static String hash(Entry<MethodMaker> method) {
+        StringBuilder code = new StringBuilder();
+        for (Class<?> each : method.builder().type().getNestHost().getNestMembers()) {
+            try (InputStream in = each.getResourceAsStream("/" + each.getName().replace('.', '/') + ".class")) {
+                code.append(new String(in.readAllBytes(), StandardCharsets.ISO_8859_1));
+            } catch (IOException e) {
+                throw new UncheckedIOException("the classes of method " + method.name() + " cannot be read", e);
+            }
+        }
+        return Experiment.hash(code.toString());
     }
 }

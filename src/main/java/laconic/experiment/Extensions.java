@@ -1,9 +1,5 @@
 package laconic.experiment;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -17,7 +13,6 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import laconic.compress.Compressor;
 import laconic.method.Method;
@@ -114,31 +109,18 @@ final class Extensions {
         return origin == null ? "" : "# of the extension " + origin + "\n";
     }
 
-    /** A hash of a method's classes where an extension has it, by which machines see that they have the same; else empty. */
-    String code(Entry<MethodMaker> method) {
-        if (!origins.containsKey(method)) {
-            return "";
-        }
-        StringBuilder code = new StringBuilder();
-        for (Class<?> each : method.builder().type().getNestHost().getNestMembers()) {
-            try (InputStream in = each.getResourceAsStream("/" + each.getName().replace('.', '/') + ".class")) {
-                code.append(new String(in.readAllBytes(), StandardCharsets.ISO_8859_1));
-            } catch (IOException e) {
-                throw new UncheckedIOException("the classes of method " + method.name() + " cannot be read", e);
-            }
-        }
-        return Experiment.hash(code.toString());
+    /** Whether an extension has this part. */
+    boolean has(Entry<?> entry) {
+        return origins.containsKey(entry);
     }
 
-    /** A hash of all classes of the extensions that an experiment's text names in its {@link #comment}s; empty for none. */
-    String codeOfAll(String experiment) {
+    /** The extensions that an experiment's text names in its {@link #comment}s. */
+    Stream<Class<?>> usedBy(String experiment) {
         return ORIGIN.matcher(experiment)
                 .results()
-                .map(origin -> classes.get(origin.group(1)))
+                .<Class<?>>map(origin -> classes.get(origin.group(1)))
                 .filter(Objects::nonNull)
-                .distinct()
-                .map(ExtensionCode::hash)
-                .collect(Collectors.joining(" "));
+                .distinct();
     }
 
     /** The extension that a type is from, as its {@link #comment} says; null where there is none. */

@@ -9,6 +9,7 @@ import laconic.objective.GeneratedProblems;
 import laconic.objective.Loss;
 import laconic.objective.Problem;
 import laconic.process.Rounds;
+import laconic.process.ScriptModel;
 import laconic.process.Scripts;
 
 /** The catalogue's problems. */
@@ -59,7 +60,7 @@ final class Problems {
      * @param elsewhere what has the model, where it is not the problem itself and this machine runs it; else null
      * @param rows of the samples that each worker has, in its order; null where the problem did not deal them out
      */
-    record Made(Problem problem, Settings settings, ProcessProblem elsewhere, int[][] rows) {
+    record Made(Problem problem, Settings settings, ScriptModel elsewhere, int[][] rows) {
 
         Made(Problem problem, Settings settings) {
             this(problem, settings, null, null);

@@ -6,34 +6,27 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import laconic.compress.Compressor;
 import laconic.math.SeededRandomness;
 import laconic.math.Start;
-import laconic.node.Node;
-import laconic.node.Plan;
-import laconic.node.Report;
 import laconic.objective.Layer;
 import laconic.objective.Problem;
 import laconic.objective.RemoteObjective;
-import laconic.process.Calibration;
-import laconic.process.LoopNode;
 import laconic.process.Model;
 import laconic.process.ModelLooks;
 import laconic.process.ModelProcess;
 import laconic.process.ModelProcesses;
 import laconic.process.ProcessException;
-import laconic.process.Rounds;
 import laconic.process.Script;
+import laconic.process.ScriptModel;
 import laconic.process.Scripts;
 import laconic.process.Setup;
 import laconic.process.StoredVector;
-import laconic.process.WorkerModel;
 
-/** A model that a user's script brings, on a machine that runs the script. */
-final class ProcessProblem implements AutoCloseable {
+/** The catalogue's problem {@code process}: its keys, and the start of the user's script that defines the model. */
+final class ProcessProblem {
 
     static final String NAME = "process";
 
@@ -102,23 +95,20 @@ final class ProcessProblem implements AutoCloseable {
     /** An evaluation costs as much as many steps. */
     private static final long EVALUATE_EVERY = 50;
 
-    private final ModelProcesses processes;
-    private final ModelLooks looks;
-    private final Rounds rounds;
-    private final double weightDecay;
-    private final boolean alone;
+    private ProcessProblem() {}
 
-    private ProcessProblem(ModelProcesses processes, Problems.Given given, Settings s) {
-        this.processes = processes;
-        rounds = given.rounds();
-        if (rounds.isAutomatic()) {
+    private static ScriptModel model(ModelProcesses processes, Problems.Given given, Settings s) {
+        if (given.rounds().isAutomatic()) {
             processes.calibrates();
         }
-        weightDecay = s.get(WEIGHT_DECAY);
         int rows =
                 s.get(LOOK_ROWS) == null ? Integer.MAX_VALUE : s.get(LOOK_ROWS).intValue();
-        looks = new ModelLooks(processes, rows, given.peers(), given.sendsModel());
-        alone = !given.scripts().closed();
+        return new ScriptModel(
+                processes,
+                new ModelLooks(processes, rows, given.peers(), given.sendsModel()),
+                given.rounds(),
+                s.get(WEIGHT_DECAY),
+                !given.scripts().closed());
     }
 
     private static Problems.Made make(Settings s, Problems.Given given) {
@@ -173,7 +163,7 @@ final class ProcessProblem implements AutoCloseable {
             }
             int[] rows = model.rows().stream().mapToInt(Integer::intValue).toArray();
             Problem problem = SampleProblems.weighed(s, problem(model.layers(), given), rows);
-            return new Problems.Made(problem, found, new ProcessProblem(processes, given, s), null);
+            return new Problems.Made(problem, found, model(processes, given, s), null);
         } catch (CompletionException e) {
             processes.close();
             throw s.place(SCRIPT).refuse("cannot be used: " + sentence(e.getCause()));
@@ -253,7 +243,7 @@ final class ProcessProblem implements AutoCloseable {
         }
     }
 
-    /** Trained is the way from the model's start, which is zero at first. */
+    /** The trained vector is x − x⁰, so it starts at zero. */
     private static Problem problem(List<Layer> layers, Problems.Given given) {
         RemoteObjective local = new RemoteObjective(layers);
         return Problem.from(NAME, Collections.nCopies(given.workers(), local), new Start(local.dimension()));
@@ -307,56 +297,5 @@ final class ProcessProblem implements AutoCloseable {
                 : experiment.with(experiment
                         .settings()
                         .with(ExperimentKeys.EVALUATE, evaluate.with(ExperimentKeys.SEND_MODEL, false, null), null));
-    }
-
-    /** Whether the whole run is in this JVM. */
-    boolean isAlone() {
-        return alone;
-    }
-
-    /** What the scripts of so many workers have taken before they train. */
-    MemoryPlan.Scripts scripts(int workers) {
-        return new MemoryPlan.Scripts(
-                processes.count(workers), processes.begun().join().memory());
-    }
-
-    WorkerModel worker(int number) {
-        return new WorkerModel(processes, looks, number, rounds, weightDecay);
-    }
-
-    /** What chooses the run's settings; null where the experiment says them. */
-    Calibration calibration() {
-        return processes.calibration();
-    }
-
-    /** A worker's node with what its training loop needs besides the rounds. */
-    Node loop(Node node, int number, Plan plan, LoopNode.Terms terms) {
-        return new LoopNode(node, processes, number, plan, terms);
-    }
-
-    /** As {@link ModelProcesses#newestModel}. */
-    CompletableFuture<Report.ModelFile> newestModel(long after) {
-        return processes.newestModel(after);
-    }
-
-    /** Whether the script's training loop is over by itself, as after some epochs. */
-    boolean ends() {
-        return processes.begun().join().ends();
-    }
-
-    /** What the script takes of the machine, as a sentence. */
-    String about() {
-        return processes.about();
-    }
-
-    /** Ends the process until something is asked again. */
-    void rest() {
-        processes.rest();
-    }
-
-    /** Ends the process. */
-    @Override
-    public void close() {
-        processes.close();
     }
 }

@@ -1,43 +1,17 @@
 package laconic.experiment;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import laconic.compress.Compressor;
-import laconic.method.Agd;
-import laconic.method.Artemis;
-import laconic.method.Diana;
-import laconic.method.Dore;
-import laconic.method.DoubleSqueeze;
-import laconic.method.Ef21;
-import laconic.method.Ef21P;
-import laconic.method.EfSgd;
-import laconic.method.Gd;
-import laconic.method.Mcm;
-import laconic.method.Method;
 import laconic.method.ServerMethod;
-import laconic.node.server.Slices;
-import laconic.objective.Problem;
 
 /**
- * Checks whether an experiment's server can be cut in slices, and makes them. The method must treat all coordinates alike and take one
- * gradient a round. Compressors must work on a part of a vector.
+ * Checks whether an experiment's model can be cut into slices or ranges. The method must be {@link ServerMethod.Coordinatewise}. Compressors
+ * must work on a part of a vector.
  */
 final class Slicing {
-
-    private static final Set<Class<? extends Method>> METHODS = Set.of(
-            Gd.class,
-            Agd.class,
-            EfSgd.class,
-            Ef21.class,
-            Diana.class,
-            Artemis.class,
-            DoubleSqueeze.class,
-            Dore.class,
-            Mcm.class,
-            Ef21P.class);
 
     /** Compressors that need a vector's shape, or send one part of it. */
     private static final Set<String> WHOLE = Set.of("power-sgd", "fragment", "adaptive-random");
@@ -74,9 +48,9 @@ final class Slicing {
 
     private static void checkMethod(Settings experiment, Key<Long> key) {
         Part<MethodMaker> method = experiment.get(ExperimentKeys.METHOD);
-        if (!METHODS.contains(method.entry().builder().type())) {
+        if (!Methods.is(method.entry(), ServerMethod.Coordinatewise.class)) {
             String fit = Methods.ENTRIES.stream()
-                    .filter(entry -> METHODS.contains(entry.builder().type()))
+                    .filter(entry -> Methods.is(entry, ServerMethod.Coordinatewise.class))
                     .map(Entry::name)
                     .collect(Collectors.joining(", "));
             Long value = experiment.get(key);
@@ -113,28 +87,5 @@ final class Slicing {
         if (settings.has(CompressorKeys.THEN) && settings.get(CompressorKeys.THEN) != null) {
             check(settings.get(CompressorKeys.THEN), settings.place(CompressorKeys.THEN), whole);
         }
-    }
-
-    /**
-     * The slices of an experiment; null for none.
-     *
-     * @param recipe that the method for all coordinates was made from
-     */
-    static Slices slices(Experiment experiment, Recipe recipe, Problem problem) {
-        if (experiment.slices() == 0) {
-            return null;
-        }
-        if (experiment.slices() > problem.dimension()) {
-            throw experiment
-                    .settings()
-                    .place(ExperimentKeys.SLICES)
-                    .refuse("= " + experiment.slices() + " is more than the " + problem.dimension() + " coordinates");
-        }
-        int[] bounds = Slices.bounds(problem.dimension(), experiment.slices());
-        List<ServerMethod> methods = new ArrayList<>();
-        for (int s = 0; s < experiment.slices(); s++) {
-            methods.add(Ranging.method(experiment, recipe, problem, bounds[s], bounds[s + 1]));
-        }
-        return new Slices(List.copyOf(methods), bounds, problem.n());
     }
 }

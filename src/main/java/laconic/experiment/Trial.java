@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import laconic.math.Randomness;
 import laconic.math.SeededRandomness;
@@ -49,7 +50,9 @@ import laconic.objective.Layer;
 import laconic.objective.Problem;
 import laconic.process.LoopHub;
 import laconic.process.LoopNode;
+import laconic.process.LoopSettings;
 import laconic.process.Machine;
+import laconic.process.ScriptModel;
 import laconic.process.Scripts;
 import laconic.store.OpenFile;
 import laconic.topology.Mixing;
@@ -63,7 +66,7 @@ public final class Trial implements Processes {
 
     private final Experiment experiment;
     private final Problem problem;
-    private final ProcessProblem elsewhere;
+    private final ScriptModel elsewhere;
     private final int[][] rows;
     private final Method method;
     private final Slices slices;
@@ -81,7 +84,7 @@ public final class Trial implements Processes {
     Trial(
             Experiment experiment,
             Problem problem,
-            ProcessProblem elsewhere,
+            ScriptModel elsewhere,
             int[][] rows,
             Method method,
             Slices slices,
@@ -216,12 +219,16 @@ public final class Trial implements Processes {
 
     /** A hash of an extension method's classes; empty for the catalogue's methods, which the program's version identifies. */
     public String methodCode() {
-        return Extensions.all().code(experiment.method().entry());
+        Entry<MethodMaker> entry = experiment.method().entry();
+        return Extensions.all().has(entry) ? ExtensionCode.hash(entry) : "";
     }
 
     /** The same for all classes of all extensions that the experiment uses. */
     public String extensionCode() {
-        return Extensions.all().codeOfAll(experiment.text());
+        return Extensions.all()
+                .usedBy(experiment.text())
+                .map(ExtensionCode::hash)
+                .collect(Collectors.joining(" "));
     }
 
     /** For each node the numbers of its training samples, in its order; read only. Null if this process has no data. */
@@ -324,8 +331,11 @@ public final class Trial implements Processes {
      */
     public void planMemory(boolean hub, int workers) {
         if (memory != null) {
-            MemoryPlan.Scripts scripts =
-                    elsewhere == null || workers == 0 ? MemoryPlan.Scripts.NONE : elsewhere.scripts(workers);
+            MemoryPlan.Scripts scripts = elsewhere == null || workers == 0
+                    ? MemoryPlan.Scripts.NONE
+                    : new MemoryPlan.Scripts(
+                            elsewhere.processes().count(workers),
+                            elsewhere.description().memory());
             memory.check(hub, workers, isAlone(), scripts, Runtime.getRuntime().maxMemory(), Machine.MEMORY);
             if (memory.ranged() && dimension() > Ranging.LARGE) {
                 Machine.keepHeapSmall(memory.transientShare(hub, workers, isAlone()), experiment.localDelay() != 0);
@@ -405,11 +415,12 @@ public final class Trial implements Processes {
         }
         int firstRound = method instanceof ServerMethod server ? server.firstRound() : 0;
         boolean sampled = experiment.participation().fraction() < 1;
-        return elsewhere.loop(
+        return new LoopNode(
                 node,
+                elsewhere.processes(),
                 number,
                 plan(),
-                new LoopNode.Terms(
+                new LoopSettings(
                         process,
                         returning,
                         sampled,
@@ -538,13 +549,15 @@ public final class Trial implements Processes {
 
     /** A file of the newest model that a training loop on this machine has; null where none is of a round after this one. */
     public CompletableFuture<Report.ModelFile> newestModel(long after) {
-        return elsewhere == null ? CompletableFuture.completedFuture(null) : elsewhere.newestModel(after);
+        return elsewhere == null
+                ? CompletableFuture.completedFuture(null)
+                : elsewhere.processes().newestModel(after);
     }
 
     @Override
     public void rest() {
         if (elsewhere != null) {
-            elsewhere.rest();
+            elsewhere.processes().rest();
         }
     }
 
@@ -552,7 +565,7 @@ public final class Trial implements Processes {
     @Override
     public void close() {
         if (elsewhere != null) {
-            elsewhere.close();
+            elsewhere.processes().close();
         }
     }
 }

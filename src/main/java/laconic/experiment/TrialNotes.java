@@ -12,6 +12,7 @@ import laconic.method.GossipMethod;
 import laconic.method.Method;
 import laconic.method.ServerMethod;
 import laconic.objective.Problem;
+import laconic.process.ScriptModel;
 import laconic.replica.Stream;
 
 /** What people are told of a {@link Trial} before it runs, in sentences. */
@@ -21,7 +22,7 @@ final class TrialNotes {
 
     /** As {@link Trial#notes}. */
     static List<String> computed(
-            Experiment experiment, Problem problem, ProcessProblem elsewhere, MemoryPlan memory, String optimumNote) {
+            Experiment experiment, Problem problem, ScriptModel elsewhere, MemoryPlan memory, String optimumNote) {
         List<String> notes = new ArrayList<>();
         for (Settings settings :
                 List.of(experiment.problem().settings(), experiment.method().settings())) {
@@ -32,7 +33,7 @@ final class TrialNotes {
             notes.add("mode." + mode);
         }
         if (elsewhere != null) {
-            notes.add("script = " + elsewhere.about());
+            notes.add("script = " + elsewhere.processes().about());
         }
         if (Ranging.applies(experiment, problem.dimension())) {
             notes.add("range = " + experiment.range() + " (coordinates that are compressed at a time)");

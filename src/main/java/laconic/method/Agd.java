@@ -13,7 +13,8 @@ import laconic.replica.Stream;
  *
  * <p>Symbols (paper → here): x, y → {@code x}, {@code y}; L → {@code smoothness}; μ → {@code strongConvexity}.
  */
-public record Agd(double smoothness, double ratio, Stream y, Stream g) implements ServerMethod, Method.OfGradients {
+public record Agd(double smoothness, double ratio, Stream y, Stream g)
+        implements ServerMethod.Coordinatewise, Method.OfGradients {
 
     /**
      * @param n workers

@@ -19,7 +19,8 @@ import laconic.replica.Writer;
  * <p>Symbols (paper → here): w, x → {@code x}, a replica; h_i → {@code h}, the up memory; α → {@code upMemoryRate}; γ →
  * {@code gamma}; Ω → the increment of x.
  */
-public record Artemis(Correction correction, Stream x, Stream h) implements ServerMethod.Asynchronous {
+public record Artemis(Correction correction, Stream x, Stream h)
+        implements ServerMethod.Asynchronous, ServerMethod.Coordinatewise {
 
     /** How the gradient is estimated where not everyone takes part. */
     public enum Correction {

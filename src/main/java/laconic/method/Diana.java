@@ -14,7 +14,8 @@ import laconic.replica.Stream;
  * <p>Symbols (paper → here): x → {@code x}; h_i → {@code h}, the up memory; α → {@code upMemoryRate}; γ → {@code optimiser};
  * ĝ → {@code gHat}.
  */
-public record Diana(Optimiser optimiser, Stream x, Stream h) implements ServerMethod.Asynchronous {
+public record Diana(Optimiser optimiser, Stream x, Stream h)
+        implements ServerMethod.Asynchronous, ServerMethod.Coordinatewise {
 
     /**
      * @param n workers

@@ -16,7 +16,7 @@ import laconic.replica.Writer;
  * <p>Symbols (paper → here): x̂ → {@code xHat}; h_i → {@code h}; e → {@code residual}; α → {@code upMemoryRate}; β → {@code
  * beta}; η → {@code eta}; γ → {@code gamma}.
  */
-public record Dore(StepSize gamma, double eta, Stream xHat, Stream h) implements ServerMethod {
+public record Dore(StepSize gamma, double eta, Stream xHat, Stream h) implements ServerMethod.Coordinatewise {
 
     /**
      * @param n workers

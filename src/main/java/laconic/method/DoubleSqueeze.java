@@ -23,7 +23,8 @@ import laconic.replica.Writer;
  *
  * <p>Symbols (paper → here): x → {@code x}, a replica; δ, e → {@code residual}; γ → {@code optimiser}.
  */
-public record DoubleSqueeze(Optimiser.Sgd optimiser, Stream x, Stream c, Residual residual) implements ServerMethod {
+public record DoubleSqueeze(Optimiser.Sgd optimiser, Stream x, Stream c, Residual residual)
+        implements ServerMethod.Coordinatewise {
 
     /** Where a worker keeps what it has not sent. */
     public enum Residual {

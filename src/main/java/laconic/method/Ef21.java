@@ -13,7 +13,8 @@ import laconic.replica.Stream;
  *
  * <p>Symbols (paper → here): x → {@code x}; g_i → {@code g}, a replica; γ → {@code optimiser}; C → {@code up}; α → alpha.
  */
-public record Ef21(Optimiser optimiser, Stream x, Stream g) implements ServerMethod.Asynchronous {
+public record Ef21(Optimiser optimiser, Stream x, Stream g)
+        implements ServerMethod.Asynchronous, ServerMethod.Coordinatewise {
 
     /**
      * @param n workers

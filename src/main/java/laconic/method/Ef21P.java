@@ -15,7 +15,8 @@ import laconic.replica.Stream;
  *
  * <p>Symbols (paper → here): x → {@code x}; w → {@code xHat}; h_i → {@code h}; β → {@code upMemoryRate}; γ → {@code optimiser}.
  */
-public record Ef21P(Optimiser optimiser, Stream xHat, Stream h) implements ServerMethod.Asynchronous {
+public record Ef21P(Optimiser optimiser, Stream xHat, Stream h)
+        implements ServerMethod.Asynchronous, ServerMethod.Coordinatewise {
 
     /**
      * @param n workers

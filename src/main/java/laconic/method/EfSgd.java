@@ -18,7 +18,7 @@ import laconic.replica.Writer;
  * <p>Symbols (paper → here): x → {@code x}; e_i → {@code residual}; η → {@code optimiser}; C → {@code up}; δ → 1/alpha.
  */
 public record EfSgd(Optimiser.Sgd optimiser, double residualDecay, Stream x, Stream c)
-        implements ServerMethod.Asynchronous {
+        implements ServerMethod.Asynchronous, ServerMethod.Coordinatewise {
 
     /**
      * @param n workers

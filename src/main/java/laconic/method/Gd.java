@@ -14,7 +14,7 @@ import laconic.replica.Stream;
  *
  * <p>Symbols (paper → here): x → {@code x}; γ, η → {@code optimiser}; C_i → {@code up}.
  */
-public record Gd(Optimiser optimiser, Stream x, Stream g) implements ServerMethod {
+public record Gd(Optimiser optimiser, Stream x, Stream g) implements ServerMethod.Coordinatewise {
 
     /**
      * @param n workers

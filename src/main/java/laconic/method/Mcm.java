@@ -19,7 +19,7 @@ import laconic.replica.Stream;
  * <p>Symbols (paper → here): w → {@code x}; ŵ → {@code xHat}; h_i → {@code h}, the up memory; H → {@code downMemory}; Ω → the
  * newest increment of H; α_up, α_dwn → {@code upMemoryRate}, {@code downMemoryRate}; γ → {@code optimiser}.
  */
-public final class Mcm implements ServerMethod.Asynchronous {
+public final class Mcm implements ServerMethod.Asynchronous, ServerMethod.Coordinatewise {
 
     private final Optimiser optimiser;
     private final boolean broadcasts;

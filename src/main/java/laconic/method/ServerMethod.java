@@ -31,6 +31,12 @@ public non-sealed interface ServerMethod extends Method {
     /** A method in which one worker's uplink may count more than once in a round: workers may be drawn with replacement. */
     interface Repeating extends ServerMethod {}
 
+    /**
+     * A method that can run on a part of the coordinates, in slices or in ranges. It treats all coordinates alike, uses no norm or inner
+     * product of the whole vector, and takes one gradient a round.
+     */
+    interface Coordinatewise extends ServerMethod {}
+
     /** The first round: 0, or -1 where uplinks start whole, in a dense round of their own. */
     default int firstRound() {
         return streams().stream()

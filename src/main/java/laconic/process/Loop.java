@@ -87,7 +87,7 @@ final class Loop {
     }
 
     /** The loop has a node, through which it reaches other machines. Without one the run is of release 467f363. */
-    void joins(Calls of, LoopNode.Terms terms) {
+    void joins(Calls of, LoopSettings terms) {
         calls = of;
         process.joins(terms);
         returning = terms.returning();

@@ -2,7 +2,6 @@ package laconic.process;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -24,33 +23,13 @@ import laconic.node.Timer;
 /** A worker or peer with a training loop. Beside its rounds it carries the loop's {@link Calls} and reports, and ends the script. */
 public final class LoopNode implements Node {
 
-    /**
-     * What a loop must know of its run.
-     *
-     * @param process a number that no other process of this worker has
-     * @param returning whether the run has begun without this process
-     * @param sampled whether the run asks only some workers in a round
-     * @param firstRound 0, or -1 for a method with a dense start
-     * @param keepsEnd whether the run can get more rounds after its end
-     * @param sliced whether the server is in slices, so that the hub may have no model
-     * @param folder for what the loop's next process needs, also on a member that was started again; null for none
-     */
-    public record Terms(
-            long process,
-            boolean returning,
-            boolean sampled,
-            int firstRound,
-            boolean keepsEnd,
-            boolean sliced,
-            Path folder) {}
-
     private static final long FINAL_MODEL_MINUTES = 10;
 
     private final Node node;
     private final ModelProcesses processes;
     private final int worker;
     private final Plan plan;
-    private final Terms terms;
+    private final LoopSettings terms;
     private final Calls calls;
     /** Work of the script for which the hub waits, and of which the host has not been told. */
     private final List<CompletableFuture<?>> work = new ArrayList<>();
@@ -64,13 +43,13 @@ public final class LoopNode implements Node {
     /** Runs after each event. */
     private Runnable lookForFinalModel = () -> {};
 
-    public LoopNode(Node node, ModelProcesses processes, int worker, Plan plan, Terms terms) {
+    public LoopNode(Node node, ModelProcesses processes, int worker, Plan plan, LoopSettings terms) {
         this.node = node;
         this.processes = processes;
         this.worker = worker;
         this.plan = plan;
         this.terms = terms;
-        calls = new Calls(plan, worker, terms.process, this::answer);
+        calls = new Calls(plan, worker, terms.process(), this::answer);
     }
 
     private CompletableFuture<byte[]> answer(String topic, byte[] argument) {
@@ -81,7 +60,7 @@ public final class LoopNode implements Node {
                         .thenCompose(x -> awaited(
                                 x == null
                                         ? loop.abort("the final model did not arrive")
-                                        : loop.end(x, Long.parseLong(words[1]), terms.keepsEnd)))
+                                        : loop.end(x, Long.parseLong(words[1]), terms.keepsEnd())))
                         .thenApply(Ending::bytes);
             case LoopHub.ABORT -> awaited(loop.abort("")).thenApply(Ending::bytes);
             case LoopHub.EXPORT ->
@@ -107,7 +86,7 @@ public final class LoopNode implements Node {
         CompletableFuture<Ranges> own = new CompletableFuture<>();
         lookForFinalModel = () -> {
             Ranges replica = held && !own.isDone() ? node.heldModel(rounds) : null;
-            if (replica != null || !held || !terms.sliced) { // Else it is on its way from the slices.
+            if (replica != null || !held || !terms.sliced()) { // Else it is on its way from the slices.
                 own.complete(replica);
             }
         };

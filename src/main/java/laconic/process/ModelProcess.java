@@ -51,7 +51,7 @@ public final class ModelProcess implements AutoCloseable {
     private int threads;
     private volatile boolean returning;
     private volatile boolean stopping;
-    private volatile LoopNode.Terms terms;
+    private volatile LoopSettings terms;
 
     private volatile CompletableFuture<Void> closed;
 
@@ -165,7 +165,7 @@ public final class ModelProcess implements AutoCloseable {
     }
 
     /** A training loop takes part in a run. */
-    void joins(LoopNode.Terms of) {
+    void joins(LoopSettings of) {
         returning |= of.returning();
         terms = of;
     }

@@ -98,7 +98,7 @@ public final class Comparison {
                 + "</section>\n"
                 + (experiments.isEmpty() ? "" : "<section><h2>Experiments</h2>\n" + experiments + "</section>\n")
                 + "</main>\n";
-        Page.write(file, title, body, runs, labels, plots, Page.TOTAL_BITS);
+        Page.write(file, title, body, runs, labels, plots, Run.TOTAL_BITS);
     }
 
     /** The runs as plain text: final numbers, then rounds, bits and time to each target gap. */
@@ -181,7 +181,7 @@ public final class Comparison {
     private static List<String> operations(List<Run> runs) {
         List<String> charts = new ArrayList<>();
         if (runs.stream().anyMatch(run -> run.totalBits(run.rows() - 1) > 0)) {
-            charts.add(Page.TOTAL_BITS);
+            charts.add(Run.TOTAL_BITS);
         }
         for (Column column : List.of(Column.TIME_S, Column.RESPONDERS, Column.RESYNCS, Column.STALENESS_MAX)) {
             if (runs.stream().anyMatch(run -> run.everPositive(column))) {

@@ -28,10 +28,6 @@ final class Page {
     /** Marks that a page carries of a run. */
     private static final int MARKS_MAX = 1_000;
 
-    static final String TOTAL_BITS = "total_bits";
-    static final String BITS_PER_WORKER = "bits_per_worker";
-    static final String EPOCHS = "epochs";
-
     /** What papers write on an axis, where it is not the column's label. */
     private static final Map<Column, String> WRITTEN = Map.of(
             Column.GAP, "f(x) − f*",
@@ -97,13 +93,13 @@ final class Page {
     static List<String> xAxes(List<Run> runs) {
         List<String> keys = new ArrayList<>(List.of(Column.ROUND.key()));
         if (runs.stream().anyMatch(run -> run.totalBits(run.rows() - 1) > 0)) {
-            keys.add(TOTAL_BITS);
+            keys.add(Run.TOTAL_BITS);
             if (runs.stream().anyMatch(run -> run.number("workers") > 0)) {
-                keys.add(BITS_PER_WORKER);
+                keys.add(Run.BITS_PER_WORKER);
             }
         }
         if (runs.stream().anyMatch(run -> run.number("epochs_per_round") > 0)) {
-            keys.add(EPOCHS);
+            keys.add(Run.EPOCHS);
         }
         X_AXES.stream()
                 .filter(column -> runs.stream().anyMatch(run -> run.everPositive(column)))
@@ -155,7 +151,7 @@ final class Page {
             for (String name : further(runs).toList()) {
                 writeColumn(json, name, axis(name).label(), axis(name));
             }
-            for (String name : List.of(TOTAL_BITS, BITS_PER_WORKER, EPOCHS)) {
+            for (String name : List.of(Run.TOTAL_BITS, Run.BITS_PER_WORKER, Run.EPOCHS)) {
                 writeColumn(json, name, axis(name).label(), axis(name));
             }
             json.writeEndObject();
@@ -271,7 +267,7 @@ final class Page {
         }
         writeNumbers(
                 json,
-                TOTAL_BITS,
+                Run.TOTAL_BITS,
                 Arrays.stream(rows).mapToDouble(run::totalBits).toArray());
         json.writeEndObject();
         json.writeFieldName("workers");
@@ -300,7 +296,7 @@ final class Page {
     }
 
     private static String resource(String name) throws IOException {
-        try (InputStream in = Page.class.getResourceAsStream(name)) {
+        try (InputStream in = Page.class.getResourceAsStream("/laconic/report/" + name)) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         }
     }

@@ -59,7 +59,7 @@ public final class Report {
     /** Rounds, bits and time, as far as they are known. */
     static List<String> glance(List<Run> runs) {
         return Page.xAxes(runs).stream()
-                .filter(List.of(Column.ROUND.key(), Page.TOTAL_BITS, Column.TIME_S.key())::contains)
+                .filter(List.of(Column.ROUND.key(), Run.TOTAL_BITS, Column.TIME_S.key())::contains)
                 .toList();
     }
 

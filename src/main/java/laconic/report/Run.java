@@ -34,6 +34,10 @@ public record Run(
         List<Mark> marks,
         Peers peers) {
 
+    static final String TOTAL_BITS = "total_bits";
+    static final String BITS_PER_WORKER = "bits_per_worker";
+    static final String EPOCHS = "epochs";
+
     private static final Pattern SCRIPT = Pattern.compile("\\btype = process\\b");
 
     /** A run to which nothing happened, and of whose peers nothing is known. */
@@ -61,13 +65,13 @@ public record Run(
     double[] column(String key) {
         Column column = Column.of(key);
         IntStream all = IntStream.range(0, rows());
-        if (key.equals(Page.TOTAL_BITS)) {
+        if (key.equals(TOTAL_BITS)) {
             return all.mapToDouble(this::totalBits).toArray();
         }
-        if (key.equals(Page.BITS_PER_WORKER)) {
+        if (key.equals(BITS_PER_WORKER)) {
             return all.mapToDouble(row -> totalBits(row) / number("workers")).toArray();
         }
-        if (key.equals(Page.EPOCHS)) {
+        if (key.equals(EPOCHS)) {
             return all.mapToDouble(row -> rounds.get(row).round() * number("epochs_per_round"))
                     .toArray();
         }

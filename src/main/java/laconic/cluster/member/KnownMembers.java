@@ -13,7 +13,6 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import akka.cluster.Cluster;
-import akka.cluster.Member;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -179,12 +178,6 @@ final class KnownMembers extends AbstractBehavior<Commands.Known> {
         if (!found.isEmpty()) {
             timers.startSingleTimer(Time.GONE, ANSWER.multipliedBy(2));
         }
-    }
-
-    /** host:port of a member. */
-    static String hostPort(Member member) {
-        return member.address().getHost().orElse("") + ":"
-                + member.address().getPort().orElse(0);
     }
 
     /** How many members could host a run's nodes when the file was written last; 0 where there is none. */

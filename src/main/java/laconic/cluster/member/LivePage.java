@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
+import laconic.cluster.protocol.Addresses;
 import laconic.metrics.LiveRun;
 
 /**
@@ -71,7 +72,7 @@ final class LivePage {
 
     /** A member is away; since it was unreachable, where it was. */
     void away(Member member, Away why) {
-        String address = KnownMembers.hostPort(member);
+        String address = Addresses.hostPort(member);
         synchronized (absences) {
             Absence before = absences.remove(address);
             long since = before == null ? System.nanoTime() : before.since;
@@ -85,14 +86,14 @@ final class LivePage {
     /** A member can be reached again. */
     void back(Member member) {
         synchronized (absences) {
-            absences.remove(KnownMembers.hostPort(member));
+            absences.remove(Addresses.hostPort(member));
         }
     }
 
     /** A member is new: it takes the place of the last process at its address, or of another of its kind that is gone. */
     void joined(Member member) {
         synchronized (absences) {
-            if (absences.remove(KnownMembers.hostPort(member)) == null) {
+            if (absences.remove(Addresses.hostPort(member)) == null) {
                 absences.entrySet().stream()
                         .filter(each -> each.getValue().why != Away.UNREACHABLE
                                 && each.getValue().role.equals(role(member)))
@@ -140,12 +141,12 @@ final class LivePage {
         if (cluster == null) {
             return members;
         }
-        node.put("address", KnownMembers.hostPort(cluster.selfMember()));
+        node.put("address", Addresses.hostPort(cluster.selfMember()));
         ClusterEvent.CurrentClusterState state = cluster.state();
         for (Member member : state.getMembers()) {
             boolean reachable = !state.getUnreachable().contains(member);
             String status = member.status().toString().toLowerCase(Locale.ROOT);
-            Map<String, Object> row = row(KnownMembers.hostPort(member), role(member), status, reachable);
+            Map<String, Object> row = row(Addresses.hostPort(member), role(member), status, reachable);
             row.put("self", member.uniqueAddress().equals(cluster.selfUniqueAddress()));
             members.add(row);
         }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import laconic.cluster.protocol.Addresses;
 import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.tls.Door;
 
@@ -21,8 +22,7 @@ final class Obstacles {
 
     /** Whom the cluster waits for before it lets a member in that it knows. */
     static String unreachable(ClusterEvent.CurrentClusterState state) {
-        String silent =
-                state.getUnreachable().stream().map(KnownMembers::hostPort).collect(Collectors.joining(", "));
+        String silent = state.getUnreachable().stream().map(Addresses::hostPort).collect(Collectors.joining(", "));
         return "the cluster knows this member, and lets it in when all others have heard of it; unreachable: "
                 + (silent.isEmpty() ? "none" : silent);
     }

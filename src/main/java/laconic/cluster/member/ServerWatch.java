@@ -22,6 +22,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import laconic.cluster.protocol.Addresses;
 import laconic.cluster.tls.Door;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -127,7 +128,7 @@ final class ServerWatch extends AbstractBehavior<ServerWatch.Command> {
         List<Member> there = reachable(cluster.state()).toList();
         List<String> up = there.stream()
                 .filter(KeepServer::isServer)
-                .map(KnownMembers::hostPort)
+                .map(Addresses::hostPort)
                 .toList();
         servers.addAll(up);
         if (up.isEmpty() && !alone) {
@@ -142,7 +143,7 @@ final class ServerWatch extends AbstractBehavior<ServerWatch.Command> {
             strangers.are(false, System.nanoTime(), false);
         } else {
             List<String> doors = List.copyOf(servers);
-            List<String> members = there.stream().map(KnownMembers::hostPort).toList();
+            List<String> members = there.stream().map(Addresses::hostPort).toList();
             getContext()
                     .pipeToSelf(
                             CompletableFuture.supplyAsync(

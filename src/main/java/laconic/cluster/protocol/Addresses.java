@@ -1,6 +1,7 @@
 package laconic.cluster.protocol;
 
 import akka.actor.typed.ActorRef;
+import akka.cluster.Member;
 
 /** Addresses of actor systems. */
 public final class Addresses {
@@ -26,5 +27,11 @@ public final class Addresses {
     /** host:port of the actor's machine. */
     public static String name(ActorRef<?> actor) {
         return hostName(actor) + ":" + port(actor);
+    }
+
+    /** host:port of a member. */
+    public static String hostPort(Member member) {
+        return member.address().getHost().orElse("") + ":"
+                + member.address().getPort().orElse(0);
     }
 }

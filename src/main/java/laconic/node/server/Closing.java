@@ -5,7 +5,7 @@ import laconic.method.Responders;
 import laconic.method.ServerMethod;
 
 /** When a server's rounds close: who is asked next and under which number, whether a round is over, and what each answer weighs. */
-public sealed interface Closing permits Barrier, Buffer, SliceBarrier {
+public interface Closing {
 
     /** A round waits until it is over by itself. */
     long NEVER = Long.MAX_VALUE;
@@ -38,6 +38,11 @@ public sealed interface Closing permits Barrier, Buffer, SliceBarrier {
 
     /** Whether an answer that comes when its round has closed counts in the one that is open then. */
     boolean outlasts();
+
+    /** Whether the server has only a slice of the model. */
+    default boolean isOfSlice() {
+        return false;
+    }
 
     /**
      * The time in nanoseconds after which the round closes with fewer answers, or is asked again.

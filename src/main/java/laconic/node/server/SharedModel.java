@@ -60,7 +60,7 @@ final class SharedModel implements HubModel {
         holders.stream()
                 .filter(i -> !round.isMissing(i) && !hasAnswered(i))
                 // One server can send its model with the question. A hub of slices has none.
-                .filter(i -> closing instanceof SliceBarrier || !uplinks.link(i).isFresh())
+                .filter(i -> closing.isOfSlice() || !uplinks.link(i).isFresh())
                 .forEach(i -> uplinks.update(i, next(), out));
     }
 

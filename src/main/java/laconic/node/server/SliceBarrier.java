@@ -21,6 +21,11 @@ record SliceBarrier(Barrier barrier, SliceServer server) implements Closing {
     }
 
     @Override
+    public boolean isOfSlice() {
+        return true;
+    }
+
+    @Override
     public long deadline(Round round, double median) {
         return server.isHalted() ? NEVER : barrier.deadline(round, median);
     }
