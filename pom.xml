@@ -778,7 +778,7 @@
             <artifactId>maven-javadoc-plugin</artifactId>
             <version>3.11.3</version>
             <configuration>
-              <excludePackageNames>laconic.actor:laconic.app:laconic.app.*:laconic.batch:laconic.check:laconic.cluster.*:laconic.frame:laconic.lab.*:laconic.metrics:laconic.report:laconic.sim:laconic.store</excludePackageNames>
+              <excludePackageNames>laconic.actor:laconic.app:laconic.app.*:laconic.batch:laconic.check:laconic.cluster.*:laconic.frame:laconic.lab.*:laconic.metrics:laconic.report:laconic.report.*:laconic.sim:laconic.store:laconic.trial</excludePackageNames>
               <additionalOptions>--add-modules jdk.incubator.vector</additionalOptions>
               <doclint>none</doclint>
               <quiet>true</quiet>

@@ -9,15 +9,15 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Consumer;
 import laconic.cluster.host.EmbeddedRun;
-import laconic.cluster.host.Mishaps;
+import laconic.cluster.host.InjectedFaults;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
-import laconic.experiment.Trial;
 import laconic.math.Vectors;
 import laconic.node.Report;
 import laconic.node.Row;
 import laconic.report.Recorder;
 import laconic.sim.Simulation;
+import laconic.trial.Trial;
 
 /**
  * The library's entry: an experiment that is ready to run, from Java and without the command line.
@@ -124,8 +124,8 @@ public final class Laconic {
      */
     public Result run() throws InterruptedException {
         experiment.checkActors();
-        Mishaps mishaps = new Mishaps(experiment.faults(), experiment.seed());
-        return run((trial, reports) -> EmbeddedRun.run(trial.n(), trial, reports, null, mishaps));
+        InjectedFaults injectedFaults = new InjectedFaults(experiment.faults(), experiment.seed());
+        return run((trial, reports) -> EmbeddedRun.run(trial.n(), trial, reports, null, injectedFaults));
     }
 
     /**

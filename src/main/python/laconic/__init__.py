@@ -14,8 +14,8 @@ from typing import TYPE_CHECKING, Any, Callable, TypeVar, overload
 
 from laconic import channel, group
 from laconic.block import Block
+from laconic.errors import UsageError
 from laconic.runs import Run, Runs, read, run
-from laconic.unfit import Unfit
 
 if TYPE_CHECKING:
     import numpy as np
@@ -61,7 +61,7 @@ def sync(
         from laconic.worker_block import WorkerBlock
 
         if loop.current and loop.current.channel.called:  # A notebook may attach to one run after the other.
-            raise Unfit("a script has one block of laconic.sync, and no laconic.steps: put all of its training into that block")
+            raise UsageError("a script has one block of laconic.sync, and no laconic.steps: put all of its training into that block")
         connected = loop.connected(model, state, evaluate, "laconic.sync")
         if connected:
             return WorkerBlock(connected, optimizer)
@@ -105,7 +105,7 @@ def prepare(trainer: T) -> T:
     kinds = {each.__module__ for each in type(trainer).__mro__ if each.__name__ == "Trainer"}
     lightning = kinds & {"lightning.pytorch.trainer.trainer", "pytorch_lightning.trainer.trainer"}
     if "transformers.trainer" not in kinds and not lightning:
-        raise Unfit(
+        raise UsageError(
             f"laconic.prepare got a {type(trainer).__name__}: it takes a Trainer of Hugging Face or Lightning, and"
             " laconic.sync takes a loop"
         )

@@ -13,10 +13,10 @@ from typing import Any, Callable, Protocol, TypeVar
 
 import numpy as np
 
+from laconic.errors import UsageError
 from laconic.generators import seed_all
 from laconic.protocol import check, mapped, memory, share
 from laconic.rows import Rows
-from laconic.unfit import Unfit
 
 ROWS_COMPARED = 256
 """Of the training data, at all members: enough to notice where one row in fifty differs, and read in a moment."""
@@ -96,12 +96,12 @@ class Answers:
         """
         check(protocol)
         if split == "own":
-            raise Unfit("split = own is for scripts with a loop of their own, with laconic.sync or laconic.steps")
+            raise UsageError("split = own is for scripts with a loop of their own, with laconic.sync or laconic.steps")
         self._seed = seed
         self._model = model = self._make()
         count, batch_size = model.size("train")
         if workers > count:
-            raise Unfit(f"{workers} workers cannot share {count} rows of training data: take fewer workers")
+            raise UsageError(f"{workers} workers cannot share {count} rows of training data: take fewer workers")
         self._rows = {
             "train": Rows(count, batch_size, workers, split, seed, model.labels, alpha),
             "test": Rows(*model.size("test"), workers, "contiguous", seed, model.labels),
@@ -109,7 +109,7 @@ class Answers:
         self._seed_all(0, 0, 0)
         loss, state = model.try_out(self._rows["train"].batch(0, 0), steps)
         if loss is not None and not np.isfinite(loss):
-            raise Unfit(f"the loss is {loss} before any training: look at the model's start and at the data")
+            raise UsageError(f"the loss is {loss} before any training: look at the model's start and at the data")
         dimension = sum(int(np.prod(shape)) for shape in model.layers.values())
         digest = self._digest()
         model.bind(*mapped(vectors, [dimension, dimension, state]))
@@ -148,7 +148,7 @@ class Answers:
             for name, value in measured.items() if count else ():
                 sums[name] = sums.get(name, 0) + value * count
         if batches and not total:
-            raise Unfit(f"no row of {part} has a target that counts: the loss is to ignore them all")
+            raise UsageError(f"no row of {part} has a target that counts: the loss is to ignore them all")
         return {**{name: value / total for name, value in sums.items()}, "rows": sum(map(len, batches))}
 
     def export(self, path: str) -> dict[str, Any]:

@@ -11,7 +11,7 @@ import numpy as np
 import torch
 from torch.utils.data import DataLoader, IterableDataset, RandomSampler, SequentialSampler
 
-from laconic.unfit import Unfit
+from laconic.errors import UsageError
 
 LABELS = ("labels", "label")
 """The targets' names in a dict. Hugging Face's models take them by the first, and its data sets often have the second."""
@@ -62,7 +62,7 @@ class Batches:
                 named[self._labels_as] = batch[name]
             return Batch((), named, batch[name] if name else batch, batch.values())
         if not isinstance(batch, (tuple, list)) or len(batch) != 2:
-            raise Unfit(
+            raise UsageError(
                 f"a batch of {self._name} must be (inputs, targets), or a dict of what the model takes by name:"
                 " give its DataLoader a collate_fn that makes one"
             )
@@ -77,7 +77,7 @@ def labels(data: Any) -> np.ndarray:
         known = [_label(data[row]) for row in range(count)]
     found = np.asarray(known)
     if found.ndim != 1:
-        raise Unfit("split by classes needs one class a row, and this data set has others: take another split")
+        raise UsageError("split by classes needs one class a row, and this data set has others: take another split")
     return found
 
 
@@ -90,20 +90,20 @@ def _label(row: Any) -> Any:
         return row[1]
     name = _target(row)
     if name is None:
-        raise Unfit(f"split = by-label needs rows with {' or '.join(LABELS)}, and these have {', '.join(row)}")
+        raise UsageError(f"split = by-label needs rows with {' or '.join(LABELS)}, and these have {', '.join(row)}")
     return row[name]
 
 
 def _chosen_by_number(name: str, loader: Any) -> DataLoader[Any]:
     """Refuses data of which Laconic cannot choose the rows."""
     if not isinstance(loader, DataLoader):
-        raise Unfit(f"{name} is a {type(loader).__name__}: make it a DataLoader, as in DataLoader(data, batch_size=32)")
+        raise UsageError(f"{name} is a {type(loader).__name__}: make it a DataLoader, as in DataLoader(data, batch_size=32)")
     if isinstance(loader.dataset, IterableDataset):
-        raise Unfit(
+        raise UsageError(
             f"{name} is a stream (IterableDataset): Laconic chooses rows by number, so it needs __getitem__ and __len__"
         )
     if loader.batch_size is None or not isinstance(loader.sampler, (SequentialSampler, RandomSampler)):
-        raise Unfit(
+        raise UsageError(
             f"{name} has a sampler of its own: give it a batch_size instead, and torch.utils.data.Subset for some rows"
         )
     if name == "train" and isinstance(loader.sampler, RandomSampler):

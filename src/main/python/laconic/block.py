@@ -6,7 +6,7 @@ from collections.abc import Iterable, Sequence
 from types import TracebackType
 from typing import TYPE_CHECKING, Any, TypeVar
 
-from laconic.unfit import Unfit
+from laconic.errors import UsageError
 
 if TYPE_CHECKING:
     from torch.optim import Optimizer
@@ -25,7 +25,7 @@ class Block:
         given = [unwrapped(each) for each in (optimizer if isinstance(optimizer, Sequence) else [optimizer])]
         for each in given or [optimizer]:
             if not isinstance(each, Optimizer):
-                raise Unfit(f"the optimizer is a {type(each).__name__}: it must be a torch.optim.Optimizer, or a list of them")
+                raise UsageError(f"the optimizer is a {type(each).__name__}: it must be a torch.optim.Optimizer, or a list of them")
         self._counted = given[-1]
         self._hooks: list[Any] = []
         self._stepping = False

@@ -14,7 +14,7 @@ from contextlib import contextmanager
 import numpy as np
 import torch
 
-from laconic.unfit import Unfit
+from laconic.errors import UsageError
 
 SAMPLE = 4096
 """So many numbers of a tensor show whether it has changed. Its version counter misses changes through `.data`."""
@@ -105,7 +105,7 @@ class Buffers:
         own = {name: str(list(self[name].shape)) for name in self.names}
         for name in {**own, **theirs}:
             if own.get(name) != theirs.get(name):
-                raise Unfit(
+                raise UsageError(
                     f"the workers' models differ: {name} is {own.get(name, 'missing')} in {worker} and"
                     f" {theirs.get(name, 'missing')} in the first worker; all must build the same model"
                 )

@@ -21,7 +21,7 @@ from pathlib import Path
 from typing import Any, Callable
 
 from laconic.answers import Answers, Model
-from laconic.unfit import Unfit, UnfitRow
+from laconic.errors import BadRowError, UsageError
 
 FAREWELL_SECONDS = 10
 """What a process has after the end of the channel for whatever its script does then."""
@@ -131,7 +131,7 @@ class Channel:
     def refuse(self, error: Exception) -> None:
         """Says what is wrong. Where that was given wrongly the sentence says it all, and the script ends here."""
         self.say({"error": sentence(error)})
-        if self.called and isinstance(error, Unfit):
+        if self.called and isinstance(error, UsageError):
             raise SystemExit(1) from None
 
     def leave(self) -> None:
@@ -199,9 +199,9 @@ def _bind(door: socket.socket, path: str) -> None:
 
 def sentence(error: BaseException) -> str:
     """What went wrong, and at which line of the user's; the traceback is in this process's output."""
-    if isinstance(error, Unfit):
+    if isinstance(error, UsageError):
         return str(error)
-    if isinstance(error, UnfitRow) and isinstance(error.__cause__, Exception):
+    if isinstance(error, BadRowError) and isinstance(error.__cause__, Exception):
         return f"{error}: {sentence(error.__cause__)}"
     said = traceback.format_exception_only(type(error), error)[-1].strip()
     for frame in reversed(traceback.extract_tb(error.__traceback__)):

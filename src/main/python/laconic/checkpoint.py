@@ -15,7 +15,7 @@ import torch
 from torch.optim.lr_scheduler import ReduceLROnPlateau
 
 from laconic import group
-from laconic.unfit import Unfit
+from laconic.errors import UsageError
 
 EVERY_SECONDS = 5
 COST = 50
@@ -61,10 +61,10 @@ def position_of(saved: Saved) -> Position:
 def check(state: Mapping[str, Any] | None) -> dict[str, Any]:
     """Refuses what cannot be saved."""
     if state is not None and not isinstance(state, Mapping):
-        raise Unfit(f'state is a {type(state).__name__}: it must be a dict, as in state={{"schedule": schedule}}')
+        raise UsageError(f'state is a {type(state).__name__}: it must be a dict, as in state={{"schedule": schedule}}')
     for name, each in (state or {}).items():
         if not isinstance(each, dict) and not (hasattr(each, "state_dict") and hasattr(each, "load_state_dict")):
-            raise Unfit(
+            raise UsageError(
                 f'state["{name}"] is a {type(each).__name__}, which has no state_dict: give state what has one,'
                 ' as in state={"optimizer": optimizer, "schedule": schedule}, or a dict'
             )

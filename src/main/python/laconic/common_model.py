@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING, Any, Callable
 import torch
 
 from laconic import group, state, tensorfile
+from laconic.errors import UsageError
 from laconic.generators import undisturbed
-from laconic.unfit import Unfit
 
 if TYPE_CHECKING:
     from laconic.loop import Loop
@@ -35,7 +35,7 @@ class CommonModel:
             loop.ranges.load()
             numbers = self._evaluate()
             if not isinstance(numbers, Mapping):
-                raise Unfit(f"evaluate must return a dict of numbers, it returned a {type(numbers).__name__}")
+                raise UsageError(f"evaluate must return a dict of numbers, it returned a {type(numbers).__name__}")
             measured = {name: float(value) for name, value in numbers.items()}  # A value may be a view of a buffer.
         loop.evaluating = False
         for module, training in modes:

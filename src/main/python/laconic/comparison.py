@@ -13,10 +13,10 @@ import numpy as np
 import torch
 
 from laconic import group
+from laconic.errors import UsageError
 from laconic.generators import RandomStream
 from laconic.rows import generator
 from laconic.shard import Block, FixedRows, Sampled, Shard, Stream, Whole, length
-from laconic.unfit import Unfit
 
 ROWS = 16
 FIELDS = 8
@@ -93,7 +93,7 @@ class Comparison:
                     " the data itself, say so with problem.split = own. If not, seed what orders them."
                 )
             elif not _close(reference["first"], mine["first"]):
-                raise Unfit(f"the loader of worker {shard.sharing.worker} begins otherwise than that of worker {lowest}: {OWN}")
+                raise UsageError(f"the loader of worker {shard.sharing.worker} begins otherwise than that of worker {lowest}: {OWN}")
         lengths = [each["batches"] for each in facts.values() if each["batches"]]
         if own and not isinstance(shard, Stream) and lengths and max(lengths) > 1.1 * min(lengths) + 1:
             self._warn(
@@ -107,13 +107,13 @@ class Comparison:
 def _check_rows(worker: int, facts: dict[str, Any], other: int, others: dict[str, Any]) -> None:
     remedy = f"give all workers the same data, and seed what draws or orders them with one seed; {OWN}"
     if facts["count"] != others["count"]:
-        raise Unfit(
+        raise UsageError(
             f"the workers' data differ: worker {worker} has {facts['count']} rows and worker {other} has"
             f" {others['count']}; {remedy}"
         )
     row = _differing_row(facts["rows"], others["rows"])
     if row is not None:
-        raise Unfit(f"the workers' data differ: row {row} of worker {other} is not that of worker {worker}; {remedy}")
+        raise UsageError(f"the workers' data differ: row {row} of worker {other} is not that of worker {worker}; {remedy}")
 
 
 def _differing_row(rows: dict[str, Any], others: dict[str, Any]) -> str | None:

@@ -8,7 +8,7 @@ from typing import Any, Callable, Union
 import numpy as np
 
 from laconic import tensorfile
-from laconic.unfit import Unfit
+from laconic.errors import UsageError
 
 Arrays = Union[np.ndarray, Mapping[str, np.ndarray]]
 
@@ -26,7 +26,7 @@ class Function:
         measure: Callable[..., Mapping[str, Any]] | None,
     ) -> None:
         if start is None or train is None:
-            raise Unfit("serve needs gradient=f, start=x0 and train=(inputs, targets)")
+            raise UsageError("serve needs gradient=f, start=x0 and train=(inputs, targets)")
         self._gradient, self._measure, self._batch_size = gradient, measure, batch_size
         self._data = {
             "train": [np.asarray(array) for array in train],
@@ -34,14 +34,14 @@ class Function:
         }
         for part, arrays in self._data.items():
             if len({len(array) for array in arrays}) > 1:
-                raise Unfit(f"the arrays of {part} have {[len(array) for array in arrays]} rows: all need as many")
+                raise UsageError(f"the arrays of {part} have {[len(array) for array in arrays]} rows: all need as many")
         self._named = isinstance(start, Mapping)
         self._start = {
             name: np.asarray(array) for name, array in (start if isinstance(start, Mapping) else {"x": start}).items()
         }
         for name, array in self._start.items():
             if array.dtype.kind not in "fiub":
-                raise Unfit(f"start has {array.dtype} as its {name}: give real numbers, and complex ones as two arrays")
+                raise UsageError(f"start has {array.dtype} as its {name}: give real numbers, and complex ones as two arrays")
         self.layers = {name: array.shape for name, array in self._start.items()}
         self.software = f"numpy {np.__version__}"
 
@@ -56,7 +56,7 @@ class Function:
 
     def try_out(self, rows: np.ndarray, steps: bool) -> tuple[float, int]:
         if steps:
-            raise Unfit("a function has no optimiser that could take local steps: let Laconic ask for gradients")
+            raise UsageError("a function has no optimiser that could take local steps: let Laconic ask for gradients")
         return self._ask(self._start, rows)[0], 0
 
     def bind(self, x: np.ndarray, g: np.ndarray, s: np.ndarray) -> None:
@@ -81,12 +81,12 @@ class Function:
         """The function's loss and gradient, if they are what they should be."""
         answer = self._gradient(*self._arguments("train", x, rows))
         if not isinstance(answer, tuple) or len(answer) != 2:
-            raise Unfit(f"gradient must return (loss, gradient), it returned a {type(answer).__name__}")
+            raise UsageError(f"gradient must return (loss, gradient), it returned a {type(answer).__name__}")
         loss, gradient = answer
         parts = {name: np.asarray(part) for name, part in (gradient if self._named else {"x": gradient}).items()}
         shapes = {name: part.shape for name, part in parts.items()}
         if shapes != self.layers:
-            raise Unfit(f"gradient must return arrays of the shapes of x, {self.layers}, it returned {shapes}")
+            raise UsageError(f"gradient must return arrays of the shapes of x, {self.layers}, it returned {shapes}")
         return float(loss), parts
 
     def _arguments(self, part: str, x: Mapping[str, np.ndarray], rows: np.ndarray) -> list[Any]:

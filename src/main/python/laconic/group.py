@@ -21,7 +21,7 @@ from queue import SimpleQueue
 from typing import TYPE_CHECKING, Any, Callable, NamedTuple, NoReturn, TypeVar, cast
 
 from laconic.channel import sentence
-from laconic.unfit import Unfit
+from laconic.errors import UsageError
 
 if TYPE_CHECKING:
     import torch
@@ -110,7 +110,7 @@ class Leader(Group):
             while not isinstance(value := connection.recv(), Failure):
                 values.put(value)
             text = f"process {process} of the worker: {value.text}"
-            self._error = self._error or (Unfit(text) if value.refused else RuntimeError(text))
+            self._error = self._error or (UsageError(text) if value.refused else RuntimeError(text))
             self._failed.set()
 
     def _watch(self, process: int, follower: subprocess.Popen[bytes], values: SimpleQueue[Any]) -> None:
@@ -159,7 +159,7 @@ class Leader(Group):
         if self._disbanded:
             return error
         # The error may only be torch's complaint that a follower is gone. If that one was killed, `_watch` exits meanwhile.
-        if not isinstance(error, Unfit) and self._failed.wait(1):
+        if not isinstance(error, UsageError) and self._failed.wait(1):
             error = self._error or error
         self.end(waits=False)
         return error
@@ -193,7 +193,7 @@ class Follower(Group):
         except (EOFError, ConnectionError):
             os._exit(1)
         if name != compute.__name__:
-            self.disband(Unfit("all processes of a worker must take the same steps, and make the same calls of run"))
+            self.disband(UsageError("all processes of a worker must take the same steps, and make the same calls of run"))
         return cast(T, result)
 
     def gather(self, value: T) -> list[T]:
@@ -205,7 +205,7 @@ class Follower(Group):
 
     def disband(self, error: BaseException) -> NoReturn:
         with suppress(ConnectionError):
-            self._leader.send(Failure(sentence(error), isinstance(error, Unfit)))
+            self._leader.send(Failure(sentence(error), isinstance(error, UsageError)))
         os._exit(1)
 
 

@@ -22,6 +22,7 @@ from laconic import group, state
 from laconic.buffers import Buffers
 from laconic.channel import Channel, SilentChannel, opened, sentence
 from laconic.common_model import CommonModel, Evaluate
+from laconic.errors import UsageError
 from laconic.logged import Logged
 from laconic.peers import Peers
 from laconic.protocol import check, memory
@@ -31,7 +32,6 @@ from laconic.rounds import Rounds
 from laconic.shard import Sharing
 from laconic.status import Status
 from laconic.trained import Trained
-from laconic.unfit import Unfit
 
 LEFT = {"left": 1}
 """The answer of a worker that takes no further part."""
@@ -93,7 +93,7 @@ class Loop:
         with self.refusing():
             check(begin["protocol"])
             if not begin["steps"]:
-                raise Unfit(
+                raise UsageError(
                     f"{interface} needs local.steps in the experiment, such as local.steps = 16: after so many steps the"
                     " workers' models meet"
                 )
@@ -154,7 +154,7 @@ class Loop:
     def leave(self) -> None:
         """The script has no more steps. Returns when the run is over, with the run's model."""
         if not self.started:
-            self.fail(Unfit(f"the script ended before it began to train with {self.interface}"))
+            self.fail(UsageError(f"the script ended before it began to train with {self.interface}"))
         if not self.over:
             self.recovery.check_schedules()
             self.depart(self.rounds.finish())
@@ -244,7 +244,7 @@ class Loop:
         try:
             yield
         except Exception as error:  # noqa: BLE001 (the script's evaluate may raise any)
-            if not isinstance(error, Unfit):
+            if not isinstance(error, UsageError):
                 traceback.print_exc()
             self.fail(error)
 
@@ -260,7 +260,7 @@ class Loop:
             self.channel.say({"error": sentence(error)})
             self.over = True
             raise SystemExit(1 if self.channel.called else f"laconic: {sentence(error)}")
-        self.reply({"error": sentence(error), "code": BAD_INPUT if isinstance(error, Unfit) else SCRIPT_ERROR})
+        self.reply({"error": sentence(error), "code": BAD_INPUT if isinstance(error, UsageError) else SCRIPT_ERROR})
         self.next_round()
         raise SystemExit(1)
 
@@ -269,11 +269,11 @@ def _check_processes(model: torch.nn.Module, interface: str) -> None:
     """Refuses a model that is cut among processes, and a group whose processes cannot reach each other."""
     kinds = {kind.__name__ for part in [*model.modules(), *model.parameters()] for kind in type(part).__mro__}
     if kinds & {"FullyShardedDataParallel", "FSDPModule", "DTensor"}:
-        raise Unfit(SHARDED)
+        raise UsageError(SHARDED)
     if group.current.size > 1 and interface == "laconic.steps":
-        raise Unfit("--processes-per-worker needs laconic.sync or laconic.prepare, and the script has laconic.steps")
+        raise UsageError("--processes-per-worker needs laconic.sync or laconic.prepare, and the script has laconic.steps")
     if group.current.size > 1 and not torch.distributed.is_initialized():
-        raise Unfit(
+        raise UsageError(
             f"--processes-per-worker needs a script for torchrun: call init_process_group before {interface}, and wrap the"
             " model in DistributedDataParallel"
         )
@@ -286,7 +286,7 @@ def _one_module(model: Any) -> torch.nn.Module:
     modules = list(model.values() if isinstance(model, Mapping) else model if isinstance(model, Sequence) else [model])
     for each in modules:
         if not isinstance(each, torch.nn.Module):
-            raise Unfit(f"the model is a {type(each).__name__}: it must be a torch.nn.Module, or a list of modules")
+            raise UsageError(f"the model is a {type(each).__name__}: it must be a torch.nn.Module, or a list of modules")
     plain = [state.unwrapped(each) for each in modules]
     for each in plain:
         if isinstance(each, AveragedModel):  # It follows another module, and no optimizer trains it.

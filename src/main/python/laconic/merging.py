@@ -17,7 +17,7 @@ import numpy as np
 import torch
 
 from laconic import group
-from laconic.carried import as_real
+from laconic.step_state import as_real
 from laconic.trained import Trained
 
 

@@ -14,11 +14,11 @@ from torch.utils.data import DataLoader
 
 from laconic import state, tensorfile
 from laconic.batches import Batches
-from laconic.carried import Carried, as_real
 from laconic.classes import compared
+from laconic.errors import BadRowError, UsageError
 from laconic.schedule import Schedule
+from laconic.step_state import StepState, as_real
 from laconic.trained import Trained
-from laconic.unfit import Unfit, UnfitRow
 
 STATISTICS_ROWS = 512
 """Over how many rows batch norm's means and variances are taken: 0.2 s for a small network."""
@@ -54,7 +54,7 @@ class Module:
                 stacklevel=2,
             )
         if loss is not None and not callable(loss):
-            raise Unfit(
+            raise UsageError(
                 "loss must be a function (outputs, targets) -> mean loss, such as torch.nn.functional.cross_entropy"
             )
         plain = state.unwrapped(model)
@@ -65,7 +65,7 @@ class Module:
             self._model = model.to(device)
         except (AssertionError, RuntimeError) as error:  # torch without CUDA raises the first, a full device the second
             why = str(error).partition("\n")[0]
-            raise Unfit(f'device="{device}" cannot be used here ({why}); "cpu" always can') from error
+            raise UsageError(f'device="{device}" cannot be used here ({why}); "cpu" always can') from error
         self._loss, self._measure = loss or _own_loss, measure
         self._optimizer, self._scheduler = optimizer, scheduler
         self._trained = Trained(model)
@@ -86,7 +86,7 @@ class Module:
 
     def try_out(self, rows: np.ndarray, steps: bool) -> tuple[float | None, int]:
         if steps and self._optimizer is None:
-            raise Unfit(
+            raise UsageError(
                 "local steps need an optimiser: give serve one, as in optimizer=torch.optim.AdamW(net.parameters())"
             )
         if self._optimizer and not steps:
@@ -94,7 +94,7 @@ class Module:
                 "the optimizer is not used, because the method takes the steps; local.steps = 1 has the optimizer take them",
                 stacklevel=2,
             )
-        self._carried = Carried(self._model, self._optimizer if steps else None)
+        self._step_state = StepState(self._model, self._optimizer if steps else None)
         start = [p.detach().clone() for p in self._parameters]
         self._train()
         loss = self._backward(rows)
@@ -106,7 +106,7 @@ class Module:
         with torch.no_grad():
             for p, before in zip(self._parameters, start):
                 p.copy_(before)
-        return loss, self._carried.find()
+        return loss, self._step_state.find()
 
     @torch.no_grad()
     def bind(self, x: np.ndarray, g: np.ndarray, s: np.ndarray) -> None:
@@ -127,7 +127,7 @@ class Module:
         for p, g in zip(self._parameters, self._g):
             if p.grad is not None and p.grad is not g:
                 g.copy_(as_real(p.grad.to_dense() if p.grad.layout != torch.strided else p.grad))
-        self._carried.save(self._s)
+        self._step_state.save(self._s)
         return loss
 
     def steps(self, first: int, batches: Iterable[np.ndarray]) -> float | None:
@@ -148,7 +148,7 @@ class Module:
                 g.sub_(p.detach())
             else:
                 g.copy_(as_real(before - p.detach()))
-        self._carried.save(self._s)
+        self._step_state.save(self._s)
         known = [loss for loss in losses if loss is not None]
         return float(np.mean(known)) if known else None
 
@@ -177,7 +177,7 @@ class Module:
         for p, x in zip(self._parameters, self._x):
             if p.data_ptr() != x.data_ptr():
                 as_real(p).copy_(x)
-        self._carried.load(self._s)
+        self._step_state.load(self._s)
 
     def _train(self) -> None:
         """Training mode, but for what the user has frozen."""
@@ -207,7 +207,7 @@ class Module:
             if not 0 < len(of_rows) < len(rows):
                 raise
             row, error = of_rows[0]
-            raise UnfitRow(f"row {row} of {part}") from error
+            raise BadRowError(f"row {row} of {part}") from error
 
     def _outcome(self, part: str, rows: np.ndarray) -> tuple[Any, Any, Any]:
         (batch,) = self._data[part].of([rows])
@@ -248,7 +248,7 @@ class Module:
             self._model(*batch.inputs, **batch.named)
         for part, momentum in momenta.items():
             part.momentum = momentum
-        self._carried.load(self._s)  # which these passes have moved
+        self._step_state.load(self._s)  # which these passes have moved
         self._model.eval()
 
 
@@ -256,7 +256,7 @@ def _own_loss(outputs: Any, targets: Any) -> Any:
     """What a model that is given its targets says of them, as Hugging Face's do."""
     loss = getattr(outputs, "loss", None)
     if loss is None:
-        raise Unfit(
+        raise UsageError(
             "loss must be a function (outputs, targets) -> mean loss, such as torch.nn.functional.cross_entropy: the"
             " model's outputs have no loss of their own"
         )

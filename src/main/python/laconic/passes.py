@@ -12,9 +12,9 @@ from typing import Any
 
 from laconic import generators
 from laconic.comparison import Comparison
+from laconic.errors import UsageError
 from laconic.loop import Loop
 from laconic.shard import Block, Shard, Whole, shard_of
-from laconic.unfit import Unfit
 
 END = object()
 
@@ -85,7 +85,7 @@ class Passes:
                 yield batch
             if not done and not index:
                 loop.fail(
-                    Unfit(
+                    UsageError(
                         f"there is no batch for worker {loop.sharing.worker}: look at what the loop gets, and at the batch"
                         " size where drop_last is set"
                     )
@@ -108,7 +108,7 @@ class Passes:
         """The next batch, or `END`."""
         try:
             return next(batches, END)
-        except Unfit as error:
+        except UsageError as error:
             self._loop.fail(error)
 
     def _resumed(self, index: int) -> tuple[int | None, tuple[Any, ...] | None]:

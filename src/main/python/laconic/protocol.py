@@ -11,7 +11,7 @@ from typing import Any
 
 import numpy as np
 
-from laconic.unfit import Unfit
+from laconic.errors import UsageError
 
 PROTOCOL = 1
 
@@ -19,7 +19,7 @@ PROTOCOL = 1
 def check(protocol: int) -> None:
     """Refuses a Laconic that asks otherwise."""
     if protocol != PROTOCOL:
-        raise Unfit(
+        raise UsageError(
             f"this package speaks protocol {PROTOCOL}, Laconic {protocol}: take the package that came with Laconic"
         )
 
@@ -58,7 +58,7 @@ def mapped(path: str, sizes: Sequence[int]) -> list[np.ndarray]:
         numbers = np.frombuffer(mmap.mmap(file, length), np.float32)
     except OSError as error:
         megabytes = f"{length / 1e6:.0f} MB"
-        raise Unfit(f"{os.path.dirname(path)} needs room for vectors of {megabytes}: {error.strerror}") from error
+        raise UsageError(f"{os.path.dirname(path)} needs room for vectors of {megabytes}: {error.strerror}") from error
     finally:
         os.close(file)
     return np.split(numbers, np.cumsum(sizes)[:-1])

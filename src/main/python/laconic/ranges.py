@@ -13,8 +13,8 @@ from typing import Any, Callable, NamedTuple
 import torch
 
 from laconic import group
-from laconic.carried import as_real
 from laconic.protocol import mapped
+from laconic.step_state import as_real
 from laconic.trained import Trained
 
 RANGE = 1_048_000

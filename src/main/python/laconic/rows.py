@@ -7,7 +7,7 @@ from typing import Callable
 
 import numpy as np
 
-from laconic.unfit import Unfit
+from laconic.errors import UsageError
 
 
 def generator(*address: int) -> np.random.RandomState:
@@ -47,7 +47,7 @@ class Rows:
         elif split == "dirichlet" and alpha:
             self.shares = _dirichlet(labels(), workers, alpha, seed)
         else:
-            raise Unfit(f"split = {split}: contiguous, shuffled, by-label and dirichlet are possible")
+            raise UsageError(f"split = {split}: contiguous, shuffled, by-label and dirichlet are possible")
         self.all = np.arange(count)
         self._batch_size = batch_size
         self._seed = seed

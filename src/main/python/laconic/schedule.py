@@ -7,8 +7,8 @@ from typing import Any
 import torch
 from torch.optim.lr_scheduler import ReduceLROnPlateau
 
-from laconic.carried import copied
-from laconic.unfit import Unfit
+from laconic.errors import UsageError
+from laconic.step_state import copied
 
 
 class Schedule:
@@ -22,14 +22,14 @@ class Schedule:
         self._groups = optimizer.param_groups
         self._scheduler = scheduler
         if scheduler is None and "step" in vars(optimizer) and any("initial_lr" in group for group in self._groups):
-            raise Unfit(
+            raise UsageError(
                 "the optimizer has a schedule, which would stand still: give it to serve, too, as in scheduler=scheduler,"
                 " and it advances with every local step"
             )
         if scheduler is not None and getattr(scheduler, "optimizer", None) is not optimizer:
-            raise Unfit("scheduler is not one of this optimizer: make it with the optimizer that serve gets")
+            raise UsageError("scheduler is not one of this optimizer: make it with the optimizer that serve gets")
         if isinstance(scheduler, ReduceLROnPlateau):
-            raise Unfit(
+            raise UsageError(
                 "ReduceLROnPlateau waits for a measurement after each epoch: take a schedule that goes by steps"
             )
         self._settings = [self._now()]

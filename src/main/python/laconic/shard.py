@@ -23,9 +23,9 @@ from torch.utils.data import (
 )
 
 from laconic.batches import labels
+from laconic.errors import UsageError
 from laconic.generators import RandomStream, generators_of, seed_each, seed_of
 from laconic.rows import Rows, generator
-from laconic.unfit import Unfit
 
 Address = tuple[object, ...]
 """Names a pass. It is the same in all workers."""
@@ -75,10 +75,10 @@ def shard_of(loader: Any, sharing: Sharing) -> Shard:
         sampler = _row_sampler(inner)
         if isinstance(sampler, DistributedSampler) and sampler.num_replicas == sharing.processes:
             if sampler.rank != sharing.process:
-                raise Unfit("the DistributedSampler is not that of the worker's process group: make it without rank=")
+                raise UsageError("the DistributedSampler is not that of the worker's process group: make it without rank=")
         elif isinstance(sampler, DistributedSampler) and sampler.num_replicas > 1:
             if (sampler.num_replicas, sampler.rank) != (sharing.workers, sharing.worker):
-                raise Unfit(
+                raise UsageError(
                     f"the DistributedSampler is that of rank {sampler.rank} of {sampler.num_replicas}, this is worker"
                     f" {sharing.worker} of {sharing.workers}: leave it out, because Laconic shares the rows"
                 )
@@ -87,10 +87,10 @@ def shard_of(loader: Any, sharing: Sharing) -> Shard:
             if sharing.split != "shuffled" and _is_plain(inner):
                 return FixedRows(loader, inner, sharing)
             if sharing.split in BY_CLASS:
-                raise Unfit(f"split = {sharing.split} contradicts the DataLoader's own sampler: give it shuffle=True instead")
+                raise UsageError(f"split = {sharing.split} contradicts the DataLoader's own sampler: give it shuffle=True instead")
             return Sampled(loader, inner, sharing)
     if sharing.split in BY_CLASS:
-        raise Unfit(f"split = {sharing.split} needs rows with numbers: a DataLoader whose data set has __getitem__")
+        raise UsageError(f"split = {sharing.split} needs rows with numbers: a DataLoader whose data set has __getitem__")
     if inner is None and hasattr(loader, "__getitem__") and length(loader) is not None and not isinstance(loader, Mapping):
         return Block(loader, inner, sharing)
     return Stream(loader, inner, sharing)
@@ -240,7 +240,7 @@ class FixedRows(Sampled):
         if _shares.get(id(data), (None, None))[0] is not data:
             _, workers, split, alpha, seed, *_ = self.sharing
             if len(data) < workers:
-                raise Unfit(f"{workers} workers cannot share {len(data)} rows of training data: take fewer workers")
+                raise UsageError(f"{workers} workers cannot share {len(data)} rows of training data: take fewer workers")
             if len(_shares) > 3:
                 _shares.clear()
             _shares[id(data)] = data, Rows(len(data), 1, workers, split, seed, lambda: labels(data), alpha).shares

@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING, Any
 import numpy as np
 
 from laconic import group
-from laconic.carried import as_real
-from laconic.unfit import Unfit
+from laconic.errors import UsageError
+from laconic.step_state import as_real
 
 if TYPE_CHECKING:
     from laconic.loop import Loop
@@ -56,7 +56,7 @@ def of_worker(loop: Loop) -> tuple[dict[str, float], dict[str, float]]:
     sample = np.concatenate([each[:: len(each) // COMPARED | 1].float().cpu().numpy() for each in flat])
     all_logged, statuses, samples = zip(*group.current.gather((logged, status, sample)))
     if not all(np.allclose(sample, each, rtol=1e-4, atol=1e-7, equal_nan=True) for each in samples):
-        raise Unfit(
+        raise UsageError(
             f"the processes of worker {loop.sharing.worker} have different models after their steps: wrap all that is"
             " trained in DistributedDataParallel, which averages their gradients"
         )

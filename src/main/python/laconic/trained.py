@@ -5,8 +5,8 @@ from __future__ import annotations
 import numpy as np
 import torch
 
-from laconic.carried import as_real
-from laconic.unfit import Unfit
+from laconic.errors import UsageError
+from laconic.step_state import as_real
 
 
 class Trained:
@@ -15,7 +15,7 @@ class Trained:
     def __init__(self, model: torch.nn.Module) -> None:
         named = {name: p for name, p in model.named_parameters() if p.requires_grad and p.numel()}
         if not named:
-            raise Unfit("the model has no parameter that requires a gradient: there is nothing to train")
+            raise UsageError("the model has no parameter that requires a gradient: there is nothing to train")
         self.parameters = list(named.values())
         self.layers = {name: as_real(p.detach()).shape for name, p in named.items()}
         self.size = sum(shape.numel() for shape in self.layers.values())

@@ -12,10 +12,10 @@ from typing import Any, Callable, NoReturn
 import torch
 
 from laconic import loop as loops
+from laconic.errors import UsageError
 from laconic.loop import Loop
 from laconic.passes import END, Passes
 from laconic.sized import Sized
-from laconic.unfit import Unfit
 
 INTERFACE = "laconic.prepare"
 
@@ -27,9 +27,9 @@ class TrainerLoop:
 
     def __init__(self, trainer: Any) -> None:
         if "LACONIC_RANK" not in os.environ:
-            raise Unfit(f"{INTERFACE} needs a script that Laconic starts: name the script in place of the socket")
+            raise UsageError(f"{INTERFACE} needs a script that Laconic starts: name the script in place of the socket")
         if "_laconic" in vars(trainer):
-            raise Unfit(f"{INTERFACE} has had this trainer already")
+            raise UsageError(f"{INTERFACE} has had this trainer already")
         trainer._laconic = self
         self.trainer = trainer
         self.writes = os.environ["LACONIC_RANK"] == "0"
@@ -66,7 +66,7 @@ class TrainerLoop:
         """Connects at the first use."""
         if not self._loop:
             if loops.current:
-                raise Unfit(f"a script trains once: with one trainer of {INTERFACE}, or in one block of laconic.sync")
+                raise UsageError(f"a script trains once: with one trainer of {INTERFACE}, or in one block of laconic.sync")
             self._loop = loops.connected(self.model(), {"trainer": self}, None, INTERFACE)
             assert self._loop
             self._passes = Passes(self._loop)
@@ -78,7 +78,7 @@ class TrainerLoop:
         return self.loop.over or self.loop.stopping
 
     def refuse(self, why: str) -> NoReturn:
-        self.loop.fail(Unfit(why))
+        self.loop.fail(UsageError(why))
 
     @contextmanager
     def in_run(self, checkpoint: Any, objects: Mapping[str, Any]) -> Iterator[None]:
@@ -88,7 +88,7 @@ class TrainerLoop:
         """
         loop = self.loop
         if loop.started:
-            raise Unfit(f"a script trains once: a trainer of {INTERFACE} cannot train again")
+            raise UsageError(f"a script trains once: a trainer of {INTERFACE} cannot train again")
         loop.recovery.named.update(objects)
         loop.start(True, None)
         if checkpoint and not self.restored and not loop.over:

@@ -15,11 +15,11 @@ from torch.utils.data import DataLoader
 from laconic import source
 from laconic.block import Block
 from laconic.checkpoint import Position
+from laconic.errors import UsageError
 from laconic.loop import Loop
 from laconic.optimizers import variables
 from laconic.passes import Passes
 from laconic.sized import Sized
-from laconic.unfit import Unfit
 
 T = TypeVar("T")
 
@@ -56,7 +56,7 @@ class WorkerBlock(Block):
 
     def __enter__(self) -> Block:
         if self._loop.started:
-            raise Unfit("a script has one block of laconic.sync: put all of its training into that block")
+            raise UsageError("a script has one block of laconic.sync: put all of its training into that block")
         caller = sys._getframe(1)
         files = {caller.f_code.co_filename, getattr(sys.modules["__main__"], "__file__", None) or ""}
         self._shards = any(".shard" in source.names_used(file) for file in files)
@@ -109,7 +109,7 @@ class WorkerBlock(Block):
 
     def _check(self) -> None:
         if not self._inside:
-            self._loop.fail(Unfit("the training must be inside a block: with laconic.sync(model, optimizer) as run: …"))
+            self._loop.fail(UsageError("the training must be inside a block: with laconic.sync(model, optimizer) as run: …"))
         if self._loop.over:
             raise Stopped
 

@@ -12,10 +12,10 @@ from typing import Any, Callable
 from laconic import checkpoint, source
 from laconic import loop as loops
 from laconic.common_model import Evaluate
+from laconic.errors import UsageError
 from laconic.loop import Loop
 from laconic.passes import Passes
 from laconic.sized import Sized
-from laconic.unfit import Unfit
 
 EMPTY_PASSES_MAX = 100_000
 """After the run's end the remaining epochs have no batches. A script with `while True` would never finish them."""
@@ -32,7 +32,7 @@ def steps(
     global _steps
     if _steps is None:
         if loops.current:
-            raise Unfit("the script has both laconic.sync and laconic.steps: inside the block take run.shard(loader)")
+            raise UsageError("the script has both laconic.sync and laconic.steps: inside the block take run.shard(loader)")
         loop = loops.connected(model, state, evaluate, "laconic.steps")
         if loop is None:
             return loader

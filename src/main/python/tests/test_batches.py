@@ -14,7 +14,7 @@ from torch.nn.functional import cross_entropy
 from torch.utils.data import DataLoader, Dataset
 
 from laconic.batches import Batches
-from laconic.unfit import Unfit
+from laconic.errors import UsageError
 
 
 def named(chosen: list, labels: str = "labels") -> dict:
@@ -72,7 +72,7 @@ def test_members_with_other_data_in_a_dict_have_another_digest(tmp_path):
 
 
 def test_a_model_without_a_loss_of_its_own_needs_one(tmp_path):
-    with pytest.raises(Unfit, match="the model's outputs have no loss of their own"):
+    with pytest.raises(UsageError, match="the model's outputs have no loss of their own"):
         Asked(lambda: module(net(), loss=None), tmp_path)
 
 
@@ -109,5 +109,5 @@ def test_labels_are_those_of_the_rows_that_the_data_set_has(by_name):
 
 
 def test_rows_without_a_label_are_refused():
-    with pytest.raises(Unfit, match="needs rows with labels or label, and these have values, y"):
+    with pytest.raises(UsageError, match="needs rows with labels or label, and these have values, y"):
         Batches("train", DataLoader(Part(15, "y"), 4), net(), "cpu").labels()

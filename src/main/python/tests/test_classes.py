@@ -13,7 +13,7 @@ from torch.nn.functional import cross_entropy
 from torch.utils.data import DataLoader, TensorDataset
 
 from laconic.classes import Classes, compared
-from laconic.unfit import Unfit
+from laconic.errors import UsageError
 
 OUTPUTS = torch.randn(6, 4, 4, generator=torch.Generator().manual_seed(1))
 TARGETS = torch.randint(0, 4, (6, 4), generator=torch.Generator().manual_seed(2))
@@ -94,7 +94,7 @@ def test_a_part_without_any_target_is_refused(tmp_path):
     asked = Asked(
         lambda: module(nn.Linear(6, 2), test=unlabelled(9, slice(None)), train=unlabelled(40, slice(0))), tmp_path
     )
-    with pytest.raises(Unfit, match="no row of test has a target that counts"):
+    with pytest.raises(UsageError, match="no row of test has a target that counts"):
         asked.ask("look", part="test", rows=9)
 
 

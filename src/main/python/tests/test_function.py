@@ -8,8 +8,8 @@ import numpy as np
 import pytest
 from asking import Asked
 
+from laconic.errors import UsageError
 from laconic.function import Function
-from laconic.unfit import Unfit
 
 A = np.random.RandomState(3).randn(10, 4)
 B = A @ np.array([1.0, 2, 3, 4])
@@ -67,7 +67,7 @@ def test_a_dict_of_arrays_is_one_vector(tmp_path):
     ],
 )
 def test_what_does_not_do_is_refused_in_one_sentence(tmp_path, given, sentence):
-    with pytest.raises(Unfit, match=sentence):
+    with pytest.raises(UsageError, match=sentence):
         Asked(lambda: function(**given), tmp_path)
 
 

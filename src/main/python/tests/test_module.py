@@ -12,7 +12,7 @@ from torch import nn
 from torch.utils.data import DataLoader, IterableDataset, Subset, TensorDataset, WeightedRandomSampler
 
 from laconic.channel import sentence
-from laconic.unfit import Unfit, UnfitRow
+from laconic.errors import BadRowError, UsageError
 
 
 def test_a_gradient_is_that_of_plain_pytorch(tmp_path):
@@ -193,12 +193,12 @@ class Stream(IterableDataset):
     ],
 )
 def test_what_does_not_do_is_refused_in_one_sentence(tmp_path, given, sentence):
-    with pytest.raises(Unfit, match=sentence):
+    with pytest.raises(UsageError, match=sentence):
         Asked(lambda: module(net(), **given), tmp_path)
 
 
 def test_local_steps_need_an_optimiser(tmp_path):
-    with pytest.raises(Unfit, match="local steps need an optimiser"):
+    with pytest.raises(UsageError, match="local steps need an optimiser"):
         Asked(lambda: module(net()), tmp_path, steps=True)
 
 
@@ -238,7 +238,7 @@ def test_a_row_that_does_not_do_is_named(tmp_path, question):
     wrong.tensors[1][13] = 7
     asked = Asked(lambda: module(net(nn.BatchNorm1d(8)), train=DataLoader(wrong, batch_size=8)), tmp_path)
 
-    with pytest.raises(UnfitRow, match="row 13 of train") as raised:
+    with pytest.raises(BadRowError, match="row 13 of train") as raised:
         if question == "look":
             asked.ask("look", part="train", rows=40)
         for step in range(5):

@@ -5,8 +5,8 @@ from __future__ import annotations
 import numpy as np
 import pytest
 
+from laconic.errors import UsageError
 from laconic.rows import Rows
-from laconic.unfit import Unfit
 
 LABELS = np.array([2, 0, 1, 0, 2, 1, 0, 1, 2, 0, 0])
 
@@ -27,7 +27,7 @@ def test_splits():
     assert LABELS[np.concatenate(rows("by-label").shares)].tolist() == sorted(LABELS)
     # NumPy keeps these numbers in all its versions, so that members with different ones share the data alike.
     assert np.concatenate(rows("shuffled").shares).tolist() == [6, 2, 10, 9, 3, 7, 8, 1, 4, 0, 5]
-    with pytest.raises(Unfit, match="split = random: contiguous, shuffled, by-label and dirichlet are possible"):
+    with pytest.raises(UsageError, match="split = random: contiguous, shuffled, by-label and dirichlet are possible"):
         rows("random")
 
 

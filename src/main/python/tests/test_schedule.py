@@ -9,7 +9,7 @@ from nets import data, module, net, rows, torch, vector
 from torch.nn.functional import cross_entropy
 from torch.optim import lr_scheduler
 
-from laconic.unfit import Unfit
+from laconic.errors import UsageError
 
 
 def sgd(model):
@@ -59,5 +59,5 @@ def test_a_schedule_that_cannot_advance_is_refused(tmp_path, make, given, senten
     model = net()
     optimizer = sgd(model)
     scheduler = make(optimizer)
-    with pytest.raises(Unfit, match=sentence):
+    with pytest.raises(UsageError, match=sentence):
         Asked(lambda: module(model, optimizer=optimizer, scheduler=scheduler if given else None), tmp_path, steps=True)

@@ -8,8 +8,8 @@ import pytest
 from nets import torch
 from torch.utils.data import DataLoader, DistributedSampler, TensorDataset, WeightedRandomSampler
 
+from laconic.errors import UsageError
 from laconic.shard import Sharing, shard_of
-from laconic.unfit import Unfit
 
 ROWS = TensorDataset(torch.arange(100), torch.arange(100) % 4)
 
@@ -67,12 +67,12 @@ def test_workers_take_turns_with_a_stream():
 def test_a_distributed_sampler_must_be_this_workers():
     loader = DataLoader(range(100), 4, sampler=DistributedSampler(range(100), 3, 1))
     assert torch.equal(torch.cat(batches(loader, 1)), torch.cat(list(loader)))
-    with pytest.raises(Unfit, match="rank 1 of 3, this is worker 0 of 3: leave it out"):
+    with pytest.raises(UsageError, match="rank 1 of 3, this is worker 0 of 3: leave it out"):
         batches(loader, 0)
 
 
 def test_classes_need_rows_with_numbers():
-    with pytest.raises(Unfit, match="split = by-label needs rows with numbers"):
+    with pytest.raises(UsageError, match="split = by-label needs rows with numbers"):
         seen(iter([]), "by-label")
-    with pytest.raises(Unfit, match="split = dirichlet contradicts the DataLoader's own sampler"):
+    with pytest.raises(UsageError, match="split = dirichlet contradicts the DataLoader's own sampler"):
         seen(DataLoader(ROWS, 4, sampler=range(100)), "dirichlet")

@@ -46,7 +46,7 @@ class ArchitectureTest {
     private static final Set<String> INEXACT_MATH = Set.of(
             "sin cos tan asin acos atan atan2 sinh cosh tanh exp expm1 log log10 log1p pow cbrt hypot fma".split(" "));
 
-    /** Clocks and sources of chance without a seed, as owner.name/parameters. */
+    /** Clocks and sources of randomness without a seed, as owner.name/parameters. */
     private static final Set<String> UNREPEATABLE = Set.of(
             "java.lang.System.nanoTime/0",
             "java.lang.System.currentTimeMillis/0",
@@ -70,6 +70,7 @@ class ArchitectureTest {
                 CORE,
                 "data",
                 "experiment",
+                "trial",
                 "metrics",
                 "frame",
                 "store",
@@ -103,8 +104,10 @@ class ArchitectureTest {
                 .mayOnlyAccessLayers("objective", "math")
                 .whereLayer("experiment")
                 .mayOnlyAccessLayers(with(CORE, "data", "process", "store"))
+                .whereLayer("trial")
+                .mayOnlyAccessLayers(with(CORE, "experiment", "process", "store"))
                 .whereLayer("metrics")
-                .mayOnlyAccessLayers(with(CORE, "experiment"))
+                .mayOnlyAccessLayers(with(CORE, "experiment", "trial"))
                 .whereLayer("frame")
                 .mayOnlyAccessLayers(CORE)
                 .whereLayer("store")
@@ -112,19 +115,19 @@ class ArchitectureTest {
                 .whereLayer("process")
                 .mayOnlyAccessLayers(with(CORE, "store"))
                 .whereLayer("check")
-                .mayOnlyAccessLayers(with(CORE, "experiment"))
+                .mayOnlyAccessLayers(with(CORE, "experiment", "trial"))
                 .whereLayer("sim")
-                .mayOnlyAccessLayers(with(CORE, "experiment", "metrics"))
+                .mayOnlyAccessLayers(with(CORE, "experiment", "trial", "metrics"))
                 .whereLayer("actors")
-                .mayOnlyAccessLayers(with(CORE, "experiment", "metrics", "frame", "store", "process"))
+                .mayOnlyAccessLayers(with(CORE, "experiment", "trial", "metrics", "frame", "store", "process"))
                 .whereLayer("report")
-                .mayOnlyAccessLayers(with(CORE, "experiment", "data"))
+                .mayOnlyAccessLayers(with(CORE, "experiment", "trial", "data"))
                 .whereLayer("library")
-                .mayOnlyAccessLayers(with(CORE, "experiment", "store", "actors", "sim", "report"))
+                .mayOnlyAccessLayers(with(CORE, "experiment", "trial", "store", "actors", "sim", "report"))
                 .whereLayer("batch")
-                .mayOnlyAccessLayers(with(CORE, "experiment", "sim", "report"))
+                .mayOnlyAccessLayers(with(CORE, "experiment", "trial", "sim", "check", "report"))
                 .whereLayer("lab")
-                .mayOnlyAccessLayers(with(CORE, "experiment", "process", "sim", "actors", "report", "batch"))
+                .mayOnlyAccessLayers(with(CORE, "experiment", "trial", "process", "sim", "actors", "report", "batch"))
                 .whereLayer("app")
                 .mayNotBeAccessedByAnyLayer()
                 .ensureAllClassesAreContainedInArchitecture()
@@ -142,6 +145,10 @@ class ArchitectureTest {
                 .definedBy("laconic.node.server..")
                 .layer("gossip")
                 .definedBy("laconic.node.gossip..")
+                .layer("slice")
+                .definedBy("laconic.node.slice..")
+                .whereLayer("slice")
+                .mayOnlyAccessLayers("seam", "server")
                 .whereLayer("seam")
                 .mayNotAccessAnyLayer()
                 .whereLayer("server")
@@ -165,26 +172,27 @@ class ArchitectureTest {
                 .check(MAIN);
     }
 
-    /** Each room of a cluster knows those before it. */
+    /** Each package of the cluster uses only those before it. */
     @Test
-    void roomsKnowOnlyThoseBefore() {
-        List<String> rooms = List.of(
+    void clusterPackagesUseOnlyThoseBefore() {
+        List<String> parts = List.of(
                 "cluster.protocol",
                 "cluster.rules",
                 "cluster.tls",
                 "cluster.wire",
                 "cluster.host",
                 "cluster.client",
+                "cluster.web",
                 "cluster.member");
         LayeredArchitecture layers = layeredArchitecture().consideringOnlyDependenciesInLayers();
-        for (String room : rooms) {
-            layers = layers.layer(room).definedBy(packages(room));
+        for (String part : parts) {
+            layers = layers.layer(part).definedBy(packages(part));
         }
-        for (int k = 0; k < rooms.size(); k++) {
-            String[] before = rooms.subList(0, k).toArray(String[]::new);
+        for (int k = 0; k < parts.size(); k++) {
+            String[] before = parts.subList(0, k).toArray(String[]::new);
             layers = k == 0
-                    ? layers.whereLayer(rooms.get(k)).mayNotAccessAnyLayer()
-                    : layers.whereLayer(rooms.get(k)).mayOnlyAccessLayers(before);
+                    ? layers.whereLayer(parts.get(k)).mayNotAccessAnyLayer()
+                    : layers.whereLayer(parts.get(k)).mayOnlyAccessLayers(before);
         }
         layers.check(MAIN);
     }
@@ -239,8 +247,9 @@ class ArchitectureTest {
     }
 
     @Test
-    void coreAndSimulatorCallNoClockAndNoUnseededChance() {
-        deterministicCodeDoesNotCall("a clock or chance without a seed", target -> UNREPEATABLE.contains(id(target)));
+    void coreAndSimulatorCallNoClockAndNoUnseededRandomness() {
+        deterministicCodeDoesNotCall(
+                "a clock or randomness without a seed", target -> UNREPEATABLE.contains(id(target)));
     }
 
     @Test
@@ -273,7 +282,7 @@ class ArchitectureTest {
 
     @Test
     void packagesAreFreeOfCycles() {
-        slices().matching("laconic.(*)..")
+        slices().matching("laconic.(**)")
                 .should()
                 .beFreeOfCycles()
                 .allowEmptyShould(true)

@@ -14,14 +14,17 @@ import laconic.app.advise.Forecast;
 import laconic.app.advise.Link;
 import laconic.app.advise.LoopAdvice;
 import laconic.app.advise.Probe;
-import laconic.cluster.client.ClusterLink;
+import laconic.app.terminal.ProgressLine;
+import laconic.cluster.client.LinkProbe;
 import laconic.cluster.protocol.ClusterException;
 import laconic.compress.Payoff;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Decimal;
 import laconic.experiment.Experiment;
-import laconic.experiment.Trial;
 import laconic.node.Row;
+import laconic.report.JsonLine;
+import laconic.report.Units;
+import laconic.trial.Trial;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -89,7 +92,7 @@ final class AdviseCommand extends Subcommand {
     @Option(names = "--json", description = "Prints JSON, one object per line.")
     private boolean json;
 
-    private ClusterLink measured;
+    private LinkProbe measured;
 
     /**
      * One configuration with what the probe found.
@@ -190,19 +193,19 @@ final class AdviseCommand extends Subcommand {
                 out.flush();
             }
         }
-        return ranked.get(0).forecast.rounds().isPresent() ? Exit.DONE : Exit.FAILED;
+        return ranked.get(0).forecast.rounds().isPresent() ? ExitCodes.DONE : ExitCodes.FAILED;
     }
 
     private int adviseLoop(Experiment file) throws Exception {
         Experiment probed = experiment.read(onLink(LoopAdvice.PROBED));
-        Progress.notices(json, err()).accept("timing the script's first steps");
+        ProgressLine.notices(json, err()).accept("timing the script's first steps");
         try (Trial trial = Trial.of(probed)) {
             LoopAdvice advice = LoopAdvice.of(Probe.of(trial), Link.of(file.network()));
             PrintWriter out = out();
             out.print(json ? JsonLine.of(advice.fields()) + "\n" : advice.text());
             out.flush();
         }
-        return Exit.DONE;
+        return ExitCodes.DONE;
     }
 
     /** The file's own first, then the dense one that all are held against. */
@@ -247,7 +250,7 @@ final class AdviseCommand extends Subcommand {
             throw new BadInputException("--cluster measures what --bandwidth and --latency say; give one or the other");
         }
         experiment.read();
-        measured = ClusterLink.measure(cluster, client.client());
+        measured = LinkProbe.measure(cluster, client.client());
     }
 
     private String[] onLink(List<String> overrides) {
@@ -321,7 +324,7 @@ final class AdviseCommand extends Subcommand {
             out.println(name
                     + row.formatted(
                             each.rounds(),
-                            Amounts.bits(forecast.totalBits()),
+                            Units.bits(forecast.totalBits()),
                             time(each.costs.gradient()),
                             time(each.costs.encode() + each.costs.decode()),
                             time(forecast.roundSeconds()),
@@ -401,13 +404,13 @@ final class AdviseCommand extends Subcommand {
     }
 
     private static String rate(double bitsPerSecond) {
-        return bitsPerSecond == Double.POSITIVE_INFINITY ? "unlimited" : Amounts.bits(bitsPerSecond) + "/s";
+        return bitsPerSecond == Double.POSITIVE_INFINITY ? "unlimited" : Units.bits(bitsPerSecond) + "/s";
     }
 
     private static String time(double seconds) {
         if (seconds < 1e-3) {
             return String.format(Locale.ROOT, "%.3g us", seconds * 1e6);
         }
-        return seconds < 1 ? String.format(Locale.ROOT, "%.3g ms", seconds * 1e3) : Amounts.seconds(seconds);
+        return seconds < 1 ? String.format(Locale.ROOT, "%.3g ms", seconds * 1e3) : Units.seconds(seconds);
     }
 }

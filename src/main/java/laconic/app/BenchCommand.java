@@ -79,6 +79,6 @@ final class BenchCommand extends Subcommand {
                 default -> new RoundsBench(data, seconds, REPEATS).run(json, out);
             }
         }
-        return Exit.DONE;
+        return ExitCodes.DONE;
     }
 }

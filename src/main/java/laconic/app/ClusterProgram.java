@@ -11,17 +11,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
-import laconic.cluster.host.Mishaps;
+import laconic.cluster.host.InjectedFaults;
 import laconic.cluster.host.Program;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
-import laconic.experiment.Trial;
-import laconic.experiment.WorkerStorage;
 import laconic.method.GossipMethod;
 import laconic.metrics.RunOutline;
 import laconic.node.Report;
 import laconic.process.Scripts;
 import laconic.report.Recorder;
+import laconic.trial.Trial;
+import laconic.trial.WorkerStorage;
 
 /**
  * What a cluster member makes of experiments that are submitted. Data files are sought where the text says, then by their name in
@@ -137,7 +137,7 @@ final class ClusterProgram implements Program.Assembler {
         Waiting taken = nodes.isEmpty() ? null : waiting.getAndSet(null);
         if (taken != null
                 && nodes.contains(0)
-                && Prolongation.hash(taken.trial.experiment().text()).equals(Prolongation.hash(text))) {
+                && ResumeOverrides.hash(taken.trial.experiment().text()).equals(ResumeOverrides.hash(text))) {
             return taken.trial;
         }
         close(taken);
@@ -180,7 +180,7 @@ final class ClusterProgram implements Program.Assembler {
             stateless.close();
             throw e;
         }
-        Trial trial = keeps ? stateless.keepingLog() : stateless;
+        Trial trial = keeps ? stateless.withLog() : stateless;
         hosted = new WeakReference<>(trial);
         SortedMap<String, String> contract = new TreeMap<>();
         contract.put("version", COMPUTES_AS);
@@ -202,7 +202,8 @@ final class ClusterProgram implements Program.Assembler {
                 contract,
                 trial,
                 RunOutline.of(trial),
-                new Mishaps(trial.experiment().faults(), trial.experiment().seed()),
+                new InjectedFaults(
+                        trial.experiment().faults(), trial.experiment().seed()),
                 trial.durability().mode(),
                 !(trial.method() instanceof GossipMethod gossip) || gossip.survives());
     }

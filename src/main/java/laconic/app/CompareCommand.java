@@ -8,11 +8,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import laconic.app.terminal.ProgressLine;
 import laconic.experiment.BadInputException;
-import laconic.report.Comparison;
-import laconic.report.PaperTable;
-import laconic.report.Run;
-import laconic.report.RunDirectory;
+import laconic.report.JsonLine;
+import laconic.report.directory.Run;
+import laconic.report.directory.RunDirectory;
+import laconic.report.page.Comparison;
+import laconic.report.paper.PaperTable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -53,7 +55,7 @@ final class CompareCommand extends Subcommand {
                 directories.stream().filter(RunDirectory::isUnfinished).toList();
         boolean others = unfinished.size() < directories.size();
         if (others && !unfinished.isEmpty()) {
-            Progress.notices(false, err())
+            ProgressLine.notices(false, err())
                     .accept("warning: not ended, and left out: "
                             + unfinished.stream().map(Path::toString).collect(Collectors.joining(", ")));
         }
@@ -85,7 +87,7 @@ final class CompareCommand extends Subcommand {
                 out.println("caption: " + caption);
             }
         }
-        return Exit.DONE;
+        return ExitCodes.DONE;
     }
 
     /** What the caption of a figure must say. */

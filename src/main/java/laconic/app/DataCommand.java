@@ -27,6 +27,7 @@ import laconic.objective.Regulariser;
 import laconic.objective.Samples;
 import laconic.objective.SoftmaxRegression;
 import laconic.objective.SparseRows;
+import laconic.report.JsonLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IModelTransformer;
 import picocli.CommandLine.Model.CommandSpec;
@@ -135,7 +136,7 @@ final class DataCommand extends Subcommand {
             out.println("  smoothness  " + String.format(Locale.ROOT, "L = %.4g as %s without l2", smoothness, type));
             out.println("  problem     " + problem);
         }
-        return Exit.DONE;
+        return ExitCodes.DONE;
     }
 
     /** L of the problem that is proposed. */

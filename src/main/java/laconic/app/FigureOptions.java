@@ -9,10 +9,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import laconic.experiment.BadInputException;
 import laconic.node.Column;
-import laconic.report.FigureFile;
-import laconic.report.Legend;
-import laconic.report.Run;
-import laconic.report.Spread;
+import laconic.report.directory.Run;
+import laconic.report.paper.FigureFile;
+import laconic.report.paper.Legend;
+import laconic.report.paper.SeedSpread;
 import picocli.CommandLine.Option;
 
 /** The options on a figure for a paper. */
@@ -59,7 +59,7 @@ final class FigureOptions {
             defaultValue = "mean",
             description = "For runs that differ in their seed: mean (with a 95 %% confidence interval), median (with "
                     + "quartiles), or each.")
-    private Spread band;
+    private SeedSpread band;
 
     @Option(
             names = "--legend",

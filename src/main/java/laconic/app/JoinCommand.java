@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
+import laconic.app.terminal.ProgressLine;
 import laconic.cluster.client.ClusterSubmission;
 import laconic.cluster.member.ClusterMember;
 import laconic.cluster.member.MemberConfig;
@@ -99,14 +100,14 @@ final class JoinCommand extends Subcommand {
             throw new BadInputException("--members " + members + " is not allowed; it must be at least 1");
         }
         Experiment checked = experiment(); // Each machine finds its own mistakes.
-        notices = Progress.notices(false, err());
+        notices = ProgressLine.notices(false, err());
         settings = new JoinMembers(server, tls, plaintext, notices);
         workers = new ClusterProgram(true, false, scripts(checked));
         // On one machine several processes may have the server's address, and one of them gets this port of another
         // protocol.
         try (DatagramSocket elected = new DatagramSocket(null)) {
             try {
-                elected.bind(settings.door());
+                elected.bind(settings.address());
             } catch (BindException e) {
                 return stay(ClusterMember.start(settings.worker(), Version.text(), workers));
             }
@@ -151,7 +152,7 @@ final class JoinCommand extends Subcommand {
         Thread interruption = new Thread(() -> interrupted(hub), "laconic-leave");
         Runtime.getRuntime().addShutdownHook(interruption);
         ClusterMember own = null;
-        int code = Exit.UNFINISHED;
+        int code = ExitCodes.UNFINISHED;
         try {
             MemberConfig beside = settings.workerBesideServer();
             own = ClusterMember.start(beside, Version.text(), workers);
@@ -164,7 +165,7 @@ final class JoinCommand extends Subcommand {
         } finally {
             hub.dismissAll(new Control.Dismiss(
                     code,
-                    code == Exit.DONE
+                    code == ExitCodes.DONE
                             ? "the run has ended"
                             : "the run has ended with exit code " + code + "; the server's machine says why"));
             if (own != null) {
@@ -223,7 +224,7 @@ final class JoinCommand extends Subcommand {
     private void interrupted(ClusterMember hub) {
         workers.newestModel();
         hub.dismissAll(new Control.Dismiss(
-                Exit.UNFINISHED,
+                ExitCodes.UNFINISHED,
                 "the server's member was stopped"
                         + (settings.keepsState() ? ", and the run with it; " + JoinState.HOW_TO_GO_ON : "")));
         hub.await();
@@ -235,20 +236,20 @@ final class JoinCommand extends Subcommand {
         CompletableFuture<Control.Dismiss> dismissal = member.dismissal();
         CompletableFuture<Integer> end =
                 CompletableFuture.supplyAsync(member::await, task -> new Thread(task, "laconic-member").start());
-        Duration patience = settings.worker().recovery().serverTimeout();
+        Duration timeout = settings.worker().recovery().serverTimeout();
         long served = System.nanoTime();
         while (!end.isDone() && !dismissal.isDone()) {
             if (member.isReady()) {
                 served = System.nanoTime();
-            } else if (System.nanoTime() - served > patience.plusSeconds(1).toNanos()) {
+            } else if (System.nanoTime() - served > timeout.plusSeconds(1).toNanos()) {
                 dismissal.complete(new Control.Dismiss(
-                        Exit.UNFINISHED, "there has been no server for " + patience.toSeconds() + " s"));
+                        ExitCodes.UNFINISHED, "there has been no server for " + timeout.toSeconds() + " s"));
             }
             Thread.sleep(POLL_MILLIS);
         }
         member.leave();
         int code = end.join();
-        if (dismissal.isDone() && dismissal.join().exitCode() != Exit.DONE) {
+        if (dismissal.isDone() && dismissal.join().exitCode() != ExitCodes.DONE) {
             throw new ClusterException(
                     dismissal.join().exitCode(), dismissal.join().reason());
         }

@@ -14,7 +14,7 @@ import laconic.cluster.client.ClientSystem;
 import laconic.cluster.member.MemberConfig;
 import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.wire.AkkaSettings;
-import laconic.cluster.wire.BulkPort;
+import laconic.cluster.wire.DirectPort;
 import laconic.experiment.BadInputException;
 import laconic.store.WorkerFolders;
 
@@ -47,7 +47,7 @@ final class JoinMembers {
     private static final Pattern VARIABLE = Pattern.compile("(\\S+) = \\$\\{\\?(\\w+)}");
 
     private final MemberConfig worker;
-    private final InetSocketAddress door;
+    private final InetSocketAddress address;
     /** The server's name in the cluster. */
     private final String serverHost;
 
@@ -65,8 +65,8 @@ final class JoinMembers {
         options = (tls == null ? "" : "tls.directory = " + ConfigUtil.quoteString(tls.toString()) + "\n")
                 + (plaintext ? "plaintext = on\n" : "");
         MemberConfig given = read("worker", "127.0.0.1:1", "");
-        door = door(server, given.joinTimeout());
-        boolean loopback = door.getAddress().isLoopbackAddress();
+        address = address(server, given.joinTimeout());
+        boolean loopback = address.getAddress().isLoopbackAddress();
         boolean trusts = given.akka().hasPath(AkkaSettings.PLAINTEXT);
         if (given.certificates() == null && !trusts && !loopback) {
             throw new BadInputException(
@@ -78,17 +78,18 @@ final class JoinMembers {
         }
         String own = System.getenv("LACONIC_HOST");
         // Debian and Ubuntu lead a machine's own name to 127.0.1.1. The other machines know better.
-        boolean ownName = loopback && !door.getHostString().matches("localhost|[0-9.]+");
+        boolean ownName = loopback && !address.getHostString().matches("localhost|[0-9.]+");
         boolean everywhere = ownName && own == null && trusts && given.certificates() == null;
         if (ownName && own == null && !everywhere) {
             notices.accept(
-                    door.getHostString() + " leads to " + door.getAddress().getHostAddress()
+                    address.getHostString() + " leads to "
+                            + address.getAddress().getHostAddress()
                             + " here, which other machines do not reach; for them set LACONIC_HOST to this machine's address, or give --plaintext");
         }
         serverHost = everywhere
-                ? door.getHostString()
-                : ownName && own != null ? own : door.getAddress().getHostAddress();
-        String host = own != null ? own : everywhere ? serverHost : ClientSystem.localHost(door);
+                ? address.getHostString()
+                : ownName && own != null ? own : address.getAddress().getHostAddress();
+        String host = own != null ? own : everywhere ? serverHost : ClientSystem.localHost(address);
         binding = everywhere ? "akka.remote.artery.bind.hostname = \"0.0.0.0\"\n" : "";
         // A member that starts before its server would ask again only after 5 s.
         worker = read(
@@ -114,28 +115,28 @@ final class JoinMembers {
     }
 
     /** A machine that starts later may have no name yet, as pods. */
-    private static InetSocketAddress door(String server, Duration patience)
+    private static InetSocketAddress address(String server, Duration timeout)
             throws ClusterException, InterruptedException {
         long began = System.nanoTime();
-        InetSocketAddress door = ClientSystem.contact("--server", server);
-        while (door.isUnresolved()) {
-            if (System.nanoTime() - began > patience.toNanos()) {
-                throw new BadInputException("--server " + server + ": there is no host " + door.getHostString());
+        InetSocketAddress address = ClientSystem.contact("--server", server);
+        while (address.isUnresolved()) {
+            if (System.nanoTime() - began > timeout.toNanos()) {
+                throw new BadInputException("--server " + server + ": there is no host " + address.getHostString());
             }
             Thread.sleep(1000);
-            door = ClientSystem.contact("--server", server);
+            address = ClientSystem.contact("--server", server);
         }
-        return door;
+        return address;
     }
 
     /** What {@code --server} leads to. */
-    InetSocketAddress door() {
-        return door;
+    InetSocketAddress address() {
+        return address;
     }
 
     /** The server, as host:port. */
     String seed() {
-        return serverHost + ":" + door.getPort();
+        return serverHost + ":" + address.getPort();
     }
 
     /** The member with the workers, on a machine without the server. */
@@ -145,19 +146,19 @@ final class JoinMembers {
 
     /** The same beside the server. */
     MemberConfig workerBesideServer() {
-        int bulk = worker.akka().getInt(BulkPort.PORT);
+        int bulk = worker.akka().getInt(DirectPort.PORT);
         MemberConfig.Metrics metrics = worker.metrics();
         return new MemberConfig(
                 worker.role(),
                 System.getenv().getOrDefault("LACONIC_HOST", serverHost),
-                worker.port() == door.getPort() ? worker.port() + 1 : worker.port(),
+                worker.port() == address.getPort() ? worker.port() + 1 : worker.port(),
                 worker.seeds(),
                 worker.joinTimeout(),
                 worker.membersTimeout(),
                 new MemberConfig.Metrics(metrics.host(), next(metrics.port()), metrics.limits()),
                 worker.recovery(),
                 worker.scripts(),
-                worker.akka().withValue(BulkPort.PORT, ConfigValueFactory.fromAnyRef(next(bulk))));
+                worker.akka().withValue(DirectPort.PORT, ConfigValueFactory.fromAnyRef(next(bulk))));
     }
 
     private static int next(int port) {
@@ -174,8 +175,8 @@ final class JoinMembers {
         MemberConfig server = read(
                 "server",
                 seed(),
-                binding + "host = " + ConfigUtil.quoteString(serverHost) + ", port = " + door.getPort() + ", state = "
-                        + ConfigUtil.quoteString(keepsState() ? states.toString() : ""));
+                binding + "host = " + ConfigUtil.quoteString(serverHost) + ", port = " + address.getPort()
+                        + ", state = " + ConfigUtil.quoteString(keepsState() ? states.toString() : ""));
         return new MemberConfig(
                 server.role(),
                 server.host(),

@@ -15,6 +15,7 @@ import laconic.experiment.Entry;
 import laconic.experiment.Key;
 import laconic.lab.claims.Claim;
 import laconic.lab.claims.Claims;
+import laconic.report.JsonLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -59,7 +60,7 @@ final class ListCommand extends Subcommand {
         if (names.isEmpty() || names.contains(CLAIMS)) {
             claims(out);
         }
-        return Exit.DONE;
+        return ExitCodes.DONE;
     }
 
     private void claims(PrintWriter out) throws JsonProcessingException {

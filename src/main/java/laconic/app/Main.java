@@ -9,8 +9,8 @@ import java.util.List;
 import laconic.cluster.protocol.ClusterException;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Settings;
-import laconic.report.InvalidRunException;
 import laconic.report.Version;
+import laconic.report.directory.InvalidRunException;
 import laconic.store.CheckpointException;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -87,7 +87,7 @@ public final class Main {
             CommandLine command = e.getCommandLine();
             err.println("laconic: " + (command == line ? unknownCommand(e) : sentence(e.getMessage())) + "; see "
                     + command.getCommandSpec().qualifiedName() + " --help");
-            return Exit.BAD_INPUT;
+            return ExitCodes.BAD_INPUT;
         });
         line.setExecutionExceptionHandler((e, command, result) -> failed(e, err));
         try {
@@ -95,7 +95,7 @@ public final class Main {
         } catch (OutOfMemoryError e) {
             err.println("laconic: out of memory: Java may use "
                     + (Runtime.getRuntime().maxMemory() >> 20) + " MiB; JDK_JAVA_OPTIONS=-Xmx16g allows 16 GiB");
-            return Exit.UNFINISHED;
+            return ExitCodes.UNFINISHED;
         } finally {
             out.flush();
             err.flush();
@@ -106,12 +106,12 @@ public final class Main {
     static int failed(Exception e, PrintWriter err) {
         if (e instanceof BadInputException || e instanceof InvalidRunException || e instanceof CheckpointException) {
             err.println("laconic: " + e.getMessage());
-            return Exit.BAD_INPUT;
+            return ExitCodes.BAD_INPUT;
         }
         if (e instanceof InvalidPathException path) {
             err.println("laconic: '" + path.getInput()
                     + "' is no file name in this locale; LC_ALL=C.UTF-8 allows all characters");
-            return Exit.BAD_INPUT;
+            return ExitCodes.BAD_INPUT;
         }
         if (e instanceof ClusterException cluster) {
             err.println("laconic: " + e.getMessage());
@@ -123,11 +123,11 @@ public final class Main {
         if (e instanceof IOException) {
             String reason = e.getClass() == IOException.class ? e.getMessage() : e.toString();
             err.println("laconic: the run could not finish: " + reason);
-            return Exit.UNFINISHED;
+            return ExitCodes.UNFINISHED;
         }
         err.println("laconic: internal error: " + e);
         e.printStackTrace(err);
-        return Exit.UNFINISHED;
+        return ExitCodes.UNFINISHED;
     }
 
     /** What is wrong with words of which none is a command. */

@@ -9,13 +9,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
-import laconic.batch.Seeds;
+import laconic.batch.SeedRange;
 import laconic.experiment.BadInputException;
 import laconic.lab.claims.Claim;
 import laconic.lab.claims.Claims;
 import laconic.lab.claims.Finding;
 import laconic.lab.claims.Laboratory;
-import laconic.report.ClaimsPage;
+import laconic.report.JsonLine;
+import laconic.report.Units;
+import laconic.report.page.ClaimsPage;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -67,7 +69,7 @@ final class ReproduceCommand extends Subcommand {
     @Override
     public Integer call() throws Exception {
         PrintWriter out = out();
-        Seeds over = Seeds.parse(seeds);
+        SeedRange over = SeedRange.parse(seeds);
         List<Claim> chosen = chosen();
         RunFolder folder =
                 directory == null ? RunFolder.named("reproduce", java.time.Clock.systemUTC()) : RunFolder.at(directory);
@@ -75,7 +77,7 @@ final class ReproduceCommand extends Subcommand {
             for (Claim claim : chosen) {
                 export(claim, new Laboratory(data, over, folder.path().resolve(claim.name())), out);
             }
-            return Exit.DONE;
+            return ExitCodes.DONE;
         }
         List<ClaimsPage.Exhibit> exhibits = new ArrayList<>();
         boolean failed = false;
@@ -99,7 +101,7 @@ final class ReproduceCommand extends Subcommand {
         if (!json) {
             out.println("page: " + page);
         }
-        return failed ? Exit.FAILED : Exit.DONE;
+        return failed ? ExitCodes.FAILED : ExitCodes.DONE;
     }
 
     private void export(Claim claim, Laboratory laboratory, PrintWriter out)
@@ -144,7 +146,7 @@ final class ReproduceCommand extends Subcommand {
             object.put("verdict", verdict);
             out.println(JsonLine.of(object));
         } else {
-            out.println(claim.name() + ": " + verdict + " (" + Amounts.seconds(seconds) + ")");
+            out.println(claim.name() + ": " + verdict + " (" + Units.seconds(seconds) + ")");
             out.println("  " + claim.statement());
             if (!finding.expected().isEmpty()) {
                 out.println("  expected  " + finding.expected());

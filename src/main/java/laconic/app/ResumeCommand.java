@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import laconic.app.terminal.ProgressLine;
 import laconic.cluster.client.ClusterSubmission;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
@@ -65,7 +66,7 @@ final class ResumeCommand extends Subcommand {
                 throw new BadInputException("--set " + changes.get(0)
                         + ": the run is on a cluster, whose members have agreed on its experiment, and keeps to it");
             }
-            Prolongation longer = Prolongation.of(folder, changes);
+            ResumeOverrides longer = ResumeOverrides.of(folder, changes);
             return new Training(withMovedScript(longer.experiment()), folder, options, this).resume(longer::begin);
         }
         Experiment experiment = Experiment.read(folder.file("experiment.conf"), List.of());
@@ -82,7 +83,7 @@ final class ResumeCommand extends Subcommand {
                         client.client(),
                         run.session(),
                         newest,
-                        Progress.notices(options.quiet(), err())));
+                        ProgressLine.notices(options.quiet(), err())));
     }
 
     /** Trying the script shows whether it is the run's: its model and its start must be the same. */
@@ -103,7 +104,8 @@ final class ResumeCommand extends Subcommand {
                         .findFirst()
                         .orElseThrow(() -> new BadInputException("the run's script " + recorded
                                 + " is not there any more; --script FILE says where it is now"));
-        Progress.notices(options.quiet(), err()).accept("the run's script was " + recorded + ", and is now " + found);
+        ProgressLine.notices(options.quiet(), err())
+                .accept("the run's script was " + recorded + ", and is now " + found);
         return experiment.withScript(found);
     }
 }

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import laconic.experiment.BadInputException;
 import laconic.node.Report;
 import laconic.process.Script;
-import laconic.report.RunDirectory;
+import laconic.report.directory.RunDirectory;
 import laconic.store.TemporaryFolder;
 
 /** The directory of one run, made before any work so that a place that cannot be written to is found at once. */

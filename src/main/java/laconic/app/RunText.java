@@ -9,16 +9,19 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import laconic.app.terminal.LoopText;
 import laconic.experiment.Decimal;
 import laconic.experiment.Experiment;
-import laconic.experiment.Trial;
 import laconic.node.Column;
 import laconic.node.LoopProgress;
 import laconic.node.Report;
 import laconic.node.Row;
+import laconic.report.JsonLine;
 import laconic.report.Recorder;
-import laconic.report.RunDirectory;
-import laconic.report.Warning;
+import laconic.report.Units;
+import laconic.report.directory.RunDirectory;
+import laconic.report.directory.Warning;
+import laconic.trial.Trial;
 
 /** What is printed of a run: at its start, and at its end. */
 final class RunText {
@@ -47,7 +50,7 @@ final class RunText {
                 + (resolved.gossips() ? " peers" : " workers") + ", d = " + trial.dimension() + ", seed "
                 + resolved.seed());
         trial.notes().forEach(note -> out.println("  " + note));
-        trial.cautions().forEach(note -> out.println("  " + note));
+        trial.warnings().forEach(note -> out.println("  " + note));
         if (Files.exists(folder.scriptOutput())) {
             out.println("  the script's output is in " + folder.scriptOutput());
             Warning.ofScript(folder.path()).forEach(each -> out.println("  " + each.text()));
@@ -114,10 +117,10 @@ final class RunText {
                         case FAILED -> "failed: " + finished.reason();
                     };
             boolean diverged = finished != null && finished.outcome() == Report.Outcome.DIVERGED;
-            String computed = Amounts.seconds(seconds);
+            String computed = Units.seconds(seconds);
             out.println(end
                     + (diverged ? " in " : " after " + Math.max(row.round(), recorder.modelRound()) + " rounds in ")
-                    + (virtual ? Amounts.seconds(row.get(Column.TIME_S)) + " of virtual time, computed in " : "")
+                    + (virtual ? Units.seconds(row.get(Column.TIME_S)) + " of virtual time, computed in " : "")
                     + computed
                     + (diverged ? stepHint(row) : missed(finished, row)));
             LoopProgress loops = RunDirectory.progress(folder.path()).merged();
@@ -157,7 +160,7 @@ final class RunText {
         if (!Double.isNaN(row.get(Column.ACCURACY))) {
             parts.add(String.format(Locale.ROOT, "accuracy %.2f %%", 100 * row.get(Column.ACCURACY)));
         }
-        parts.add(Amounts.bits(row.totalBits()));
+        parts.add(Units.bits(row.totalBits()));
         if (!recorder.digest().isEmpty()) {
             parts.add("digest " + recorder.digest());
         }

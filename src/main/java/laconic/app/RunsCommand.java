@@ -6,12 +6,15 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
+import laconic.app.terminal.ProgressLine;
 import laconic.cluster.client.ClusterRuns;
 import laconic.cluster.client.ClusterSubmission;
 import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.protocol.Run;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
+import laconic.report.JsonLine;
+import laconic.report.Units;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -51,14 +54,14 @@ final class RunsCommand extends Subcommand {
 
     @Override
     public Integer call() throws Exception {
-        Consumer<String> notices = Progress.notices(output.quiet(), err());
+        Consumer<String> notices = ProgressLine.notices(output.quiet(), err());
         List<Run> runs = ClusterRuns.list(cluster, client.client(), notices);
         if (run == null) {
             if (cancel) {
                 throw new BadInputException("--cancel needs the run that is to end");
             }
             print(runs);
-            return Exit.DONE;
+            return ExitCodes.DONE;
         }
         Run chosen = chosen(runs);
         return cancel ? cancelled(chosen) : followed(chosen.session(), notices);
@@ -91,7 +94,7 @@ final class RunsCommand extends Subcommand {
         } else {
             line(out, "run", "name", "submitted", "state");
             for (Run each : runs) {
-                line(out, each.number(), each.name(), Amounts.seconds(each.seconds()) + " ago", each.state());
+                line(out, each.number(), each.name(), Units.seconds(each.seconds()) + " ago", each.state());
             }
         }
     }
@@ -105,7 +108,7 @@ final class RunsCommand extends Subcommand {
             ClusterRuns.cancel(cluster, client.client(), chosen.session());
         }
         out().println(chosen.number() + (chosen.active() ? " is cancelled" : " had ended before, " + chosen.state()));
-        return Exit.DONE;
+        return ExitCodes.DONE;
     }
 
     private int followed(long session, Consumer<String> notices) throws Exception {

@@ -2,7 +2,10 @@ package laconic.app;
 
 import java.io.PrintWriter;
 import java.nio.file.Path;
-import laconic.batch.Seeds;
+import laconic.app.terminal.ProgressLine;
+import laconic.batch.RunReplay;
+import laconic.batch.SeedRange;
+import laconic.batch.SeedSweep;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import laconic.sim.Simulation;
@@ -53,21 +56,21 @@ final class SimulateCommand extends Subcommand {
     public Integer call() throws Exception {
         PrintWriter out = out();
         if (replay != null) {
-            RecordedRun recorded =
-                    new RecordedRun(replay, experiment.overrides(), Progress.notices(output.quiet(), err()));
-            return recorded.replay(out) ? Exit.DONE : Exit.FAILED;
+            RunReplay recorded =
+                    new RunReplay(replay, experiment.overrides(), ProgressLine.notices(output.quiet(), err()));
+            return recorded.replay(out) ? ExitCodes.DONE : ExitCodes.FAILED;
         }
         if (seeds != null) {
             SeedSweep sweep = new SeedSweep(
                     more -> experiment.read(more.toArray(String[]::new)),
                     experiment.arguments(),
-                    Seeds.parse(seeds),
+                    SeedRange.parse(seeds),
                     allMethods,
                     swarm || !experiment.named(),
                     output.quiet(),
                     output.json(),
                     out);
-            return sweep.run() ? Exit.DONE : Exit.FAILED;
+            return sweep.run() ? ExitCodes.DONE : ExitCodes.FAILED;
         }
         if (allMethods || swarm) {
             throw new BadInputException((swarm ? "--swarm" : "--all-methods") + " needs --seeds A..B");
@@ -76,7 +79,7 @@ final class SimulateCommand extends Subcommand {
         Simulation.checkClock(checked);
         return new Training(checked, output.folder(checked.name()), output, this).run(trial -> {
             if (checked.faults().odds().loss() > 0) {
-                Progress.notices(output.quiet() || output.json(), err())
+                ProgressLine.notices(output.quiet() || output.json(), err())
                         .accept(
                                 "faults.loss loses messages for good, and the protocol repeats them late. On a network that"
                                         + " sends lost packets again itself, as TCP does, take network.loss.");

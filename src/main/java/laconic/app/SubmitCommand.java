@@ -5,10 +5,11 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Consumer;
+import laconic.app.terminal.ProgressLine;
 import laconic.cluster.client.ClusterSubmission;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
-import laconic.experiment.Trial;
+import laconic.trial.Trial;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -66,7 +67,7 @@ final class SubmitCommand extends Subcommand {
                             + " takes --out when it follows the run");
         }
         Experiment checked = experiment.readForCluster();
-        Consumer<String> notices = Progress.notices(output.quiet(), err());
+        Consumer<String> notices = ProgressLine.notices(output.quiet(), err());
         if (checked.needsScript()) {
             notices.accept("asking a member for the script's model; one must join within a minute");
             ClusterSubmission.Resolved resolved =
@@ -107,7 +108,7 @@ final class SubmitCommand extends Subcommand {
             out.flush();
             notices.accept(
                     "laconic runs " + number + " --cluster " + cluster + " follows it and writes its directory here");
-            return Exit.DONE;
+            return ExitCodes.DONE;
         }
     }
 }

@@ -16,19 +16,22 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import laconic.batch.By;
 import laconic.batch.Criterion;
 import laconic.batch.Grid;
-import laconic.batch.Outcome;
-import laconic.batch.Seeds;
+import laconic.batch.RankingMetric;
+import laconic.batch.RunOutcome;
+import laconic.batch.SeedRange;
 import laconic.batch.Study;
 import laconic.batch.Sweep;
+import laconic.batch.SweepResult;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
-import laconic.report.Comparison;
-import laconic.report.PaperTable;
-import laconic.report.Run;
-import laconic.report.SweepPage;
+import laconic.report.JsonLine;
+import laconic.report.Units;
+import laconic.report.directory.Run;
+import laconic.report.page.Comparison;
+import laconic.report.page.SweepPage;
+import laconic.report.paper.PaperTable;
 import laconic.sim.Simulation;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -99,7 +102,7 @@ final class SweepCommand extends Subcommand {
             description = "Continues an interrupted sweep; needs no other option.")
     private Path resumed;
 
-    private By by;
+    private RankingMetric by;
     private Criterion criterion;
     private Study study;
     private Sweep sweep;
@@ -112,8 +115,15 @@ final class SweepCommand extends Subcommand {
     static final class UsualCriteria implements Iterable<String> {
         @Override
         public Iterator<String> iterator() {
-            return Stream.of(By.BITS, By.ROUNDS, By.SECONDS, By.GAP, By.LOSS, By.ACCURACY, By.CONSENSUS)
-                    .map(By::name)
+            return Stream.of(
+                            RankingMetric.BITS,
+                            RankingMetric.ROUNDS,
+                            RankingMetric.SECONDS,
+                            RankingMetric.GAP,
+                            RankingMetric.LOSS,
+                            RankingMetric.ACCURACY,
+                            RankingMetric.CONSENSUS)
+                    .map(RankingMetric::name)
                     .iterator();
         }
     }
@@ -137,11 +147,11 @@ final class SweepCommand extends Subcommand {
 
     private int search() throws Exception {
         SweepFile asked = asked();
-        by = asked.by() == null ? null : By.parse(asked.by());
+        by = asked.by() == null ? null : RankingMetric.parse(asked.by());
         study = new Study(
                 Grid.parse("--over", asked.over()),
                 Grid.parse("--tune", asked.tune()),
-                asked.seeds() == null ? null : Seeds.parse(asked.seeds()),
+                asked.seeds() == null ? null : SeedRange.parse(asked.seeds()),
                 this::read);
         List<Sweep.Point> points = study.points();
         String experiments = Experiment.hash(
@@ -151,7 +161,7 @@ final class SweepCommand extends Subcommand {
             throw new BadInputException("--by " + by
                     + " needs stop.gap: what a run costs says something where all come to" + " the same gap");
         }
-        if (By.SECONDS.equals(by)
+        if (RankingMetric.SECONDS.equals(by)
                 && points.stream()
                         .anyMatch(each -> read(each.values()).network().instant())) {
             throw new BadInputException("--by seconds needs a section network, such as --set"
@@ -187,7 +197,7 @@ final class SweepCommand extends Subcommand {
             if (!again.isEmpty()) {
                 sweep.run(again);
             }
-            return conclude() ? Exit.DONE : Exit.FAILED;
+            return conclude() ? ExitCodes.DONE : ExitCodes.FAILED;
         } catch (BadInputException e) {
             if (sweep.outcomes().isEmpty()) {
                 folder.abandonRecorded();
@@ -229,16 +239,16 @@ final class SweepCommand extends Subcommand {
         return read;
     }
 
-    private By criterion() {
+    private RankingMetric criterion() {
         return criterion.of(sweep.outcomes());
     }
 
-    private void ended(Outcome outcome) {
+    private void ended(RunOutcome outcome) {
         if (by != null && !outcome.diverged() && Double.isNaN(outcome.of(by))) {
             throw new BadInputException("--by " + by + " is not known of these runs; "
-                    + (by.equals(By.ACCURACY)
+                    + (by.equals(RankingMetric.ACCURACY)
                             ? "give problem.test"
-                            : by.equals(By.CONSENSUS)
+                            : by.equals(RankingMetric.CONSENSUS)
                                     ? "it is for methods without a server"
                                     : "take a column of " + outcome.directory().resolve("rounds.csv")));
         }
@@ -257,7 +267,7 @@ final class SweepCommand extends Subcommand {
         err.flush();
     }
 
-    private String line(Outcome outcome) {
+    private String line(RunOutcome outcome) {
         int left = sweep.left();
         int done = sweep.outcomes().size();
         double seconds = sweep.secondsLeft();
@@ -268,12 +278,12 @@ final class SweepCommand extends Subcommand {
                 done + left,
                 outcome.directory().getFileName(),
                 outcome.diverged() ? "diverged, " : "",
-                Double.isNaN(outcome.of(By.GAP))
-                        ? String.format(Locale.ROOT, "loss %.6g", outcome.of(By.LOSS))
-                        : String.format(Locale.ROOT, "gap %.2e", outcome.of(By.GAP)),
-                outcome.of(By.ROUNDS),
-                Amounts.bits(outcome.of(By.BITS)),
-                left == 0 || Double.isNaN(seconds) ? "" : "; " + Amounts.seconds(seconds) + " left");
+                Double.isNaN(outcome.of(RankingMetric.GAP))
+                        ? String.format(Locale.ROOT, "loss %.6g", outcome.of(RankingMetric.LOSS))
+                        : String.format(Locale.ROOT, "gap %.2e", outcome.of(RankingMetric.GAP)),
+                outcome.of(RankingMetric.ROUNDS),
+                Units.bits(outcome.of(RankingMetric.BITS)),
+                left == 0 || Double.isNaN(seconds) ? "" : "; " + Units.seconds(seconds) + " left");
     }
 
     /** Says and writes what was found; whether there is a best. */

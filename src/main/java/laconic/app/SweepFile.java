@@ -9,16 +9,16 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import laconic.batch.By;
+import laconic.batch.RankingMetric;
 import laconic.experiment.BadInputException;
-import laconic.report.Run;
-import laconic.report.RunDirectory;
+import laconic.report.directory.Run;
+import laconic.report.directory.RunDirectory;
 
 /**
  * The file {@code sweep.json}: what a sweep was asked, so that it can go on, and the runs that are its answer.
  *
  * @param file the experiment, as {@link ExperimentOptions#file} has it
- * @param by as {@link By#parse} takes it; null for the default
+ * @param by as {@link RankingMetric#parse} takes it; null for the default
  * @param seeds with which the best are run again; null for none
  * @param experiments a hash of all experiments, by which a changed file is found
  * @param best the directories of the best runs, one for each seed, by the names of their configurations

@@ -10,28 +10,29 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import laconic.app.terminal.ProgressLine;
 import laconic.cluster.client.ClusterSubmission;
 import laconic.cluster.host.EmbeddedRun;
-import laconic.cluster.host.Mishaps;
+import laconic.cluster.host.InjectedFaults;
 import laconic.cluster.protocol.ClusterException;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import laconic.experiment.ParticipationConfig;
-import laconic.experiment.Trial;
-import laconic.node.Cut;
+import laconic.node.GlobalSnapshot;
 import laconic.node.Report;
 import laconic.node.Row;
 import laconic.node.server.Participation;
 import laconic.process.Scripts;
 import laconic.report.Recorder;
-import laconic.report.RoundsCsv;
+import laconic.report.directory.RoundsCsv;
 import laconic.store.Checkpoint;
+import laconic.trial.Trial;
 
 /** One run from the checked experiment to the report: assembling, recording, showing, and the exit code. */
 final class Training {
 
     /** For the round that is under way when the run is interrupted. */
-    private static final int PATIENCE_SECONDS = 5;
+    private static final int TIMEOUT_SECONDS = 5;
 
     /** For a training loop to end its round and write the model. */
     private static final int MODEL_SECONDS = 10;
@@ -46,7 +47,7 @@ final class Training {
     private final PrintWriter err;
     private final RunText text;
     private volatile Recorder recorder;
-    private volatile Progress progress;
+    private volatile ProgressLine progress;
     private volatile Checkpoint kept;
     private volatile boolean interrupted;
     private volatile Supplier<Report.ModelFile> newestModel = () -> null;
@@ -66,7 +67,7 @@ final class Training {
      * @param host the host for the assembled experiment
      * @return the exit code
      */
-    int run(Function<Trial, Host> host) throws Exception {
+    int run(Function<Trial, TrialHost> host) throws Exception {
         return interruptible(() -> {
             try (Trial trial = trial(here())) {
                 Recorder begun = new Recorder(folder.path(), trial);
@@ -220,7 +221,7 @@ final class Training {
         try (Checkpoint checkpoint = checkpoint(folder, trial, Files.readString(folder.file("experiment.conf")))) {
             // Checked before any row is cut off; the run reads it again, so that no second copy of the state stays in
             // memory.
-            long round = checkpoint.newest().map(Cut::round).orElse(-1L);
+            long round = checkpoint.newest().map(GlobalSnapshot::round).orElse(-1L);
             Recorder resumed = Recorder.resume(folder.path(), trial, round);
             if (!options.quiet()) {
                 out.println(round < 0 ? "no state was saved yet: starting again" : "continuing after round " + round);
@@ -236,11 +237,16 @@ final class Training {
             checkpoint.untilEnd();
         }
         List<Row> past = begun.rows();
-        Mishaps mishaps =
-                new Mishaps(trial.experiment().faults(), trial.experiment().seed());
-        Host host = (assembled, reports) -> EmbeddedRun.run(
-                assembled.n(), assembled.keepingCuts(checkpoint::isWanted), past, reports, checkpoint, mishaps);
-        kept = trial.keepingCuts().durability().keeps() ? checkpoint : null;
+        InjectedFaults injectedFaults = new InjectedFaults(
+                trial.experiment().faults(), trial.experiment().seed());
+        TrialHost host = (assembled, reports) -> EmbeddedRun.run(
+                assembled.n(),
+                assembled.withSnapshots(checkpoint::isWanted),
+                past,
+                reports,
+                checkpoint,
+                injectedFaults);
+        kept = trial.withSnapshots().durability().keeps() ? checkpoint : null;
         int code = run(trial, begun, host, false);
         Report.Finished end = begun.finished();
         if (end != null && end.outcome() == Report.Outcome.STOPPED && !end.deserted() && trial.keepsEnd()) {
@@ -257,7 +263,7 @@ final class Training {
 
     /** The checkpoint of a run, which is for the experiment as its directory has it, comments apart. */
     static Checkpoint checkpoint(RunFolder folder, Trial trial, String text) throws IOException {
-        return Checkpoint.open(folder.checkpoint(), Prolongation.contract(text), trial.n() + 1);
+        return Checkpoint.open(folder.checkpoint(), ResumeOverrides.contract(text), trial.n() + 1);
     }
 
     /** Scripts beside the experiment file; what they print is kept with the run. */
@@ -267,7 +273,7 @@ final class Training {
 
     private Trial trial(Scripts scripts) {
         if (scripts != null && experiment.hasScript()) {
-            Progress.notices(options.quiet(), err).accept("starting the script and waiting for its first answer");
+            ProgressLine.notices(options.quiet(), err).accept("starting the script and waiting for its first answer");
         }
         try {
             return Trial.of(experiment, folder.parent(), scripts);
@@ -278,7 +284,7 @@ final class Training {
     }
 
     /** @param virtual whether the host's clock is no real one */
-    private int run(Trial trial, Recorder begun, Host host, boolean virtual) throws Exception {
+    private int run(Trial trial, Recorder begun, TrialHost host, boolean virtual) throws Exception {
         recorder = begun;
         if (trial.runsScripts()) {
             newestModel = () -> newestModel(trial);
@@ -287,7 +293,7 @@ final class Training {
             recorder.recordEvents();
         }
         Experiment resolved = trial.experiment();
-        progress = new Progress(err, Progress.onTerminal(), resolved.stop(), terms(resolved), virtual);
+        progress = new ProgressLine(err, ProgressLine.onTerminal(), resolved.stop(), terms(resolved), virtual);
         if (!options.quiet()) {
             text.introduce(trial);
         }
@@ -312,7 +318,7 @@ final class Training {
             }
         } catch (IOException | UncheckedIOException e) {
             if (interrupted) { // which has ended what was being written
-                return Exit.UNFINISHED;
+                return ExitCodes.UNFINISHED;
             }
             Throwable reason = e instanceof UncheckedIOException ? e.getCause() : e;
             throw new IOException(
@@ -320,8 +326,8 @@ final class Training {
                     e);
         }
         text.conclude(recorder, progress.seconds(), virtual);
-        int code = recorder.scriptExitCode() == 0 ? Exit.of(recorder.finished()) : recorder.scriptExitCode();
-        return code == Exit.DONE && options.strict() && recorder.suffered() ? Exit.FAILED : code;
+        int code = recorder.scriptExitCode() == 0 ? ExitCodes.of(recorder.finished()) : recorder.scriptExitCode();
+        return code == ExitCodes.DONE && options.strict() && recorder.suffered() ? ExitCodes.FAILED : code;
     }
 
     /** Prints what rank 0 prints, and what Laconic has to say of the scripts. */
@@ -360,7 +366,7 @@ final class Training {
             progress.close();
         }
         if (kept != null && recorder.finished() == null) {
-            kept.awaitNext(PATIENCE_SECONDS);
+            kept.awaitNext(TIMEOUT_SECONDS);
         }
         try {
             recorder.interrupt(newestModel);

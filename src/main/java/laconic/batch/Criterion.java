@@ -15,9 +15,9 @@ public final class Criterion {
     private static final Pattern OF_FUNCTION =
             Pattern.compile("problem(\\.(?!(batch|split|split-file|dirichlet-alpha|start)$).*)?");
 
-    private static final By TEST_LOSS = By.of(new Measure("test_loss", false));
+    private static final RankingMetric TEST_LOSS = RankingMetric.of(new Measure("test_loss", false));
 
-    private final By asked;
+    private final RankingMetric asked;
     private final Experiment experiment;
     private final String changing;
 
@@ -28,7 +28,7 @@ public final class Criterion {
      * @param tunes whether these are tuned, so that the sweep needs a best
      * @throws BadInputException if it would tune by the gaps of different functions
      */
-    public Criterion(By asked, Experiment experiment, Collection<String> compared, boolean tunes) {
+    public Criterion(RankingMetric asked, Experiment experiment, Collection<String> compared, boolean tunes) {
         this.asked = asked;
         this.experiment = experiment;
         changing = experiment.hasScript()
@@ -53,31 +53,31 @@ public final class Criterion {
     }
 
     /** What was asked for; else what the experiment judges its model by, or what these runs differ in. */
-    public By of(List<Outcome> outcomes) {
+    public RankingMetric of(List<RunOutcome> outcomes) {
         if (asked != null) {
             return asked;
         }
         boolean toGap = experiment.stop().gap() >= 0;
         if (measure() != null && (!toGap || changing != null)) {
-            return By.parse(measure().text());
+            return RankingMetric.parse(measure().text());
         }
-        Stream<By> tests = changing == null ? Stream.of() : Stream.of(TEST_LOSS, By.ACCURACY);
-        return Stream.concat(tests, Stream.of(toGap ? By.BITS : By.GAP))
+        Stream<RankingMetric> tests = changing == null ? Stream.of() : Stream.of(TEST_LOSS, RankingMetric.ACCURACY);
+        return Stream.concat(tests, Stream.of(toGap ? RankingMetric.BITS : RankingMetric.GAP))
                 .filter(by -> by.cost() || outcomes.stream().anyMatch(each -> !Double.isNaN(each.of(by))))
                 .findFirst()
-                .orElse(By.LOSS);
+                .orElse(RankingMetric.LOSS);
     }
 
     /** What the reader of the best must know; null for nothing. */
-    public String caution(By by) {
-        return changing != null && by.equals(By.LOSS)
+    public String caution(RankingMetric by) {
+        return changing != null && by.equals(RankingMetric.LOSS)
                 ? changing
                         + " makes different functions, whose training losses say nothing of the better model; with problem.test the test set decides"
                 : null;
     }
 
     /** Why no run can be called best by this; null if one can. */
-    public String obstacle(By by) {
+    public String obstacle(RankingMetric by) {
         return changing != null && by.needsOneFunction()
                 ? "none is best: " + changing
                         + " makes different functions, whose gaps cannot be compared; with problem.test the test set decides"

@@ -34,7 +34,7 @@ public final class Study {
     private final List<Configuration> configurations;
     private final Grid tuned;
     private final List<String> seeds;
-    private final Seeds others;
+    private final SeedRange others;
     private final Function<Map<String, String>, Experiment> reader;
     /** The tuned keys that a configuration does not have, by its name. */
     private final Map<String, Set<String>> lacking = new LinkedHashMap<>();
@@ -48,7 +48,7 @@ public final class Study {
      * @param others seeds with which the best values are run again; null for none
      * @param reader the experiment with values of keys in place of the file's
      */
-    public Study(Grid over, Grid tuned, Seeds others, Function<Map<String, String>, Experiment> reader) {
+    public Study(Grid over, Grid tuned, SeedRange others, Function<Map<String, String>, Experiment> reader) {
         Map<String, List<String>> rest = new LinkedHashMap<>(over.axes());
         List<String> given = rest.remove(Combination.SEED);
         this.seeds = given == null ? List.of() : given;
@@ -56,7 +56,7 @@ public final class Study {
         this.others = others;
         this.reader = reader;
         List<Map<String, String>> all = new Grid(rest).points();
-        List<String> names = Names.of(all);
+        List<String> names = RunLabels.of(all);
         configurations = new ArrayList<>();
         for (int i = 0; i < all.size(); i++) {
             String name = names.get(i).isEmpty() ? reader.apply(all.get(i)).methodName() : names.get(i);
@@ -135,7 +135,7 @@ public final class Study {
     }
 
     /** The seeds with which the best values are run again; null for none. */
-    public Seeds others() {
+    public SeedRange others() {
         return others;
     }
 
@@ -202,7 +202,7 @@ public final class Study {
     }
 
     /** The search for a configuration's best values among the runs that have ended; null where there is none of it. */
-    public Tuning tuning(Configuration configuration, List<Outcome> outcomes, By by) {
+    public Tuning tuning(Configuration configuration, List<RunOutcome> outcomes, RankingMetric by) {
         List<Combination> own = Combination.of(outcomes.stream()
                 .filter(each -> each.values().entrySet().containsAll(configuration.values.entrySet()))
                 .filter(each -> !isOther(each.values().get(Combination.SEED)))
@@ -218,7 +218,7 @@ public final class Study {
     }
 
     /** Further runs where the best value of a tuned key is the last one tried; none where the range has grown enough. */
-    public List<Sweep.Point> beyond(List<Outcome> outcomes, By by) {
+    public List<Sweep.Point> beyond(List<RunOutcome> outcomes, RankingMetric by) {
         List<Sweep.Point> points = new ArrayList<>();
         for (Configuration each : configurations) {
             Tuning tuning = tuning(each, outcomes, by);
@@ -238,7 +238,7 @@ public final class Study {
     }
 
     /** The best values of each configuration, with the seeds that have not chosen them. */
-    public List<Sweep.Point> again(List<Outcome> outcomes, By by) {
+    public List<Sweep.Point> again(List<RunOutcome> outcomes, RankingMetric by) {
         List<Sweep.Point> points = new ArrayList<>();
         if (others != null) {
             others.each()
@@ -249,7 +249,7 @@ public final class Study {
     }
 
     /** What came out of that for one combination; null where it was not run. */
-    public Combination again(Combination best, List<Outcome> outcomes) {
+    public Combination again(Combination best, List<RunOutcome> outcomes) {
         return Combination.of(outcomes.stream()
                         .filter(each -> isOther(each.values().get(Combination.SEED)))
                         .toList())

@@ -14,10 +14,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import laconic.experiment.Experiment;
-import laconic.experiment.Trial;
 import laconic.node.Report;
 import laconic.report.Recorder;
 import laconic.sim.Simulation;
+import laconic.trial.Trial;
 
 /**
  * Many runs over all cores, each with its run directory in one place. A run that is there already is taken as it is, so that a
@@ -39,8 +39,8 @@ public final class Sweep {
 
     private final Path directory;
     private final Function<Point, Experiment> experiments;
-    private final Consumer<Outcome> watcher;
-    private final List<Outcome> outcomes = new ArrayList<>();
+    private final Consumer<RunOutcome> watcher;
+    private final List<RunOutcome> outcomes = new ArrayList<>();
     private final Map<Point, Long> begun = new HashMap<>();
     private final List<Point> open = new ArrayList<>();
     private final Map<String, List<Double>> seconds = new LinkedHashMap<>();
@@ -50,7 +50,7 @@ public final class Sweep {
      * @param experiments reads the experiment of a point
      * @param watcher hears of each run that has ended, one at a time
      */
-    public Sweep(Path directory, Function<Point, Experiment> experiments, Consumer<Outcome> watcher) {
+    public Sweep(Path directory, Function<Point, Experiment> experiments, Consumer<RunOutcome> watcher) {
         this.directory = directory;
         this.experiments = experiments;
         this.watcher = watcher;
@@ -77,7 +77,7 @@ public final class Sweep {
                 if (!there) {
                     make(point, own, cache);
                 }
-                ended(point, Outcome.read(point.values, own), there);
+                ended(point, RunOutcome.read(point.values, own), there);
                 return own;
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
@@ -111,14 +111,14 @@ public final class Sweep {
         Experiment experiment = trial.experiment();
         Consumer<Report> reports = recorder;
         if (experiment.network().instant() && experiment.faults().none() && !experiment.asynchronous()) {
-            Course.loop(trial, reports);
+            RunHistory.loop(trial, reports);
         } else {
             recorder.injectsFaults();
             Simulation.of(trial).run(trial, reports);
         }
     }
 
-    private synchronized void ended(Point point, Outcome outcome, boolean there) {
+    private synchronized void ended(Point point, RunOutcome outcome, boolean there) {
         open.remove(point);
         if (!there) {
             double took = (System.nanoTime() - begun.remove(point)) / NANOS;
@@ -129,7 +129,7 @@ public final class Sweep {
     }
 
     /** The runs that have ended, in the order of their directories' names. */
-    public synchronized List<Outcome> outcomes() {
+    public synchronized List<RunOutcome> outcomes() {
         return outcomes.stream()
                 .sorted(Comparator.comparing(each -> each.directory().toString()))
                 .toList();

@@ -16,7 +16,7 @@ import laconic.experiment.Decimal;
  * @param keys that are tuned
  * @param by what is best
  */
-public record Tuning(List<Combination> tried, List<String> keys, By by) {
+public record Tuning(List<Combination> tried, List<String> keys, RankingMetric by) {
 
     private static final MathContext DIGITS = new MathContext(12);
 

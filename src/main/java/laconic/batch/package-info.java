@@ -1,5 +1,2 @@
-/**
- * Many runs at once: each in a plain loop on one core, with the digest that every other host ends with. Begin with
- * {@link laconic.batch.Course}.
- */
+/** Runs without actors: sweeps over all cores, checks of many seeds, and replays. Begin with {@link laconic.batch.RunHistory}. */
 package laconic.batch;

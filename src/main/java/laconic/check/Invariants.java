@@ -7,31 +7,31 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import laconic.coding.DecodeException;
-import laconic.coding.Saved;
+import laconic.coding.SavedState;
 import laconic.experiment.FaultsConfig;
 import laconic.experiment.ParticipationConfig;
-import laconic.experiment.Trial;
 import laconic.math.SeededRandomness;
 import laconic.method.ServerMethod;
 import laconic.node.Durable;
 import laconic.node.Gradients;
 import laconic.node.Message;
 import laconic.node.Node;
+import laconic.node.NodeFactory;
 import laconic.node.Outbox;
-import laconic.node.Processes;
 import laconic.node.Report;
 import laconic.node.Timer;
 import laconic.node.server.ServerNode;
-import laconic.node.server.SlicedNode;
+import laconic.node.slice.SlicedNode;
+import laconic.trial.Trial;
 
 /**
  * The invariants of a simulated run. After every message two copies of a vector with equal versions have equal
  * digests; after every round the model is that of the plain method on the same participation; and without faults nobody
  * joins and nothing is repaired.
  */
-public final class Invariants implements Processes, Consumer<Report> {
+public final class Invariants implements NodeFactory, Consumer<Report> {
 
-    private static final long PATIENCE_NANOS = 120_000_000_000L;
+    private static final long TIMEOUT_NANOS = 120_000_000_000L;
 
     private final Trial trial;
     private final FaultsConfig config;
@@ -41,7 +41,7 @@ public final class Invariants implements Processes, Consumer<Report> {
     private ServerShadow plain;
     private final PeerShadow gossip;
     private final SliceShadows sliced;
-    private final Copies copies;
+    private final ReplicaCheck copies;
     private final List<String> violations = new ArrayList<>();
     private long round = -1;
     private Report.Finished finished;
@@ -77,7 +77,7 @@ public final class Invariants implements Processes, Consumer<Report> {
         sliced = trial.slices() == null
                 ? null
                 : new SliceShadows(trial.sliceSetup(), violations::add, () -> closed = now);
-        copies = new Copies(trial, nodes, what -> violations.add("after round " + round + ", " + what));
+        copies = new ReplicaCheck(trial, nodes, what -> violations.add("after round " + round + ", " + what));
         gossip = !served && copies.exist() ? new PeerShadow(trial, violations::add) : null;
     }
 
@@ -98,7 +98,7 @@ public final class Invariants implements Processes, Consumer<Report> {
         term = again ? (int) process : term;
         return new Node() {
             @Override
-            public void restore(Saved snapshot, List<Saved> entries) throws DecodeException {
+            public void restore(SavedState snapshot, List<SavedState> entries) throws DecodeException {
                 node.restore(snapshot, entries);
             }
 
@@ -256,7 +256,7 @@ public final class Invariants implements Processes, Consumer<Report> {
     /** I21: once the last fault is over, rounds close. */
     private void checkProgress() {
         long waited = now - Math.max(healed, closed);
-        if (healed < Long.MAX_VALUE && waited > PATIENCE_NANOS) {
+        if (healed < Long.MAX_VALUE && waited > TIMEOUT_NANOS) {
             throw new IllegalStateException("no round closed for " + waited / 1_000_000_000L + " s after round " + round
                     + ", with no fault any more");
         }

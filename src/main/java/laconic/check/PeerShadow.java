@@ -11,7 +11,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
-import laconic.experiment.Trial;
 import laconic.method.GossipMethod;
 import laconic.method.Oracle;
 import laconic.node.Epoch;
@@ -22,6 +21,7 @@ import laconic.node.gossip.Peer;
 import laconic.node.gossip.PeerNode;
 import laconic.replica.Replica;
 import laconic.replica.Stream;
+import laconic.trial.Trial;
 
 /**
  * The plain gossip method beside a run: the run's peers work with this method, which passes on to the real one and has

@@ -4,10 +4,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import laconic.coding.DecodeException;
-import laconic.experiment.Trial;
 import laconic.method.ServerMethod;
 import laconic.node.Message;
 import laconic.node.Report;
+import laconic.trial.Trial;
 
 /**
  * The plain method beside a run: it follows the participation that the run reports, round by round, and so has the

@@ -17,9 +17,9 @@ import laconic.node.Gradients;
 import laconic.node.Report;
 import laconic.node.WatchedGradients;
 import laconic.node.server.ServerNode;
-import laconic.node.server.SliceSetup;
-import laconic.node.server.SlicedNode;
 import laconic.node.server.WorkerStreams;
+import laconic.node.slice.SliceSetup;
+import laconic.node.slice.SlicedNode;
 import laconic.replica.Replica;
 
 /**

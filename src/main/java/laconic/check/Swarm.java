@@ -126,9 +126,9 @@ public final class Swarm {
                 "{ loss = %.4f, duplicate = %.4f, reorder = %.4f, corrupt = %.4f, delay = %s, queue = %s,"
                         + " until = %.6fms, crash = [%s], partition = [%s], pause = [%s], slow = [%s],"
                         + " bandwidth = [%s], disk { latency = %s, torn = %s } }",
-                chance(0.3),
-                chance(0.5),
-                chance(0.5),
+                probability(0.3),
+                probability(0.5),
+                probability(0.5),
                 random.nextInt(4) == 0 ? random.nextDouble(0.1) : 0,
                 random.nextInt(4) == 0 ? milliseconds(100) : "0ms",
                 pick("0", "0", "0", "1", "3"),
@@ -187,7 +187,7 @@ public final class Swarm {
     }
 
     /** Half of the time nothing; otherwise up to {@code most}. */
-    private double chance(double most) {
+    private double probability(double most) {
         return random.nextBoolean() ? 0 : random.nextDouble(most);
     }
 

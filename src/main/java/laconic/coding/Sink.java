@@ -4,8 +4,8 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import laconic.math.Float32Summary;
 import laconic.math.Kernels;
-import laconic.math.Seen;
 
 /**
  * A growing byte buffer with the primitive writes of the wire format: little-endian numbers, minimal varints, and bits from
@@ -104,20 +104,21 @@ public final class Sink {
     }
 
     /** Writes factor · x_j as {@link #float32} for {@code count} numbers. */
-    public Seen floats(double factor, double[] x, int from, int count) {
+    public Float32Summary floats(double factor, double[] x, int from, int count) {
         last(Math.multiplyExact(4, count));
         int start = position;
         position += 4 * count;
-        return new Seen(
+        return new Float32Summary(
                 Kernels.over(count, (kernels, j, n) -> kernels.put(factor, x, from + j, n, bytes, start + 4 * j)));
     }
 
     /** The same for all of x − y. */
-    public Seen floats(double[] x, double[] y) {
+    public Float32Summary floats(double[] x, double[] y) {
         last(Math.multiplyExact(4, x.length));
         int start = position;
         position += 4 * x.length;
-        return new Seen(Kernels.over(x.length, (kernels, j, n) -> kernels.put(x, y, j, n, bytes, start + 4 * j)));
+        return new Float32Summary(
+                Kernels.over(x.length, (kernels, j, n) -> kernels.put(x, y, j, n, bytes, start + 4 * j)));
     }
 
     /** Goes behind {@code count} bytes that have been written. */

@@ -1,7 +1,7 @@
 package laconic.coding;
 
+import laconic.math.Float32Summary;
 import laconic.math.Kernels;
-import laconic.math.Seen;
 
 /** A cursor over received bytes with the primitive reads that {@link Sink} writes; every read beyond the end is refused. */
 public final class Source {
@@ -90,10 +90,10 @@ public final class Source {
     }
 
     /** Looks at the next {@code count} floats, which {@link #require} has found present, and goes behind them. */
-    public Seen look(int count) {
+    public Float32Summary look(int count) {
         int start = position;
         position += 4 * count;
-        return new Seen(Kernels.over(count, (kernels, j, n) -> kernels.look(bytes, start + 4 * j, n)));
+        return new Float32Summary(Kernels.over(count, (kernels, j, n) -> kernels.look(bytes, start + 4 * j, n)));
     }
 
     /** Adds rate times the next {@code count} floats to the entries of v from {@code to} on, and goes behind them. */

@@ -20,7 +20,7 @@ public final class StateReader {
     private ByteBuffer part = ByteBuffer.allocate(0);
     private long behind;
 
-    public StateReader(Saved state) {
+    public StateReader(SavedState state) {
         format = state.format();
         length = state.length();
         parts = new ArrayDeque<>(state.chunks().all());
@@ -201,7 +201,7 @@ public final class StateReader {
     }
 
     /** All that is left: what {@link StateWriter#rest} wrote. */
-    public Saved rest() throws DecodeException {
+    public SavedState rest() throws DecodeException {
         if (isBefore(3)) {
             length(1); // It was written behind its length.
         }
@@ -213,7 +213,7 @@ public final class StateReader {
         parts.clear();
         part = ByteBuffer.allocate(0);
         behind = 0;
-        return new Saved(new Chunks(rest), format, false);
+        return new SavedState(new Chunks(rest), format, false);
     }
 
     /** Checks that nothing is left. */

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
-import laconic.math.Start;
+import laconic.math.StartVector;
 
 /**
  * The bytes of a kept state while they are being written; {@link StateReader} reads them. Little-endian. Each part is twice as
@@ -29,7 +29,7 @@ public final class StateWriter {
     private boolean borrows;
     private ByteBuffer part = buffer(FIRST_BYTES);
 
-    /** From now on vectors are not copied, so the state is {@link Saved#borrowed}. A vector of zeros takes one byte. */
+    /** From now on vectors are not copied, so the state is {@link SavedState#borrowed}. A vector of zeros takes one byte. */
     public StateWriter borrowing(boolean whether) {
         borrows |= whether;
         return this;
@@ -110,7 +110,7 @@ public final class StateWriter {
     /** A count and that many numbers, all their bits. */
     public StateWriter vector(double[] value) {
         if (borrows) {
-            return Start.isZero(value) ? count(0) : borrow(value);
+            return StartVector.isZero(value) ? count(0) : borrow(value);
         }
         count(value.length);
         for (int at = 0; at < value.length; ) {
@@ -170,7 +170,7 @@ public final class StateWriter {
     }
 
     /** All that was saved elsewhere, which is not copied; {@link StateReader#rest} gives it back. */
-    public StateWriter rest(Saved other) {
+    public StateWriter rest(SavedState other) {
         other.chunks().all().forEach(this::rest);
         return borrowing(other.borrowed());
     }
@@ -182,9 +182,9 @@ public final class StateWriter {
     }
 
     /** What was written so far. */
-    public Saved saved() {
+    public SavedState saved() {
         endPart();
-        return new Saved(new Chunks(List.copyOf(parts)), Saved.FORMAT, borrows);
+        return new SavedState(new Chunks(List.copyOf(parts)), SavedState.FORMAT, borrows);
     }
 
     private void endPart() {

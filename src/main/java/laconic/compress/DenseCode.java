@@ -4,7 +4,7 @@ import java.util.function.IntToDoubleFunction;
 import laconic.coding.DecodeException;
 import laconic.coding.Source;
 import laconic.math.Draw;
-import laconic.math.Seen;
+import laconic.math.Float32Summary;
 
 /** The code of a vector by its m values in the wire type. */
 final class DenseCode implements Code {
@@ -52,7 +52,7 @@ final class DenseCode implements Code {
         return any;
     }
 
-    private static boolean any(Seen seen, Output out) {
+    private static boolean any(Float32Summary seen, Output out) {
         if (!seen.finite()) {
             out.finite(Double.NaN);
         }
@@ -90,7 +90,7 @@ final class DenseCode implements Code {
         boolean any = false;
         boolean finite = true;
         if (in.wire == Wire.FLOAT32) {
-            Seen seen = in.source.look(m);
+            Float32Summary seen = in.source.look(m);
             any = seen.any();
             finite = seen.finite();
         } else {

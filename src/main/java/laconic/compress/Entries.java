@@ -1,7 +1,7 @@
 package laconic.compress;
 
 import java.util.Arrays;
-import laconic.math.Pieces;
+import laconic.math.ParallelPasses;
 import laconic.math.Vectors;
 
 /**
@@ -20,7 +20,7 @@ record Entries(int[] position, double[] value, double factor, double theoryBits)
 
     void addTo(double[] v, double rate) {
         double scale = rate * factor;
-        Pieces.each(position.length, Pieces.APART, (from, to) -> {
+        ParallelPasses.each(position.length, ParallelPasses.APART, (from, to) -> {
             for (int i = from; i < to; i++) {
                 v[position[i]] += scale * value[i];
             }
@@ -53,7 +53,7 @@ record Entries(int[] position, double[] value, double factor, double theoryBits)
     /** The same as {@link #addTo(double[], double)}; returns by how much {@link Vectors#digest(double[])} grows. */
     long move(double[] v, double rate) {
         double scale = rate * factor;
-        return Pieces.sum(position.length, Pieces.APART, (start, end) -> {
+        return ParallelPasses.sum(position.length, ParallelPasses.APART, (start, end) -> {
             double[] before = new double[Math.min(end - start, BLOCK)];
             double[] after = new double[before.length];
             long grows = 0;

@@ -3,7 +3,7 @@ package laconic.compress;
 import java.util.Arrays;
 import laconic.coding.LevelCode;
 import laconic.math.Draw;
-import laconic.math.Pieces;
+import laconic.math.ParallelPasses;
 import laconic.math.Quantisation;
 
 /** The levels of a long vector that QSGD does not make zero: of so many coordinates that only a few are worth writing down. */
@@ -16,7 +16,7 @@ final class FewLevels {
     private final int length;
 
     private FewLevels(int m) {
-        position = new int[(m + Pieces.LENGTH - 1) / Pieces.LENGTH][];
+        position = new int[(m + ParallelPasses.LENGTH - 1) / ParallelPasses.LENGTH][];
         level = new int[position.length][];
         length = m;
     }
@@ -33,7 +33,7 @@ final class FewLevels {
             return null;
         }
         FewLevels few = new FewLevels(m);
-        Pieces.each(m, (from, to) -> few.find(x, offset, from, to, factor, s + 1, draw));
+        ParallelPasses.each(m, (from, to) -> few.find(x, offset, from, to, factor, s + 1, draw));
         return LevelCode.sparse(few.count(), m) ? few : null;
     }
 
@@ -49,8 +49,8 @@ final class FewLevels {
                 levels[found++] = value < 0 ? -magnitude : magnitude;
             }
         }
-        position[from / Pieces.LENGTH] = Arrays.copyOf(near, found);
-        level[from / Pieces.LENGTH] = Arrays.copyOf(levels, found);
+        position[from / ParallelPasses.LENGTH] = Arrays.copyOf(near, found);
+        level[from / ParallelPasses.LENGTH] = Arrays.copyOf(levels, found);
     }
 
     private int count() {

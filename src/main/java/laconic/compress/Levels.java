@@ -6,7 +6,7 @@ import java.util.Map;
 import laconic.coding.DecodeException;
 import laconic.coding.LevelCode;
 import laconic.coding.LevelReader;
-import laconic.math.Pieces;
+import laconic.math.ParallelPasses;
 
 /**
  * The levels of a payload's parts, a byte each and four for its position where few are coded, as they were written or first read. An
@@ -180,7 +180,7 @@ final class Levels {
         void addTo(double[] v, int offset, double rate, laconic.compress.LevelCode.Scale scale) {
             double[] value = values(scale);
             Arrays.setAll(value, k -> rate * value[k]);
-            Pieces.each(symbols, (from, to) -> {
+            ParallelPasses.each(symbols, (from, to) -> {
                 if (index == null) {
                     for (int j = from; j < to; j++) {
                         v[offset + j] += value[most + level[j]];

@@ -2,7 +2,7 @@ package laconic.compress;
 
 import laconic.math.Draw;
 import laconic.math.Formula;
-import laconic.math.Pieces;
+import laconic.math.ParallelPasses;
 import laconic.math.Quantisation;
 
 /**
@@ -80,8 +80,8 @@ public record Qsgd(int levels, Norm norm) implements Compressor.Unbiased {
                 return few.write(code, out);
             }
             int[] level = level();
-            if (Pieces.shares(m)) {
-                Pieces.each(m, (from, to) -> {
+            if (ParallelPasses.shares(m)) {
+                ParallelPasses.each(m, (from, to) -> {
                     Quantisation own = new Quantisation(BLOCK);
                     quantise(x, offset, from, to, scale, draw, own, new long[BLOCK], level);
                 });
@@ -94,7 +94,7 @@ public record Qsgd(int levels, Norm norm) implements Compressor.Unbiased {
 
         /** Whether few levels are to be expected that are not zero: by the 2-norm s √m at most. */
         private boolean mostlyZero(int m) {
-            return Pieces.shares(m) && Qsgd.this.norm == Norm.L2 && 16 * levels * Math.sqrt(m) < m;
+            return ParallelPasses.shares(m) && Qsgd.this.norm == Norm.L2 && 16 * levels * Math.sqrt(m) < m;
         }
 
         private void quantise(

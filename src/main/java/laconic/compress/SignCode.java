@@ -5,7 +5,7 @@ import laconic.coding.DecodeException;
 import laconic.coding.IndexSet;
 import laconic.coding.Source;
 import laconic.math.Draw;
-import laconic.math.Pieces;
+import laconic.math.ParallelPasses;
 
 /** The code of a vector of ± one scale and zeros: the scale, the set of zeros, one bit for every other entry. */
 final class SignCode implements Code {
@@ -86,7 +86,7 @@ final class SignCode implements Code {
     public double read(Input in, int m, Draw draw, double[] v, int offset, double rate) throws DecodeException {
         Signs signs = signs(in, m);
         if (v != null) {
-            Pieces.each(m, (from, to) -> signs.addTo(v, offset + from, rate, from, to));
+            ParallelPasses.each(m, (from, to) -> signs.addTo(v, offset + from, rate, from, to));
         }
         return in.wire.bits() + (double) m;
     }

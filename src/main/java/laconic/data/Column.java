@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
-import laconic.data.Cells.Place;
+import laconic.data.CellReader.Place;
 
 /** What the cells of a column are. */
 final class Column {
@@ -69,28 +69,28 @@ final class Column {
     }
 
     void add(char[] text, int from, int to, long line) {
-        Numeral.Form form = Numeral.plain(text, from, to);
-        if (form == Numeral.Form.NONE && from < to) {
-            form = Numeral.written(text, from, to);
-            plain &= form == Numeral.Form.NONE;
+        NumberParser.Form form = NumberParser.plain(text, from, to);
+        if (form == NumberParser.Form.NONE && from < to) {
+            form = NumberParser.written(text, from, to);
+            plain &= form == NumberParser.Form.NONE;
         }
-        if (form == Numeral.Form.NONE) {
+        if (form == NumberParser.Form.NONE) {
             counts = false;
             addText(new Place(line, new String(text, from, to - from)));
             return;
         }
         numbers++;
         if (counts) {
-            double value = form == Numeral.Form.WHOLE ? Numeral.value(text, from, to, '.') : Double.NaN;
+            double value = form == NumberParser.Form.WHOLE ? NumberParser.value(text, from, to, '.') : Double.NaN;
             counts = Double.isNaN(start) ? !Double.isNaN(value) : value == last + 1;
             start = Double.isNaN(start) ? value : start;
             last = value;
         }
-        if (form == Numeral.Form.POINT && point == null) {
+        if (form == NumberParser.Form.POINT && point == null) {
             point = new Place(line, new String(text, from, to - from));
-        } else if (form == Numeral.Form.COMMA && comma == null) {
+        } else if (form == NumberParser.Form.COMMA && comma == null) {
             comma = new Place(line, new String(text, from, to - from));
-        } else if (form == Numeral.Form.EITHER && either == null) {
+        } else if (form == NumberParser.Form.EITHER && either == null) {
             either = new Place(line, new String(text, from, to - from));
         }
     }

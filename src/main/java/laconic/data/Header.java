@@ -27,7 +27,7 @@ record Header(List<String> names, boolean skipped) {
      * @param said true or false where a person has said it; else null
      * @throws DataException if the first line may be either, or neither
      */
-    static Header of(Survey table, Boolean said) {
+    static Header of(TableSurvey table, Boolean said) {
         List<String> first = table.first;
         int width = table.columns.size();
         if (table.rows == 0 && first.stream().noneMatch(Header::isNumber)) {
@@ -64,18 +64,18 @@ record Header(List<String> names, boolean skipped) {
         }
         throw new DataException(table.file + ", line " + table.firstLine + ": " + filled
                 + (filled == 1 ? " cell" : " cells") + ", '" + first.get(0) + "'" + (filled > 1 ? " …" : "")
-                + "; the lines below have " + width + Survey.HEADER);
+                + "; the lines below have " + width + TableSurvey.HEADER);
     }
 
     /** scikit-learn's files begin with the number of samples, that of features, and the names of the classes. */
-    private static boolean sizes(Survey table) {
+    private static boolean sizes(TableSurvey table) {
         return table.first.size() > 2
                 && table.first.get(0).equals(Integer.toString(table.rows))
                 && table.first.get(1).equals(Integer.toString(table.columns.size() - 1))
                 && table.first.stream().anyMatch(cell -> !isNumber(cell) && !Column.isGap(cell, true));
     }
 
-    private static List<String> commented(Survey table, int width) {
+    private static List<String> commented(TableSurvey table, int width) {
         List<String> names = new ArrayList<>(table.comment);
         if (names.size() == width + 1 && names.get(0).equals("#")) {
             names.remove(0);
@@ -88,10 +88,10 @@ record Header(List<String> names, boolean skipped) {
     }
 
     static boolean isNumber(String cell) {
-        return !cell.isEmpty() && Numeral.form(cell.toCharArray(), 0, cell.length()) != Numeral.Form.NONE;
+        return !cell.isEmpty() && NumberParser.form(cell.toCharArray(), 0, cell.length()) != NumberParser.Form.NONE;
     }
 
-    private static boolean guess(Survey table) {
+    private static boolean guess(TableSurvey table) {
         int names = 0;
         int others = 0;
         int repeated = 0;
@@ -111,7 +111,7 @@ record Header(List<String> names, boolean skipped) {
             } else {
                 others += table.again[i] ? 0 : 1;
                 repeated += table.again[i] ? 1 : 0;
-                label |= !table.again[i] && Chooser.isUsualLabel(cell);
+                label |= !table.again[i] && ColumnChooser.isUsualLabel(cell);
             }
         }
         boolean series = label || series(table, numbers);
@@ -130,9 +130,9 @@ record Header(List<String> names, boolean skipped) {
     }
 
     /** Whether numbers count the columns, as pandas' names or years do, and those below do not. */
-    private static boolean series(Survey table, List<Integer> at) {
+    private static boolean series(TableSurvey table, List<Integer> at) {
         double[] above = at.stream()
-                .mapToDouble(i -> Numeral.value(
+                .mapToDouble(i -> NumberParser.value(
                         table.first.get(i).toCharArray(), 0, table.first.get(i).length(), '.'))
                 .toArray();
         double[] below =

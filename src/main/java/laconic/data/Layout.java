@@ -26,7 +26,7 @@ record Layout(
      */
     record Field(int at, String name, List<String> words, boolean said) {
 
-        private Field in(Survey table, List<String> others) {
+        private Field in(TableSurvey table, List<String> others) {
             int there = others.indexOf(name);
             if (there < 0 || others.lastIndexOf(name) != there) {
                 throw new DataException(
@@ -42,7 +42,7 @@ record Layout(
      *
      * @throws DataException if one is not there
      */
-    Layout in(Survey table, List<String> others) {
+    Layout in(TableSurvey table, List<String> others) {
         if (!names.isEmpty() && !others.isEmpty() && !names.equals(others)) {
             return new Layout(
                     table.columns.size(),

@@ -64,13 +64,13 @@ public record SampleFile(
      *
      * @throws DataException if the file is missing or malformed; the sentence names the place and what is allowed
      */
-    public static SampleFile of(Path file, Reading reading) {
+    public static SampleFile of(Path file, ReadOptions reading) {
         return read(file, reading, null);
     }
 
     /** Reads a file of which nothing is said but where its labels are; null for the usual place. */
     public static SampleFile read(Path file, String label) {
-        return of(file, Reading.USUAL.withLabel(label));
+        return of(file, ReadOptions.USUAL.withLabel(label));
     }
 
     /**
@@ -78,7 +78,7 @@ public record SampleFile(
      *
      * @throws DataException also if it has other features
      */
-    public SampleFile alike(Path file, Reading reading) {
+    public SampleFile alike(Path file, ReadOptions reading) {
         SampleFile more = read(file, reading, this);
         int own = samples.rows().dimension();
         if (more.samples.rows().dimension() != own) {
@@ -94,10 +94,10 @@ public record SampleFile(
 
     /** The same where nothing is said of the file but where its labels are; null for the usual place. */
     public SampleFile more(Path file, String label) {
-        return alike(file, Reading.USUAL.withLabel(label));
+        return alike(file, ReadOptions.USUAL.withLabel(label));
     }
 
-    private static SampleFile read(Path file, Reading reading, SampleFile first) {
+    private static SampleFile read(Path file, ReadOptions reading, SampleFile first) {
         String label = reading.label();
         byte[] head = head(file);
         if (head.length > 1 && head[0] == 0 && head[1] == 0) {
@@ -105,7 +105,7 @@ public record SampleFile(
             refuse(file, label, "IDX files have their labels in a file beside them");
             return new SampleFile(Idx.read(file), "IDX", 0);
         }
-        String foreign = Foreign.name(new String(head, StandardCharsets.ISO_8859_1));
+        String foreign = UnsupportedFormats.name(new String(head, StandardCharsets.ISO_8859_1));
         if (foreign != null) {
             throw new DataException(file + " is " + foreign);
         }
@@ -160,7 +160,7 @@ public record SampleFile(
         return Integer.parseInt(features);
     }
 
-    private static void refuseTable(Path file, Reading reading) {
+    private static void refuseTable(Path file, ReadOptions reading) {
         if (reading.isOfTable()) {
             throw new DataException(file + " is no table: only label and features can be said of it");
         }

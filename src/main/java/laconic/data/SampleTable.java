@@ -6,20 +6,20 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import laconic.data.Cells.Place;
+import laconic.data.CellReader.Place;
 import laconic.data.Layout.Field;
-import laconic.data.Reading.Missing;
+import laconic.data.ReadOptions.Missing;
 import laconic.objective.DenseRows;
 import laconic.objective.Samples;
 
 /** The second pass over a table: its samples, in arrays that have their size from the beginning. */
-final class SampleTable extends Cells {
+final class SampleTable extends CellReader {
     private static final int CLASSES_MOST = 10_000;
     private static final int FEATURES_MOST = 1000;
     /** More words than these are the features of a column only where each of them is seen ten times. */
     private static final int FEATURES_FEW = 20;
 
-    private final Survey table;
+    private final TableSurvey table;
     private final Layout layout;
     private final boolean anyWord;
     private final char decimal;
@@ -30,7 +30,7 @@ final class SampleTable extends Cells {
     /** Of each column among the fields; −1 for none. */
     private final int[] places;
 
-    private final Words[] words;
+    private final Vocabulary[] words;
     private final boolean[] gaps;
     private final boolean[] plain;
     private final String[] texts;
@@ -48,7 +48,7 @@ final class SampleTable extends Cells {
      * @param layout whose words are known already where it is that of another table
      * @param begin the line of the first sample
      */
-    SampleTable(Survey table, Layout layout, Missing missing, char decimal, long begin) {
+    SampleTable(TableSurvey table, Layout layout, Missing missing, char decimal, long begin) {
         this.table = table;
         this.layout = layout;
         this.decimal = decimal;
@@ -58,7 +58,7 @@ final class SampleTable extends Cells {
                 .toList();
         places = new int[table.columns.size()];
         Arrays.fill(places, -1);
-        words = new Words[fields.size()];
+        words = new Vocabulary[fields.size()];
         gaps = new boolean[fields.size()];
         plain = new boolean[fields.size()];
         texts = new String[fields.size()];
@@ -68,7 +68,7 @@ final class SampleTable extends Cells {
             plain[i] = decimal == '.' && table.columns.get(field.at()).plain;
             gaps[i] = table.columns.get(field.at()).gaps + table.columns.get(field.at()).dashes > 0;
             if (field.words() != null) {
-                words[i] = new Words(field.words(), field == layout.label() ? CLASSES_MOST : FEATURES_MOST);
+                words[i] = new Vocabulary(field.words(), field == layout.label() ? CLASSES_MOST : FEATURES_MOST);
             }
         }
         rows = new double[table.rows][];
@@ -90,7 +90,9 @@ final class SampleTable extends Cells {
         } else if (from == to || gaps[place] && isGap(text, from, to)) {
             missing = true;
         } else {
-            double value = plain[place] ? Numeral.plainValue(text, from, to) : Numeral.value(text, from, to, decimal);
+            double value = plain[place]
+                    ? NumberParser.plainValue(text, from, to)
+                    : NumberParser.value(text, from, to, decimal);
             if (Double.isInfinite(value)) {
                 throw refuse(place, new String(text, from, to - from), "is no finite number");
             }
@@ -138,7 +140,7 @@ final class SampleTable extends Cells {
             throw refuse(
                     place,
                     texts[place],
-                    "is '" + other + "' in other lines: write both alike, or say " + Check.words(field)
+                    "is '" + other + "' in other lines: write both alike, or say " + ColumnCheck.words(field)
                             + " to have them as they are");
         }
         int number = words[place].number(texts[place]);
@@ -216,7 +218,7 @@ final class SampleTable extends Cells {
                         + word.text()
                         + "' is no number" + (numbers ? ", as other labels are" : ", because of what stands beside it")
                         + "; "
-                        + Check.words(field) + " takes all cells for words");
+                        + ColumnCheck.words(field) + " takes all cells for words");
             }
             if (i < words.length - 1
                     && (different > FEATURES_MOST
@@ -228,7 +230,8 @@ final class SampleTable extends Cells {
         if (!many.isEmpty()) {
             Field first = many.get(0);
             Place word = table.columns.get(first.at()).text();
-            String names = many.stream().map(each -> Check.quoted(each.name())).collect(Collectors.joining(", "));
+            String names =
+                    many.stream().map(each -> ColumnCheck.quoted(each.name())).collect(Collectors.joining(", "));
             throw new DataException(
                     table.file + ", line " + word.line() + ", column " + first.name() + ": '" + word.text()
                             + "' is no number, and this column has too many different words to make each a feature; leave-out = ["

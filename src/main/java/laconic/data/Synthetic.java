@@ -38,8 +38,8 @@ public final class Synthetic {
             for (int j = 0; j < features; j++) {
                 t += values[r][j] * planted[j];
             }
-            double chance = 1 / (1 + StrictMath.exp(-t / Math.sqrt(features)));
-            labels[r] = draw.uniform(2 * features) < chance ? 1 : -1;
+            double probability = 1 / (1 + StrictMath.exp(-t / Math.sqrt(features)));
+            labels[r] = draw.uniform(2 * features) < probability ? 1 : -1;
         }
         return new Samples(new DenseRows(values), labels);
     }

@@ -26,11 +26,11 @@ final class Table {
      *
      * @param training the table whose columns this one must have; null for none
      */
-    static SampleFile read(Path file, char separator, Reading reading, Layout training) {
+    static SampleFile read(Path file, char separator, ReadOptions reading, Layout training) {
         Charset encoding = reading.encoding() == null ? StandardCharsets.UTF_8 : reading.encoding();
         Dialect dialect = new Dialect(separator, encoding);
         Title title = new Title(file, dialect);
-        Survey survey = new Survey(file, dialect, title);
+        TableSurvey survey = new TableSurvey(file, dialect, title);
         boolean named = training != null
                 && !training.names().isEmpty()
                 && survey.first.contains(training.label().name());
@@ -39,9 +39,9 @@ final class Table {
             survey.addFirst();
         }
         Layout layout = training == null
-                ? new Chooser(survey, header.names(), reading).choose()
+                ? new ColumnChooser(survey, header.names(), reading).choose()
                 : training.in(survey, header.names());
-        Check check = new Check(survey, layout, reading);
+        ColumnCheck check = new ColumnCheck(survey, layout, reading);
         check.run();
         char decimal = check.decimal(separator);
         long begin = survey.firstLine + (header.skipped() ? 1 : 0);

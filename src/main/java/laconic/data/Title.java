@@ -8,7 +8,7 @@ import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /** The lines above a table's header that are no part of the table, such as {@code Sales 2024,,,}. */
-final class Title extends Cells {
+final class Title extends CellReader {
 
     private static final int LINES_MAX = 5;
 
@@ -62,7 +62,7 @@ final class Title extends Cells {
 
     @Override
     void row(int width, long line) {
-        if (!Survey.isComment(cells) && !Survey.isNothing(cells)) {
+        if (!TableSurvey.isComment(cells) && !TableSurvey.isNothing(cells)) {
             lines.add(new Line(
                     line, width, cells.stream().filter(cell -> !cell.isEmpty()).toList()));
         }

@@ -6,7 +6,7 @@ import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigValue;
 import java.util.List;
-import laconic.process.Choice;
+import laconic.process.calibration.AutomaticChoice;
 
 /** Completes an experiment that leaves its method to the run: that of a script without a method, or with {@code local.steps = auto}. */
 final class AutomaticSettings {
@@ -14,7 +14,7 @@ final class AutomaticSettings {
     /** Rounds are short, and an evaluation holds them up. A lost worker is not to shorten the others' steps. */
     private static final String KEYS =
             "local { steps = auto, delay = auto }, evaluate.every = 500, durability.every = 20, participation.lost = leave\n"
-                    + Choice.FIRST.method();
+                    + AutomaticChoice.FIRST.method();
 
     /** One worker has nobody to exchange with. */
     private static final String ALONE = "local.steps = 16, method.type = sgd";

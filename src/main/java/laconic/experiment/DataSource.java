@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import laconic.data.Reading;
+import laconic.data.ReadOptions;
 
 /**
  * Where samples come from: a file, or the seeded generator.
@@ -49,14 +49,14 @@ public record DataSource(String file, Settings options, int rows, int features, 
             "words",
             COLUMNS,
             "columns of a table whose numbers are categories, such as regions; each value becomes a feature");
-    private static final Key<Reading.Missing> MISSING = Key.optional(
+    private static final Key<ReadOptions.Missing> MISSING = Key.optional(
             "missing",
-            Kind.choice(Reading.Missing.class),
+            Kind.choice(ReadOptions.Missing.class),
             "empty cells, NA, ? and similar. refuse: an error (default); leave-out: the row is ignored; "
                     + "word: a category of its own, in columns of words");
-    private static final Key<Reading.Decimal> DECIMAL = Key.optional(
+    private static final Key<ReadOptions.Decimal> DECIMAL = Key.optional(
             "decimal",
-            Kind.choice(Reading.Decimal.class),
+            Kind.choice(ReadOptions.Decimal.class),
             "decimal mark in a table; by default the one that its numbers show");
 
     private static final Key<String> FEATURES_OF = Key.optional(
@@ -114,16 +114,16 @@ public record DataSource(String file, Settings options, int rows, int features, 
     }
 
     /** What is said of the file. */
-    public Reading reading() {
+    public ReadOptions reading() {
         List<String> words = options.get(WORDS);
-        Reading.Missing missing = options.get(MISSING);
-        return new Reading(
+        ReadOptions.Missing missing = options.get(MISSING);
+        return new ReadOptions(
                 options.get(LABEL),
                 options.get(ENCODING),
                 options.get(HEADER),
                 options.get(LEAVE_OUT),
                 words == null ? List.of() : words,
-                missing == null ? Reading.Missing.REFUSE : missing,
+                missing == null ? ReadOptions.Missing.REFUSE : missing,
                 options.get(DECIMAL),
                 options.get(FEATURES_OF));
     }

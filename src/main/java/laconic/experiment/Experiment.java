@@ -13,10 +13,11 @@ import laconic.compress.Wire;
 import laconic.method.GossipMethod;
 import laconic.method.ServerMethod;
 import laconic.node.Durable;
-import laconic.node.Keep;
+import laconic.node.ModelRetention;
 import laconic.node.Stop;
 import laconic.node.gossip.CoordinatorNode;
 import laconic.process.Scripts;
+import laconic.trial.Trial;
 
 /** A checked experiment file; immutable. Data files are not opened yet: {@link Trial} does that. */
 public final class Experiment {
@@ -40,7 +41,7 @@ public final class Experiment {
         participation = ParticipationConfig.of(settings.get(ExperimentKeys.PARTICIPATION));
         checkParts();
         ExperimentKeys.checkMode(settings.get(ExperimentKeys.MODE), gossips(), participation, workers());
-        Slicing.check(settings);
+        SliceRules.check(settings);
         network = NetworkConfig.of(settings.get(ExperimentKeys.NETWORK));
         faults = FaultsConfig.of(settings.get(ExperimentKeys.FAULTS), workers());
         stop = StopConfig.of(settings.get(ExperimentKeys.STOP), gossips());
@@ -159,11 +160,11 @@ public final class Experiment {
     }
 
     /** The same experiment with values that were found out. */
-    Experiment with(Settings changed) {
+    public Experiment with(Settings changed) {
         return new Experiment(changed, directory);
     }
 
-    Settings settings() {
+    public Settings settings() {
         return settings;
     }
 
@@ -199,7 +200,7 @@ public final class Experiment {
     }
 
     /** What is minimised is drawn from it. */
-    long dataSeed() {
+    public long dataSeed() {
         Long own = settings.get(ExperimentKeys.DATA_SEED);
         return own == null ? seed() : own;
     }
@@ -247,7 +248,7 @@ public final class Experiment {
     }
 
     /** Whether each evaluation sends a script's model to a worker, and its file back. Known once the experiment is assembled. */
-    boolean sendsModel() {
+    public boolean sendsModel() {
         return !Boolean.FALSE.equals(settings.get(ExperimentKeys.EVALUATE).get(ExperimentKeys.SEND_MODEL));
     }
 
@@ -274,15 +275,15 @@ public final class Experiment {
         return problem().name();
     }
 
-    Part<Problems.Builder> problem() {
+    public Part<Problems.Builder> problem() {
         return settings.get(ExperimentKeys.PROBLEM);
     }
 
-    Part<MethodMaker> method() {
+    public Part<MethodMaker> method() {
         return settings.get(ExperimentKeys.METHOD);
     }
 
-    Part<Topologies.Builder> topology() {
+    public Part<Topologies.Builder> topology() {
         return settings.get(ExperimentKeys.TOPOLOGY);
     }
 
@@ -295,7 +296,7 @@ public final class Experiment {
     }
 
     /** Steps that a node goes on before it merges the answer; below 0 for as many as the answer takes. */
-    int localDelay() {
+    public int localDelay() {
         return LocalConfig.delay(settings.get(ExperimentKeys.LOCAL));
     }
 
@@ -305,7 +306,7 @@ public final class Experiment {
     }
 
     /** The directory that data files are relative to. */
-    Path directory() {
+    public Path directory() {
         return directory;
     }
 
@@ -360,7 +361,7 @@ public final class Experiment {
     }
 
     /** Models that stay besides the last one. */
-    public Keep keep() {
+    public ModelRetention keep() {
         return KeepConfig.of(settings.get(ExperimentKeys.KEEP));
     }
 
@@ -390,7 +391,7 @@ public final class Experiment {
         return ExperimentKeys.durability(settings.get(ExperimentKeys.DURABILITY), usual);
     }
 
-    OptimumConfig optimum() {
+    public OptimumConfig optimum() {
         return settings.get(ExperimentKeys.OPTIMUM);
     }
 

@@ -9,10 +9,10 @@ import laconic.method.GossipMethod;
 import laconic.node.Durable;
 import laconic.node.gossip.CoordinatorNode.Divided;
 import laconic.node.server.Participation;
-import laconic.process.Setup;
+import laconic.process.ScriptSetup;
 
 /** The keys of the experiment file outside its typed parts. */
-final class ExperimentKeys {
+public final class ExperimentKeys {
 
     enum Mode {
         SYNCHRONOUS,
@@ -34,49 +34,50 @@ final class ExperimentKeys {
             Kind.whole(Long.MIN_VALUE, Long.MAX_VALUE),
             1L,
             "seed of all random choices: data, split, mini-batches, compression, sampling, network");
-    static final Key<Long> DATA_SEED = Key.optional(
+    public static final Key<Long> DATA_SEED = Key.optional(
             "data-seed",
             Kind.whole(Long.MIN_VALUE, Long.MAX_VALUE),
             "seed of the problem alone: generated data, held-out samples, split, start. Runs with different "
                     + "seeds then train on one problem");
-    static final Key<Long> WORKERS =
+    public static final Key<Long> WORKERS =
             Key.required("workers", Kind.whole(1, 1_000_000), "number of workers, or of peers without a server");
-    static final Key<Part<Problems.Builder>> PROBLEM =
+    public static final Key<Part<Problems.Builder>> PROBLEM =
             Key.required("problem", Part.kind(Problems::entries, part -> {}), "the function to minimise");
-    static final Key<Part<MethodMaker>> METHOD = Key.required(
+    public static final Key<Part<MethodMaker>> METHOD = Key.required(
             "method",
             Part.kind(Methods::entries, part -> {}),
             "the training method; a training loop without it and without local.steps gets the automatic settings");
-    static final Key<Settings> LOCAL =
+    public static final Key<Settings> LOCAL =
             Key.optional("local", Settings.kind(LocalConfig.KEYS, "local"), "local steps in place of each gradient");
-    static final Key<Settings> PARTICIPATION = Settings.section(
+    public static final Key<Settings> PARTICIPATION = Settings.section(
             "participation", ParticipationConfig.KEYS, "which workers a round asks; methods with a server only");
     static final Key<Part<Topologies.Builder>> TOPOLOGY = Key.of(
             "topology",
             Part.kind(Topologies.ENTRIES),
             Part.plain(Topologies.ENTRIES.get(0)),
             "graph of the peers; methods without a server only");
-    static final Key<Divided> DIVIDED = Key.of(
+    public static final Key<Divided> DIVIDED = Key.of(
             "divided",
             Kind.choice(Divided.class),
             Divided.STOP_MINORITY,
             "when failures split the graph: stop-minority pauses all parts but the largest; continue lets "
                     + "every part train until they reconnect");
-    static final Key<Settings> MEMBERSHIP =
+    public static final Key<Settings> MEMBERSHIP =
             Settings.section("membership", List.of(DIVIDED), "lost and returning peers; methods without a server only");
-    static final Key<Long> SLICES = Key.optional(
+    public static final Key<Long> SLICES = Key.optional(
             "slices",
             Kind.whole(2, 4_000),
             "number of servers that share the coordinates, each beside a worker, to spread the traffic; best one per member");
-    static final Key<Long> RANGE = Key.optional(
+    public static final Key<Long> RANGE = Key.optional(
             "range",
             Kind.whole(1, Integer.MAX_VALUE),
-            "coordinates that are compressed at a time, to save memory; by default " + Setup.RANGE
-                    + " for a script's model of more than ten million parameters, else all. At most " + Setup.RANGES_MAX
+            "coordinates that are compressed at a time, to save memory; by default " + ScriptSetup.RANGE
+                    + " for a script's model of more than ten million parameters, else all. At most "
+                    + ScriptSetup.RANGES_MAX
                     + " ranges");
     static final Key<Settings> NETWORK =
             Settings.section("network", NetworkConfig.KEYS, "the simulated network; other hosts use the real one");
-    static final Key<Settings> FAULTS =
+    public static final Key<Settings> FAULTS =
             Settings.section("faults", FaultsConfig.KEYS, "faults that simulate, run and submit inject");
 
     private static final Key<Mode> MODE_TYPE = Key.of(
@@ -89,7 +90,7 @@ final class ExperimentKeys {
             Kind.whole(1, 1_000_000_000),
             "asynchronous, without a server: steps a peer may take since the last exchange over an edge "
                     + "before it waits; default 32");
-    static final Key<Settings> MODE =
+    public static final Key<Settings> MODE =
             Settings.section("mode", List.of(MODE_TYPE, BUFFER, STALENESS_MAX), "when a round closes");
 
     static final Key<Wire> WIRE = Key.of(
@@ -101,11 +102,11 @@ final class ExperimentKeys {
             Kind.whole(1, Long.MAX_VALUE),
             1L,
             "rounds between evaluations; for a script by default 50, and 500 with the automatic settings");
-    static final Key<Boolean> SEND_MODEL = Key.optional(
+    public static final Key<Boolean> SEND_MODEL = Key.optional(
             "send-model",
             Kind.flag(),
             "true: each evaluation sends a script's model to a worker, and its file back, as earlier releases need it");
-    static final Key<Settings> EVALUATE =
+    public static final Key<Settings> EVALUATE =
             Settings.section("evaluate", List.of(EVERY, SEND_MODEL), "when loss and gap are computed");
 
     private static final Key<Durability> DURABILITY_MODE = Key.optional(
@@ -121,11 +122,11 @@ final class ExperimentKeys {
     static final Key<Settings> DURABILITY =
             Settings.section("durability", List.of(DURABILITY_MODE, DURABILITY_EVERY), "checkpoints");
 
-    static final Key<Settings> STOP =
+    public static final Key<Settings> STOP =
             Settings.section("stop", StopConfig.KEYS, "the first criterion that is met ends the run");
-    static final Key<Settings> KEEP = Key.optional(
+    public static final Key<Settings> KEEP = Key.optional(
             "keep", Settings.kind(KeepConfig.KEYS, "keep"), "models and state to keep besides the last model");
-    static final Key<OptimumConfig> OPTIMUM = Key.of(
+    public static final Key<OptimumConfig> OPTIMUM = Key.of(
             "optimum",
             OptimumConfig.kind(),
             OptimumConfig.AUTO,

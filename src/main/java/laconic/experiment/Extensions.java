@@ -16,10 +16,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import laconic.compress.Compressor;
 import laconic.method.Method;
+import laconic.method.StreamRules;
 import laconic.objective.Problem;
 
 /** The parts of all extensions on the class path, as entries of the catalogue. */
-final class Extensions {
+public final class Extensions {
 
     /** What the program itself reads of a method's section, whoever has declared it. */
     private static final List<Key<?>> COMMON = List.of(
@@ -80,7 +81,7 @@ final class Extensions {
     }
 
     /** Found once: extensions do not come and go. */
-    static synchronized Extensions all() {
+    public static synchronized Extensions all() {
         if (found == null) {
             try {
                 found = new Extensions(ServiceLoader.load(Extension.class));
@@ -110,12 +111,12 @@ final class Extensions {
     }
 
     /** Whether an extension has this part. */
-    boolean has(Entry<?> entry) {
+    public boolean has(Entry<?> entry) {
         return origins.containsKey(entry);
     }
 
     /** The extensions that an experiment's text names in its {@link #comment}s. */
-    Stream<Class<?>> usedBy(String experiment) {
+    public Stream<Class<?>> usedBy(String experiment) {
         return ORIGIN.matcher(experiment)
                 .results()
                 .<Class<?>>map(origin -> classes.get(origin.group(1)))

@@ -161,7 +161,7 @@ public final class Hocon {
 
     private static ConfigObject substituted(Config config) {
         try {
-            Expansion.check(config);
+            SubstitutionLimit.check(config);
             return config.resolve().root();
         } catch (StackOverflowError e) {
             throw new BadInputException(

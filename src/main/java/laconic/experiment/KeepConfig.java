@@ -1,17 +1,17 @@
 package laconic.experiment;
 
 import java.util.List;
-import laconic.node.Keep;
 import laconic.node.Measure;
+import laconic.node.ModelRetention;
 
 /** The section {@code keep}: what stays of a run besides its last model. */
-final class KeepConfig {
+public final class KeepConfig {
 
     private static final Key<Long> EVERY = Key.optional(
             "every",
             Kind.whole(1, Long.MAX_VALUE),
             "keeps a model every so many rounds, as model-500.npz; a multiple of evaluate.every");
-    static final Key<Measure> BEST =
+    public static final Key<Measure> BEST =
             Key.optional("best", MeasureConfig.kind(), "metric of the best model, which is kept as model-best.npz");
     private static final Key<Boolean> STATE = Key.optional(
             "state",
@@ -34,12 +34,14 @@ final class KeepConfig {
         }
     }
 
-    static Keep of(Settings keep) {
-        return keep == null ? Keep.NOTHING : new Keep(keep.get(EVERY) == null ? 0 : keep.get(EVERY), keep.get(BEST));
+    static ModelRetention of(Settings keep) {
+        return keep == null
+                ? ModelRetention.NOTHING
+                : new ModelRetention(keep.get(EVERY) == null ? 0 : keep.get(EVERY), keep.get(BEST));
     }
 
     /** Whether the state of the end stays, of so many numbers for each vector that all nodes have. */
-    static boolean keepsEnd(Settings keep, long numbers) {
+    public static boolean keepsEnd(Settings keep, long numbers) {
         return keep == null || keep.get(STATE) == null ? numbers <= NUMBERS_MAX : keep.get(STATE);
     }
 }

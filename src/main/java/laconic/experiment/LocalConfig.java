@@ -3,15 +3,15 @@ package laconic.experiment;
 import java.util.List;
 import java.util.Locale;
 import laconic.method.Method;
-import laconic.process.Rounds;
+import laconic.process.LocalStepPlan;
 
 /** The section {@code local}: steps that a node takes on its own, which stand for each of its gradients. */
-final class LocalConfig {
+public final class LocalConfig {
 
     private static final long STEPS_MAX = 1_000_000;
 
     /** The value of {@code auto}. */
-    static final long AUTO = Rounds.AUTO;
+    static final long AUTO = LocalStepPlan.AUTO;
 
     static final Key<Long> STEPS = Key.required(
             "steps",
@@ -25,7 +25,7 @@ final class LocalConfig {
                     + "when it is there");
     static final Key<Boolean> RESIDUAL_IN_MODEL = Key.optional(
             "residual-in-model", Kind.flag(), "true: with local steps, what a worker has not sent stays in its model");
-    static final Key<Double> STEP =
+    public static final Key<Double> STEP =
             Key.optional("step", Kind.above(0), "size of a local step; not for problem type process");
     static final List<Key<?>> KEYS = List.of(STEPS, STEP, DELAY);
 
@@ -60,15 +60,15 @@ final class LocalConfig {
     }
 
     /** What a script must know of an experiment's rounds. */
-    static Rounds rounds(Experiment experiment) {
-        return new Rounds(
-                experiment.isAutomatic() ? Rounds.AUTO : experiment.localSteps(),
+    public static LocalStepPlan rounds(Experiment experiment) {
+        return new LocalStepPlan(
+                experiment.isAutomatic() ? LocalStepPlan.AUTO : experiment.localSteps(),
                 experiment.localDelay(),
                 hasResidualInModel(experiment.settings()));
     }
 
     /** Refuses what only a script with a training loop can do. */
-    static void checkServed(Settings experiment) {
+    public static void checkServed(Settings experiment) {
         Settings local = experiment.get(ExperimentKeys.LOCAL);
         if (isAutomatic(experiment)) {
             throw experiment
@@ -94,7 +94,7 @@ final class LocalConfig {
     }
 
     /** Whether a method takes local steps, or how far they led can stand for its gradients. */
-    static boolean suits(Entry<MethodMaker> method) {
+    public static boolean suits(Entry<MethodMaker> method) {
         return !Methods.is(method, Method.OfGradients.class);
     }
 
@@ -116,7 +116,7 @@ final class LocalConfig {
     }
 
     /** What to say where a method hardly follows the local steps, as with a step that was meant for gradients; null for nothing. */
-    static String caution(Settings experiment) {
+    public static String caution(Settings experiment) {
         Settings how = experiment.get(ExperimentKeys.METHOD).settings();
         if (experiment.get(ExperimentKeys.LOCAL) == null
                 || !how.has(MethodKeys.STEP)

@@ -8,7 +8,7 @@ import laconic.node.Measure;
 import laconic.objective.Problem;
 
 /** How a file names what a model is judged by: a column of {@code rounds.csv}, and which of its values are better where the name does not say it. */
-final class MeasureConfig {
+public final class MeasureConfig {
 
     private MeasureConfig() {}
 
@@ -25,7 +25,7 @@ final class MeasureConfig {
      * @param section null where the experiment has none
      * @param gap whether the optimum is known
      */
-    static void check(Settings section, Key<Measure> key, Problem problem, boolean gap, boolean gossips) {
+    public static void check(Settings section, Key<Measure> key, Problem problem, boolean gap, boolean gossips) {
         Measure measure = section == null ? null : section.get(key);
         if (measure == null) {
             return;

@@ -144,7 +144,7 @@ public final class MethodKeys {
     private MethodKeys() {}
 
     /** Whether a method has step sizes. 2direction has not: its key {@code step} is 1/smoothness. */
-    static boolean takesSteps(Entry<MethodMaker> method) {
+    public static boolean takesSteps(Entry<MethodMaker> method) {
         return method.keys().stream().anyMatch(key -> key.kind() == STEP.kind() || key.kind() == CONSTANT_STEP.kind());
     }
 

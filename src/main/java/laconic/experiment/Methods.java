@@ -7,9 +7,9 @@ import java.util.stream.Stream;
  * All methods that an experiment file can name: for each, what makes it from its settings, and what {@code theory} stands for in them.
  * A method that is added to the catalogue needs its own file in {@code laconic.method} and one entry in one of the three lists.
  */
-final class Methods {
+public final class Methods {
 
-    static final List<Entry<MethodMaker>> ENTRIES = Stream.of(
+    public static final List<Entry<MethodMaker>> ENTRIES = Stream.of(
                     UplinkMethods.ENTRIES, BidirectionalMethods.ENTRIES, GossipMethods.ENTRIES)
             .flatMap(List::stream)
             .toList();

@@ -16,13 +16,13 @@ import laconic.objective.ReferenceOptimum;
  * Reference optima kept as small JSON files {@code .laconic-optimum-HASH.json} beside run directories, so that a
  * problem is solved once. The directory need not exist nor be writable: then nothing is kept.
  */
-final class OptimumCache {
+public final class OptimumCache {
 
     /**
      * @param value f*, NaN where it is not known
      * @param note one sentence: what was reached, or why it is not known
      */
-    record Found(double value, String note) {}
+    public record Found(double value, String note) {}
 
     private OptimumCache() {}
 
@@ -32,7 +32,7 @@ final class OptimumCache {
      * @param directory of the cache; null for none
      * @param identity everything that the problem depends on
      */
-    static Found of(Problem problem, Path directory, String identity) {
+    public static Found of(Problem problem, Path directory, String identity) {
         Path file =
                 directory == null ? null : directory.resolve(".laconic-optimum-" + Experiment.hash(identity) + ".json");
         return read(file, identity).orElseGet(() -> {

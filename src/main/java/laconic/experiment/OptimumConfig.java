@@ -6,10 +6,10 @@ package laconic.experiment;
  * @param sought whether it is computed
  * @param value f*, NaN where it is not known
  */
-record OptimumConfig(boolean sought, double value) {
+public record OptimumConfig(boolean sought, double value) {
 
     static final OptimumConfig AUTO = new OptimumConfig(true, Double.NaN);
-    static final OptimumConfig NONE = new OptimumConfig(false, Double.NaN);
+    public static final OptimumConfig NONE = new OptimumConfig(false, Double.NaN);
 
     /** Whether there is none and none is sought. */
     boolean none() {

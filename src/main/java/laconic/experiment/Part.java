@@ -23,12 +23,12 @@ public record Part<B>(Entry<B> entry, Settings settings) {
         return entry.name();
     }
 
-    Part<B> with(Settings changed) {
+    public Part<B> with(Settings changed) {
         return new Part<>(entry, changed);
     }
 
     /** The section's lines, the type first. */
-    String text() {
+    public String text() {
         return Extensions.all().comment(entry) + "type = " + entry.name() + "\n" + settings.text();
     }
 

@@ -67,7 +67,7 @@ public record ParticipationConfig(
     }
 
     /** The rule for n workers. */
-    Participation of(int n, Randomness randomness) {
+    public Participation of(int n, Randomness randomness) {
         return new Participation(sampling(n, randomness), quorum, deadline);
     }
 

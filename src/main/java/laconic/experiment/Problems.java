@@ -8,12 +8,12 @@ import laconic.math.Randomness;
 import laconic.objective.GeneratedProblems;
 import laconic.objective.Loss;
 import laconic.objective.Problem;
-import laconic.process.Rounds;
+import laconic.process.LocalStepPlan;
 import laconic.process.ScriptModel;
 import laconic.process.Scripts;
 
 /** The catalogue's problems. */
-final class Problems {
+public final class Problems {
 
     static final String COUNTEREXAMPLE = "counterexample";
     static final String CONSENSUS = "consensus";
@@ -24,7 +24,7 @@ final class Problems {
      *
      * @see Made
      */
-    interface Builder {
+    public interface Builder {
         Made make(Settings settings, Given given);
     }
 
@@ -42,14 +42,14 @@ final class Problems {
      * @param range coordinates that are copied, stored or sent at a time
      * @param sendsModel whether evaluations take a script's model there and back
      */
-    record Given(
+    public record Given(
             int workers,
             Place workersPlace,
             Path directory,
             long seed,
             Randomness randomness,
             boolean peers,
-            Rounds rounds,
+            LocalStepPlan rounds,
             Scripts scripts,
             int range,
             boolean sendsModel) {}
@@ -57,10 +57,10 @@ final class Problems {
     /**
      * A problem, and its settings with what was found out on the way.
      *
-     * @param elsewhere what has the model, where it is not the problem itself and this machine runs it; else null
+     * @param script what has the model, where it is not the problem itself and this machine runs it; else null
      * @param rows of the samples that each worker has, in its order; null where the problem did not deal them out
      */
-    record Made(Problem problem, Settings settings, ScriptModel elsewhere, int[][] rows) {
+    public record Made(Problem problem, Settings settings, ScriptModel script, int[][] rows) {
 
         Made(Problem problem, Settings settings) {
             this(problem, settings, null, null);
@@ -164,7 +164,7 @@ final class Problems {
     }
 
     /** Whether the program's version says all about a problem's code. */
-    static boolean builtIn(Part<Builder> problem) {
+    public static boolean builtIn(Part<Builder> problem) {
         return ENTRIES.contains(problem.entry());
     }
 
@@ -177,7 +177,7 @@ final class Problems {
      * Why the optimum is not sought, though it may exist: it would take longer than training does. A Newton step on softmax
      * regression takes a product with all data for each of several thousand directions.
      */
-    static Optional<String> leavesOptimum(Problem problem) {
+    public static Optional<String> leavesOptimum(Problem problem) {
         if (problem.type().equals(ProcessProblem.NAME)) {
             return Optional.of("not sought for a model in a process");
         }

@@ -10,25 +10,25 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import laconic.compress.Compressor;
 import laconic.math.SeededRandomness;
-import laconic.math.Start;
+import laconic.math.StartVector;
 import laconic.objective.Layer;
 import laconic.objective.Problem;
 import laconic.objective.RemoteObjective;
-import laconic.process.Model;
-import laconic.process.ModelLooks;
+import laconic.process.ModelDescription;
 import laconic.process.ModelProcess;
 import laconic.process.ModelProcesses;
-import laconic.process.ProcessException;
 import laconic.process.Script;
+import laconic.process.ScriptEvaluator;
 import laconic.process.ScriptModel;
+import laconic.process.ScriptSetup;
 import laconic.process.Scripts;
-import laconic.process.Setup;
-import laconic.process.StoredVector;
+import laconic.process.channel.ProcessException;
+import laconic.process.vector.StoredVector;
 
 /** The catalogue's problem {@code process}: its keys, and the start of the user's script that defines the model. */
-final class ProcessProblem {
+public final class ProcessProblem {
 
-    static final String NAME = "process";
+    public static final String NAME = "process";
 
     static final Key<String> SCRIPT = Key.required(
             "script",
@@ -42,10 +42,10 @@ final class ProcessProblem {
             "arguments of the script (sys.argv); $RANK stands for the worker's number in a training loop");
     private static final Key<Double> WEIGHT_DECAY =
             Key.of("weight-decay", Kind.atLeast(0), 0.0, "weight decay, added to every gradient");
-    private static final Key<Setup.Split> SPLIT = Key.of(
+    private static final Key<ScriptSetup.Split> SPLIT = Key.of(
             "split",
-            Kind.choice(Setup.Split.class),
-            Setup.Split.SHUFFLED,
+            Kind.choice(ScriptSetup.Split.class),
+            ScriptSetup.Split.SHUFFLED,
             "how rows are distributed to workers; own: each worker's script has its own data");
     private static final Key<Long> PROCESSES = Key.optional(
             "processes",
@@ -56,7 +56,7 @@ final class ProcessProblem {
             "processes-per-worker",
             Kind.whole(1, 64),
             "processes of each worker's training loop, started as by torchrun; by default one");
-    private static final Key<Long> LOOK_ROWS = Key.of(
+    private static final Key<Long> EVALUATION_ROWS = Key.of(
             "look-rows",
             Kind.orWord("all", Kind.whole(1, Integer.MAX_VALUE)),
             1000L,
@@ -66,7 +66,7 @@ final class ProcessProblem {
             Kind.listOf(Kind.text("a name and a size, such as \"fc.weight 10x64\"", "\\S+ [0-9]+x[0-9]+")),
             "the model's layers; the script defines them, run directories contain them");
 
-    static final Key<Boolean> LOOP = Key.optional(
+    public static final Key<Boolean> LOOP = Key.optional(
             "loop",
             Kind.flag(),
             "whether the script has a training loop; the script defines it, run directories contain it");
@@ -85,7 +85,7 @@ final class ProcessProblem {
                     PROCESSES,
                     PROCESSES_PER_WORKER,
                     WEIGHT_DECAY,
-                    LOOK_ROWS,
+                    EVALUATION_ROWS,
                     LAYERS,
                     LOOP,
                     SampleKeys.DATA_DIGEST),
@@ -101,11 +101,12 @@ final class ProcessProblem {
         if (given.rounds().isAutomatic()) {
             processes.calibrates();
         }
-        int rows =
-                s.get(LOOK_ROWS) == null ? Integer.MAX_VALUE : s.get(LOOK_ROWS).intValue();
+        int rows = s.get(EVALUATION_ROWS) == null
+                ? Integer.MAX_VALUE
+                : s.get(EVALUATION_ROWS).intValue();
         return new ScriptModel(
                 processes,
-                new ModelLooks(processes, rows, given.peers(), given.sendsModel()),
+                new ScriptEvaluator(processes, rows, given.peers(), given.sendsModel()),
                 given.rounds(),
                 s.get(WEIGHT_DECAY),
                 !given.scripts().closed());
@@ -131,7 +132,7 @@ final class ProcessProblem {
         }
         ModelProcesses processes = started(script, s, given);
         try {
-            Model model = processes.begun().join();
+            ModelDescription model = processes.begun().join();
             String name =
                     given.scripts().closed() ? s.get(SCRIPT) : script.file().toString();
             // A cluster's run that a release without this key has begun has a hub that cannot talk to loops.
@@ -174,7 +175,7 @@ final class ProcessProblem {
     }
 
     private static ModelProcesses started(Script script, Settings s, Problems.Given given) {
-        Setup setup = new Setup(
+        ScriptSetup setup = new ScriptSetup(
                 given.seed(),
                 given.workers(),
                 s.get(SPLIT),
@@ -187,7 +188,7 @@ final class ProcessProblem {
                     script,
                     setup,
                     most == null ? 0 : most.intValue(),
-                    ModelProcess.PATIENCE,
+                    ModelProcess.TIMEOUT,
                     given.scripts().workers());
         } catch (IOException e) {
             throw s.place(SCRIPT).refuse("= " + s.get(SCRIPT) + " cannot be run: " + e);
@@ -221,12 +222,12 @@ final class ProcessProblem {
     }
 
     /** Equal where members have the same model with the same start, and the same data. */
-    private static String digest(Model model, StoredVector start) {
+    private static String digest(ModelDescription model, StoredVector start) {
         return HexFormat.of()
                 .toHexDigits(SeededRandomness.mix(start.digest()) + HexFormat.fromHexDigitsToLong(model.digest()));
     }
 
-    private static String about(Model model) {
+    private static String about(ModelDescription model) {
         return model.loop()
                 ? model.software() + ", with a training loop of the script's own"
                 : model.software() + ", "
@@ -246,7 +247,7 @@ final class ProcessProblem {
     /** The trained vector is x − x⁰, so it starts at zero. */
     private static Problem problem(List<Layer> layers, Problems.Given given) {
         RemoteObjective local = new RemoteObjective(layers);
-        return Problem.from(NAME, Collections.nCopies(given.workers(), local), new Start(local.dimension()));
+        return Problem.from(NAME, Collections.nCopies(given.workers(), local), new StartVector(local.dimension()));
     }
 
     /** The experiment's settings with what suits such a model where the file does not say it. */
@@ -265,7 +266,7 @@ final class ProcessProblem {
         }
         boolean local = experiment.get(ExperimentKeys.LOCAL) != null;
         Settings problem = experiment.get(ExperimentKeys.PROBLEM).settings();
-        SampleKeys.checkAlpha(problem, SPLIT, problem.get(SPLIT) == Setup.Split.DIRICHLET);
+        SampleKeys.checkAlpha(problem, SPLIT, problem.get(SPLIT) == ScriptSetup.Split.DIRICHLET);
         if (local && problem.get(WEIGHT_DECAY) > 0) {
             throw problem.place(WEIGHT_DECAY).refuse("contradicts local: give it to the script's own optimizer");
         }
@@ -289,7 +290,7 @@ final class ProcessProblem {
      * The experiment with its way to evaluate a script's model. A cluster's run that has its layers and does not say it was begun by an
      * earlier release, whose members may still take part.
      */
-    static Experiment evaluating(Experiment experiment, Scripts scripts) {
+    public static Experiment evaluating(Experiment experiment, Scripts scripts) {
         Settings evaluate = experiment.settings().get(ExperimentKeys.EVALUATE);
         boolean earlier = !experiment.needsScript() && experiment.range() == 0 && (scripts == null || scripts.closed());
         return !experiment.hasScript() || earlier || evaluate.get(ExperimentKeys.SEND_MODEL) != null

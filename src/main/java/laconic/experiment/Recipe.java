@@ -41,7 +41,7 @@ public final class Recipe {
      * @param local the section of local steps; null for none
      * @param script what is known of a script
      */
-    Recipe(
+    public Recipe(
             String method,
             Settings settings,
             Problem problem,
@@ -61,7 +61,7 @@ public final class Recipe {
     }
 
     /** The recipe with every number that was computed, for a part of the problem's coordinates. */
-    Recipe of(Problem part) {
+    public Recipe of(Problem part) {
         return new Recipe(method, settings, part, mixing, fraction, asynchronous, local, script);
     }
 
@@ -176,7 +176,7 @@ public final class Recipe {
     }
 
     /** The settings with every number that was computed. */
-    Settings resolved() {
+    public Settings resolved() {
         return settings;
     }
 

@@ -5,7 +5,7 @@ import java.util.stream.Stream;
 import laconic.objective.Regulariser;
 
 /** The keys that problems over samples share, and what contradicts each other in them. */
-final class SampleKeys {
+public final class SampleKeys {
 
     /** How rows go to workers; the first three are those of {@link laconic.data.Split}. */
     enum Split {
@@ -74,7 +74,7 @@ final class SampleKeys {
             "start-digest",
             Kind.text("16 hexadecimal digits", "[0-9a-f]{16}"),
             "expected digest of that model, as in its summary.json; run directories contain it");
-    static final Key<String> DATA_DIGEST = Key.optional(
+    public static final Key<String> DATA_DIGEST = Key.optional(
             "data-digest",
             Kind.text("16 hexadecimal digits", "[0-9a-f]{16}"),
             "expected hash of the samples; run directories contain it");
@@ -139,7 +139,7 @@ final class SampleKeys {
     }
 
     /** Samples of a gradient; 0 for all. */
-    static int batch(Settings s) {
+    public static int batch(Settings s) {
         Long batch = s.has(BATCH) ? s.get(BATCH) : null;
         return batch == null ? 0 : batch.intValue();
     }

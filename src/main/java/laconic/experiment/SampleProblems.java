@@ -31,7 +31,7 @@ import laconic.data.Classes;
 import laconic.data.DataException;
 import laconic.data.DirichletSplit;
 import laconic.data.Holdout;
-import laconic.data.Reading;
+import laconic.data.ReadOptions;
 import laconic.data.SampleFile;
 import laconic.data.Split;
 import laconic.data.SplitFile;
@@ -335,7 +335,7 @@ final class SampleProblems {
             }
             boolean moved = s.get(DATA_DIGEST) != null;
             Path file = source.in(given.directory(), moved);
-            Reading reading = s.get(DataSource.LABEL) == null
+            ReadOptions reading = s.get(DataSource.LABEL) == null
                     ? source.reading()
                     : source.reading().withLabel(s.get(DataSource.LABEL));
             SampleFile data = refusing(s, DATA, () -> SampleFile.of(file, reading));

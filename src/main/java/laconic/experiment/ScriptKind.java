@@ -1,6 +1,6 @@
 package laconic.experiment;
 
-import laconic.process.Calibration;
+import laconic.process.calibration.Calibration;
 
 /**
  * What a method must know of the script that it trains.
@@ -8,4 +8,4 @@ import laconic.process.Calibration;
  * @param loop whether the script has a training loop
  * @param calibration that chooses the settings; null where the experiment says them, or the script runs elsewhere
  */
-record ScriptKind(boolean loop, Calibration calibration) {}
+public record ScriptKind(boolean loop, Calibration calibration) {}

@@ -163,7 +163,7 @@ public final class Settings {
     }
 
     /** The keys in the file that have no effect any more, by their paths. */
-    List<String> gone() {
+    public List<String> gone() {
         Stream<String> own = places.values().stream().map(Place::path).filter(GONE::contains);
         Stream<String> inside = values.values().stream()
                 .filter(Settings.class::isInstance)
@@ -172,7 +172,7 @@ public final class Settings {
     }
 
     /** Whether this section has such a key at all. */
-    boolean has(Key<?> key) {
+    public boolean has(Key<?> key) {
         return values.containsKey(key.name());
     }
 
@@ -187,7 +187,7 @@ public final class Settings {
     }
 
     /** The same settings with another value of a key, and a note on where it comes from (null for none). */
-    <T> Settings with(Key<T> key, T value, String note) {
+    public <T> Settings with(Key<T> key, T value, String note) {
         Map<String, Object> changed = new LinkedHashMap<>(values);
         changed.put(key.name(), value);
         Map<String, String> noted = new LinkedHashMap<>(notes);
@@ -204,12 +204,12 @@ public final class Settings {
     }
 
     /** The notes on values that were computed, by key. */
-    Map<String, String> notes() {
+    public Map<String, String> notes() {
         return notes;
     }
 
     /** The value of a key as the file says it. */
-    String textOf(String name) {
+    public String textOf(String name) {
         return keys.stream()
                 .filter(key -> key.name().equals(name))
                 .map(this::valueText)

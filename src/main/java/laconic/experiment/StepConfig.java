@@ -9,7 +9,7 @@ import laconic.method.StepSize;
  *
  * @param schedule null where the step stays the same
  */
-record StepConfig(double size, Part<Function<Settings, StepSize>> schedule) {
+public record StepConfig(double size, Part<Function<Settings, StepSize>> schedule) {
     static final StepConfig THEORY = constant(Double.NaN);
 
     static StepConfig constant(double size) {
@@ -21,12 +21,12 @@ record StepConfig(double size, Part<Function<Settings, StepSize>> schedule) {
     }
 
     /** Whether it is another one in other rounds. */
-    boolean changes() {
+    public boolean changes() {
         return schedule != null;
     }
 
     /** Of each round; not for theory. */
-    StepSize sizes() {
+    public StepSize sizes() {
         return changes() ? StepSchedules.of(schedule) : StepSize.constant(size);
     }
 

@@ -5,20 +5,20 @@ import laconic.node.Measure;
 import laconic.node.Stop;
 
 /** The keys of the stop criteria. */
-final class StopConfig {
+public final class StopConfig {
 
     private static final long ROUNDS_DEFAULT = 500;
     private static final double NANOS = 1e9;
 
     /** What helps where no optimum is known. */
-    static final String LOSS_AS_GAP = "; with optimum = 0 the gap is the loss itself";
+    public static final String LOSS_AS_GAP = "; with optimum = 0 the gap is the loss itself";
 
     private static final Key<Long> ROUNDS = Key.optional(
             "rounds",
             Kind.whole(1, Long.MAX_VALUE),
             "number of rounds; default 500, or 1000000 if only gap or metric is set or the script's epochs "
                     + "end the run");
-    static final Key<Double> GAP =
+    public static final Key<Double> GAP =
             Key.optional("gap", Kind.atLeast(0), "loss - optimum at an evaluation; with optimum = 0 the loss itself");
     private static final Key<Long> UP_BITS =
             Key.optional("up-bits", Kind.bits(), "payload bits from workers to server");
@@ -29,7 +29,7 @@ final class StopConfig {
     private static final Key<Double> SECONDS =
             Key.optional("seconds", Kind.seconds(), "running time; virtual in the simulator");
 
-    static final Key<Measure> METRIC =
+    public static final Key<Measure> METRIC =
             Key.optional("metric", MeasureConfig.kind(), "metric for early stopping; needs patience");
     private static final Key<Long> PATIENCE = Key.optional(
             "patience", Kind.whole(1, Long.MAX_VALUE), "evaluations in a row without a better metric that end the run");
@@ -50,7 +50,7 @@ final class StopConfig {
     }
 
     /** For a script whose training loop ends by itself: where nothing else is said, that ends the run. */
-    static Settings withScript(Settings s) {
+    public static Settings withScript(Settings s) {
         return isGiven(s) ? s : s.with(ROUNDS, Stop.ROUNDS_MOST, "the script ends the run");
     }
 

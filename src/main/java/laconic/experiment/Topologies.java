@@ -18,7 +18,7 @@ import laconic.topology.RandomGraph;
 import laconic.topology.RandomMatching;
 
 /** The catalogue's graphs and their weights. */
-final class Topologies {
+public final class Topologies {
 
     /** How much a peer takes from each neighbour. */
     enum Weights {
@@ -65,7 +65,7 @@ final class Topologies {
      * @param n peers
      * @param directory that files are relative to
      */
-    record Given(int n, Path directory, Randomness randomness) {}
+    public record Given(int n, Path directory, Randomness randomness) {}
 
     /** What makes a topology. */
     interface Builder {
@@ -181,7 +181,7 @@ final class Topologies {
     }
 
     /** The topology that a part describes. */
-    static Mixing mixing(Part<Builder> topology, Given given) {
+    public static Mixing mixing(Part<Builder> topology, Given given) {
         try {
             return topology.entry().builder().make(topology.settings(), given);
         } catch (IllegalArgumentException e) {

@@ -1,6 +1,6 @@
 /**
  * The experiment file: HOCON becomes a checked, immutable {@link laconic.experiment.Experiment}, whose names the {@link
- * laconic.experiment.Catalogue} resolves and which a {@link laconic.experiment.Trial} assembles into nodes.
+ * laconic.experiment.Catalogue} resolves.
  *
  * <p>The entries of the catalogue are written in {@link laconic.experiment.Settings} and {@link laconic.experiment.Key}, and an
  * experiment's keys name those entries. Extensions and programs import both ends by this package's name, so what lies between them

@@ -35,7 +35,7 @@ public final class FrameCodec {
         WELCOME,
         EXCHANGE,
         GRANT,
-        STANDING,
+        PEER_STATUS,
         BROKEN,
         ROUND_CLOSED,
         EVALUATED,
@@ -46,9 +46,9 @@ public final class FrameCodec {
         MEETING,
         PROGRESS,
         ASK,
-        LOOK,
-        SIGHT,
-        UNSEEN,
+        EVALUATION_REQUEST,
+        EVALUATION_RESULT,
+        EVALUATION_FAILURE,
         MODEL_FILE,
         WORKING,
         PART,
@@ -65,7 +65,7 @@ public final class FrameCodec {
     }
 
     /** A decoded frame: a message or a report, the other is null. */
-    public record Letter(int from, Message message, Report report) {}
+    public record Envelope(int from, Message message, Report report) {}
 
     private final long session;
     private final int hub;
@@ -104,26 +104,26 @@ public final class FrameCodec {
     }
 
     /** A message to the hub. */
-    public Rope encode(int from, Message message) {
+    public CompositeBuffer encode(int from, Message message) {
         return encode(from, hub, message);
     }
 
     /** A message that fits into one frame. */
-    public Rope encode(int from, int to, Message message) {
+    public CompositeBuffer encode(int from, int to, Message message) {
         return content(from, message).sealed(seal(from, to));
     }
 
     /** A message of any length: one frame, or its {@link Segments}. */
-    public List<Rope> frames(int from, int to, Message message, int frameBytesMax) {
+    public List<CompositeBuffer> frames(int from, int to, Message message, int frameBytesMax) {
         return frames(from, to, content(from, message), frameBytesMax);
     }
 
     /** The same for a report. */
-    public List<Rope> frames(int from, Report report, int frameBytesMax) {
+    public List<CompositeBuffer> frames(int from, Report report, int frameBytesMax) {
         return frames(from, hub, content(from, report), frameBytesMax);
     }
 
-    private List<Rope> frames(int from, int to, FrameWriter content, int frameBytesMax) {
+    private List<CompositeBuffer> frames(int from, int to, FrameWriter content, int frameBytesMax) {
         if (content.length() + FrameWriter.CHECKSUM_BYTES <= frameBytesMax) {
             return List.of(content.sealed(seal(from, to)));
         }
@@ -155,8 +155,8 @@ public final class FrameCodec {
             out.varint(welcome.term()).varint(welcome.incarnation());
         } else if (message instanceof Message.Grant grant) {
             PeerFrames.grant(grant, start(out, Kind.GRANT, from));
-        } else if (message instanceof Message.Standing standing) {
-            PeerFrames.standing(standing, start(out, Kind.STANDING, from));
+        } else if (message instanceof Message.PeerStatus status) {
+            PeerFrames.status(status, start(out, Kind.PEER_STATUS, from));
         } else if (message instanceof Message.Meeting meeting) {
             PeerFrames.meeting(meeting, start(out, Kind.MEETING, from));
         } else if (message instanceof Message.Ask ask) {
@@ -171,10 +171,10 @@ public final class FrameCodec {
             start(out, Kind.BROKEN, from).varint(broken.outcome().ordinal()).text(broken.reason());
         } else if (message instanceof Message.Working working) {
             start(out, Kind.WORKING, from).zigzag(working.round()).varint(working.againNanos());
-        } else if (message instanceof Message.Look look) {
-            start(out, Kind.LOOK, from).varint(look.round()).floats(look.x());
-        } else if (message instanceof Message.Sight sight) {
-            ReportFrames.sight(sight, start(out, Kind.SIGHT, from));
+        } else if (message instanceof Message.EvaluationRequest request) {
+            start(out, Kind.EVALUATION_REQUEST, from).varint(request.round()).floats(request.x());
+        } else if (message instanceof Message.EvaluationResult result) {
+            ReportFrames.result(result, start(out, Kind.EVALUATION_RESULT, from));
         } else if (message instanceof Message.Part part) {
             ReportFrames.part(part, start(out, Kind.PART, from));
         } else if (message instanceof Message.Update update) {
@@ -189,8 +189,8 @@ public final class FrameCodec {
                     .varint(chunk.index())
                     .varint(chunk.count());
             out.blob(new Chunks(List.of(chunk.chunk())));
-        } else if (message instanceof Message.Unseen unseen) {
-            start(out, Kind.UNSEEN, from).varint(unseen.round()).text(unseen.why());
+        } else if (message instanceof Message.EvaluationFailure failure) {
+            start(out, Kind.EVALUATION_FAILURE, from).varint(failure.round()).text(failure.why());
         } else if (message instanceof Message.Call call) {
             start(out, Kind.CALL, from).fixed64(call.id()).varint(call.peer());
             out.text(call.topic()).blob(call.argument()).varint(call.offset());
@@ -208,7 +208,7 @@ public final class FrameCodec {
     }
 
     /** A report, on its way to the hub, or from the hub to the client. */
-    public Rope encode(int from, Report report) {
+    public CompositeBuffer encode(int from, Report report) {
         return content(from, report).sealed(seal(from, hub));
     }
 
@@ -238,12 +238,12 @@ public final class FrameCodec {
     }
 
     /** The content of a frame to the hub, or to the client; any bytes give a letter or the exception. */
-    public Letter decode(Rope frame) throws DecodeException {
+    public Envelope decode(CompositeBuffer frame) throws DecodeException {
         return decode(hub, frame);
     }
 
     /** The content of a frame to node {@code to}; any bytes give a letter or the exception. */
-    public Letter decode(int to, Rope frame) throws DecodeException {
+    public Envelope decode(int to, CompositeBuffer frame) throws DecodeException {
         return decode(to, frame, null);
     }
 
@@ -253,12 +253,12 @@ public final class FrameCodec {
      * @param segments that this receiver has got before
      * @return null if more segments are due
      */
-    public Letter decode(int to, Rope frame, Segments segments) throws DecodeException {
+    public Envelope decode(int to, CompositeBuffer frame, Segments segments) throws DecodeException {
         return decode(new FrameReader(seal(announcedSender(frame), to), frame), segments, NOBODY);
     }
 
     /** @param sender of the segments that are read; {@link #NOBODY} for a frame */
-    private Letter decode(FrameReader in, Segments segments, int sender) throws DecodeException {
+    private Envelope decode(FrameReader in, Segments segments, int sender) throws DecodeException {
         int first = in.u8();
         if (first >>> KIND_BITS != version) {
             throw new DecodeException("a frame of version " + (first >>> KIND_BITS) + ", not " + version);
@@ -272,13 +272,13 @@ public final class FrameCodec {
             FrameReader whole = segments.add(hub - distance, in);
             return whole == null ? null : decode(whole, null, hub - distance);
         }
-        Letter letter = content(KINDS[kind], hub - distance, in);
+        Envelope envelope = content(KINDS[kind], hub - distance, in);
         in.end();
-        return letter;
+        return envelope;
     }
 
     /** Who says that it has sent a frame, before its checksum is looked at; the hub where nobody does. */
-    private int announcedSender(Rope frame) {
+    private int announcedSender(CompositeBuffer frame) {
         byte[] head = frame.toBytes(0, Math.min(frame.length(), 5));
         int distance = 0;
         for (int k = 1; k < head.length; k++) {
@@ -302,7 +302,7 @@ public final class FrameCodec {
         return message;
     }
 
-    private Letter content(Kind kind, int from, FrameReader in) throws DecodeException {
+    private Envelope content(Kind kind, int from, FrameReader in) throws DecodeException {
         return switch (kind) {
             case SLICES -> message(from, SliceFrames.read(in, () -> inner(from, in)));
             case DOWNLINK -> message(from, ServerFrames.downlink(in));
@@ -311,7 +311,7 @@ public final class FrameCodec {
             case WELCOME -> message(from, new Message.Welcome(in.fixed64(), in.number(), in.number()));
             case EXCHANGE -> message(from, PeerFrames.exchange(in));
             case GRANT -> message(from, PeerFrames.grant(in));
-            case STANDING -> message(from, PeerFrames.standing(in));
+            case PEER_STATUS -> message(from, PeerFrames.status(in));
             case MEETING -> message(from, PeerFrames.meeting(in));
             case ASK -> message(from, PeerFrames.ask(in));
             case PROGRESS -> message(from, PeerFrames.progress(in));
@@ -319,9 +319,9 @@ public final class FrameCodec {
             case RECOLLECTION -> message(from, PeerFrames.recollection(in));
             case BROKEN -> message(from, new Message.Broken(in.choice(Report.Outcome.values()), in.text()));
             case WORKING -> message(from, new Message.Working(in.zigzag(), in.varint()));
-            case LOOK -> message(from, new Message.Look(in.varint(), in.floats()));
-            case SIGHT -> message(from, ReportFrames.sight(in));
-            case UNSEEN -> message(from, new Message.Unseen(in.varint(), in.text()));
+            case EVALUATION_REQUEST -> message(from, new Message.EvaluationRequest(in.varint(), in.floats()));
+            case EVALUATION_RESULT -> message(from, ReportFrames.result(in));
+            case EVALUATION_FAILURE -> message(from, new Message.EvaluationFailure(in.varint(), in.text()));
             case PART -> message(from, ReportFrames.part(in));
             case UPDATE -> message(from, new Message.Update(ServerFrames.downlink(in)));
             case UPDATED -> message(from, new Message.Updated(in.number(), in.zigzag()));
@@ -356,11 +356,11 @@ public final class FrameCodec {
         };
     }
 
-    private static Letter message(int from, Message message) {
-        return new Letter(from, message, null);
+    private static Envelope message(int from, Message message) {
+        return new Envelope(from, message, null);
     }
 
-    private static Letter report(int from, Report report) {
-        return new Letter(from, null, report);
+    private static Envelope report(int from, Report report) {
+        return new Envelope(from, null, report);
     }
 }

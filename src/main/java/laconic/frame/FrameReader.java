@@ -20,7 +20,7 @@ final class FrameReader {
     private long position;
 
     /** @throws DecodeException if the checksum does not fit the frame and the session */
-    FrameReader(long session, Rope frame) throws DecodeException {
+    FrameReader(long session, CompositeBuffer frame) throws DecodeException {
         parts = frame.read();
         int length = frame.length() - FrameWriter.CHECKSUM_BYTES;
         end = length;
@@ -48,7 +48,7 @@ final class FrameReader {
         return rest;
     }
 
-    private static int announced(Rope frame) {
+    private static int announced(CompositeBuffer frame) {
         return ByteBuffer.wrap(frame.toBytes(frame.length() - FrameWriter.CHECKSUM_BYTES, frame.length()))
                 .order(ByteOrder.LITTLE_ENDIAN)
                 .getInt();

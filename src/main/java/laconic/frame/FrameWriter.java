@@ -22,7 +22,7 @@ final class FrameWriter {
     private static final int PART_NUMBERS = 1 << 27;
 
     /** What comes before {@link #bytes}. */
-    private final List<Rope.Part> parts = new ArrayList<>();
+    private final List<CompositeBuffer.Part> parts = new ArrayList<>();
 
     private ByteBuffer bytes = buffer(FIRST_BYTES);
 
@@ -75,7 +75,7 @@ final class FrameWriter {
         if (value.length < LARGE) {
             room(value.length).put(value);
         } else {
-            part(new Rope.Bytes(ByteBuffer.wrap(value)));
+            part(new CompositeBuffer.Bytes(ByteBuffer.wrap(value)));
         }
         return this;
     }
@@ -83,7 +83,7 @@ final class FrameWriter {
     /** A count and that many bytes, which are read when they are sent. */
     FrameWriter blob(Chunks value) {
         varint(value.length());
-        value.all().forEach(chunk -> part(new Rope.Deferred(chunk)));
+        value.all().forEach(chunk -> part(new CompositeBuffer.Deferred(chunk)));
         return this;
     }
 
@@ -110,7 +110,7 @@ final class FrameWriter {
                 .put(value, from, count));
     }
 
-    private FrameWriter numbers(Object origin, int count, int width, Rope.Numbers numbers) {
+    private FrameWriter numbers(Object origin, int count, int width, CompositeBuffer.Numbers numbers) {
         if (count < LARGE / width) {
             numbers.put(0, count, room(width * count));
             bytes.position(bytes.position() + width * count);
@@ -119,7 +119,7 @@ final class FrameWriter {
         for (long at = 0; at < count; at += PART_NUMBERS) {
             int first = (int) at;
             int length = width * Math.min(PART_NUMBERS, count - first);
-            part(new Rope.Encoded(
+            part(new CompositeBuffer.Encoded(
                     first == 0 ? origin : null,
                     length,
                     width,
@@ -128,8 +128,8 @@ final class FrameWriter {
         return this;
     }
 
-    void part(Rope.Part part) {
-        parts.add(new Rope.Bytes(bytes.flip()));
+    void part(CompositeBuffer.Part part) {
+        parts.add(new CompositeBuffer.Bytes(bytes.flip()));
         parts.add(part);
         bytes = buffer(FIRST_BYTES);
     }
@@ -141,29 +141,31 @@ final class FrameWriter {
     /** Bytes so far. */
     long length() {
         long length = bytes.position();
-        for (Rope.Part part : parts) {
+        for (CompositeBuffer.Part part : parts) {
             length += part.length();
         }
         return length;
     }
 
     /** The bytes so far, for another writer to take. */
-    List<Rope.Part> parts() {
-        parts.add(new Rope.Bytes(bytes.flip()));
+    List<CompositeBuffer.Part> parts() {
+        parts.add(new CompositeBuffer.Bytes(bytes.flip()));
         return parts;
     }
 
     /** The bytes so far, followed by their checksum. */
-    Rope sealed(long session) {
+    CompositeBuffer sealed(long session) {
         if (parts.isEmpty()) {
             ByteBuffer all = room(CHECKSUM_BYTES);
             int length = all.position();
-            all.putInt(new Rope(List.of(new Rope.Bytes(all.duplicate().flip()))).checksum(session, length));
+            all.putInt(new CompositeBuffer(
+                            List.of(new CompositeBuffer.Bytes(all.duplicate().flip())))
+                    .checksum(session, length));
         }
-        parts.add(new Rope.Bytes(bytes.flip()));
+        parts.add(new CompositeBuffer.Bytes(bytes.flip()));
         if (parts.size() > 1) {
-            parts.add(new Rope.Seal(session, new Rope(parts)));
+            parts.add(new CompositeBuffer.Seal(session, new CompositeBuffer(parts)));
         }
-        return new Rope(parts);
+        return new CompositeBuffer(parts);
     }
 }

@@ -12,14 +12,14 @@ final class PeerFrames {
 
     private PeerFrames() {}
 
-    static void standing(Message.Standing standing, FrameWriter out) {
-        out.varint(standing.tick()).vector(standing.model());
-        out.varint(standing.gossipBits()).varint(standing.repeatedBits()).float64(standing.theoryBits());
-        out.zigzag(standing.wireBytes()).varint(standing.repairs()).varint(standing.abandoned());
+    static void status(Message.PeerStatus status, FrameWriter out) {
+        out.varint(status.tick()).vector(status.model());
+        out.varint(status.gossipBits()).varint(status.repeatedBits()).float64(status.theoryBits());
+        out.zigzag(status.wireBytes()).varint(status.repairs()).varint(status.abandoned());
     }
 
     static void progress(Message.Progress progress, FrameWriter out) {
-        standing(progress.standing(), out);
+        status(progress.status(), out);
         out.varint(progress.heard());
         out.varint((long) progress.lagMax() << 1 | (progress.rests() ? 1 : 0)).varint(progress.exchanges().length);
         for (long exchanges : progress.exchanges()) {
@@ -85,8 +85,8 @@ final class PeerFrames {
         out.blob(set.toByteArray());
     }
 
-    static Message.Standing standing(FrameReader in) throws DecodeException {
-        return new Message.Standing(
+    static Message.PeerStatus status(FrameReader in) throws DecodeException {
+        return new Message.PeerStatus(
                 in.varint(),
                 in.vector(),
                 in.varint(),
@@ -98,14 +98,14 @@ final class PeerFrames {
     }
 
     static Message.Progress progress(FrameReader in) throws DecodeException {
-        Message.Standing standing = standing(in);
+        Message.PeerStatus status = status(in);
         long heard = in.varint();
         int both = in.number();
         long[] exchanges = new long[in.count(1)];
         for (int e = 0; e < exchanges.length; e++) {
             exchanges[e] = in.varint();
         }
-        return new Message.Progress(standing, heard, (both & 1) == 1, both >>> 1, exchanges);
+        return new Message.Progress(status, heard, (both & 1) == 1, both >>> 1, exchanges);
     }
 
     private static CatchUp edgeOffer(FrameReader in) throws DecodeException {

@@ -62,16 +62,16 @@ final class ReportFrames {
         measured.forEach((name, value) -> out.text(name).float64(value));
     }
 
-    static void sight(Message.Sight sight, FrameWriter out) {
-        Evaluator.Evaluation at = sight.at();
-        out.varint(sight.round()).blob(sight.file());
+    static void result(Message.EvaluationResult result, FrameWriter out) {
+        Evaluator.Evaluation at = result.at();
+        out.varint(result.round()).blob(result.file());
         further(at.further(), out.float64(at.loss()).float64(at.gradNormSq()).float64(at.accuracy()));
     }
 
-    static Message.Sight sight(FrameReader in) throws DecodeException {
+    static Message.EvaluationResult result(FrameReader in) throws DecodeException {
         long round = in.varint();
         byte[] file = in.blob();
-        return new Message.Sight(
+        return new Message.EvaluationResult(
                 round, new Evaluator.Evaluation(in.float64(), in.float64(), in.float64(), further(in)), file);
     }
 

@@ -48,14 +48,15 @@ public final class Segments {
         long count = (message.length() + room - 1) / room;
         List<FrameWriter> frames = new ArrayList<>();
         int free = 0;
-        for (Rope.Part part : message.parts()) {
+        for (CompositeBuffer.Part part : message.parts()) {
             for (int at = 0; at < part.length(); ) {
                 if (free == 0) {
                     frames.add(begin.get().varint(number).varint(frames.size()).varint(count));
                     free = room;
                 }
                 int length = Math.min(free, part.length() - at);
-                frames.get(frames.size() - 1).part(length == part.length() ? part : new Rope.Section(part, at, length));
+                frames.get(frames.size() - 1)
+                        .part(length == part.length() ? part : new CompositeBuffer.Section(part, at, length));
                 at += length;
                 free -= length;
             }

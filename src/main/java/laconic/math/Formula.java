@@ -55,6 +55,6 @@ public interface Formula {
 
     /** Writes all entries. */
     default void write(double[] into) {
-        Pieces.each(into.length, (start, end) -> write(into, start, end));
+        ParallelPasses.each(into.length, (start, end) -> write(into, start, end));
     }
 }

@@ -84,13 +84,13 @@ public interface Kernels {
 
     /** What a part of a vector of some length is gone over with. */
     static Kernels of(int length) {
-        return length >= Pieces.LENGTH ? WIDE : PLAIN;
+        return length >= ParallelPasses.LENGTH ? WIDE : PLAIN;
     }
 
     /** Goes over all values, and adds up what it sees. */
     static long over(int count, Pass pass) {
-        return Pieces.shares(count)
-                ? Pieces.sum(count, (from, to) -> pass.over(WIDE, from, to - from))
+        return ParallelPasses.shares(count)
+                ? ParallelPasses.sum(count, (from, to) -> pass.over(WIDE, from, to - from))
                 : pass.over(of(count), 0, count);
     }
 

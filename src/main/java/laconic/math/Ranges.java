@@ -79,7 +79,7 @@ public final class Ranges {
         for (int k = 0; k < arrays.size(); k++) {
             double[] array = arrays.get(k);
             int first = offset + bounds[k];
-            digest += Pieces.sum(array.length, (from, to) -> {
+            digest += ParallelPasses.sum(array.length, (from, to) -> {
                 long sum = 0;
                 for (int j = from; j < to; j++) {
                     sum += Vectors.digest(array[j], first + j);

@@ -15,7 +15,7 @@ public final class Selection {
     private static final int SAMPLED_FROM = 2048;
     private static final int BUCKETS = 1 << 15;
     /** More candidates than most pieces have. */
-    private static final int FEW = Pieces.LENGTH / 16;
+    private static final int FEW = ParallelPasses.LENGTH / 16;
     /** Of the candidates that the vector before suggests. */
     private static final double SURPLUS_MIN = 0.25;
 
@@ -170,24 +170,24 @@ public final class Selection {
      * afterwards in any case.
      */
     private int collect(Formula formula, double[] x, int offset, int m, long bound, int most) {
-        if (!Pieces.shares(m)) {
+        if (!ParallelPasses.shares(m)) {
             reserve(most);
             return collect(Kernels.of(m), formula, x, offset, 0, m, bound, candidates, keys);
         }
-        int pieces = (m + Pieces.LENGTH - 1) / Pieces.LENGTH;
+        int pieces = (m + ParallelPasses.LENGTH - 1) / ParallelPasses.LENGTH;
         if (positions.length < pieces) {
             positions = new int[pieces][FEW];
             magnitudes = new long[pieces][FEW];
         }
         int[] counts = new int[pieces];
-        Pieces.each(m, (from, to) -> {
-            int piece = from / Pieces.LENGTH;
+        ParallelPasses.each(m, (from, to) -> {
+            int piece = from / ParallelPasses.LENGTH;
             int count = collect(Kernels.WIDE, formula, x, offset, from, to, bound, positions[piece], magnitudes[piece]);
             if (count < 0) {
                 int[] here = new int[to - from];
                 long[] key = new long[to - from];
                 count = Kernels.WIDE.collect(x, offset, from, to, bound, here, key, 0);
-                positions[piece] = Arrays.copyOf(here, Math.min(2 * count, Pieces.LENGTH));
+                positions[piece] = Arrays.copyOf(here, Math.min(2 * count, ParallelPasses.LENGTH));
                 magnitudes[piece] = Arrays.copyOf(key, positions[piece].length);
             }
             counts[piece] = count;

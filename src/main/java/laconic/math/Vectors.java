@@ -14,8 +14,8 @@ public final class Vectors {
 
     /** into += a · x. */
     public static void axpy(double a, double[] x, double[] into) {
-        if (Pieces.shares(into.length)) {
-            Pieces.each(into.length, (from, to) -> axpy(a, x, into, from, to));
+        if (ParallelPasses.shares(into.length)) {
+            ParallelPasses.each(into.length, (from, to) -> axpy(a, x, into, from, to));
         } else {
             axpy(a, x, into, 0, into.length);
         }
@@ -92,8 +92,8 @@ public final class Vectors {
 
     /** into += x. */
     public static void add(double[] x, double[] into) {
-        if (Pieces.shares(into.length)) {
-            Pieces.each(into.length, (from, to) -> add(x, into, from, to));
+        if (ParallelPasses.shares(into.length)) {
+            ParallelPasses.each(into.length, (from, to) -> add(x, into, from, to));
         } else {
             add(x, into, 0, into.length);
         }
@@ -107,8 +107,8 @@ public final class Vectors {
 
     /** into += a · (x − y). */
     public static void addDifference(double a, double[] x, double[] y, double[] into) {
-        if (Pieces.shares(into.length)) {
-            Pieces.each(into.length, (from, to) -> addDifference(a, x, y, into, from, to));
+        if (ParallelPasses.shares(into.length)) {
+            ParallelPasses.each(into.length, (from, to) -> addDifference(a, x, y, into, from, to));
         } else {
             addDifference(a, x, y, into, 0, into.length);
         }
@@ -122,8 +122,8 @@ public final class Vectors {
 
     /** into := a - b. */
     public static void subtract(double[] a, double[] b, double[] into) {
-        if (Pieces.shares(into.length)) {
-            Pieces.each(into.length, (from, to) -> subtract(a, b, into, from, to));
+        if (ParallelPasses.shares(into.length)) {
+            ParallelPasses.each(into.length, (from, to) -> subtract(a, b, into, from, to));
         } else {
             subtract(a, b, into, 0, into.length);
         }
@@ -144,8 +144,8 @@ public final class Vectors {
 
     /** x := x / divisor. */
     public static void divide(double[] x, double divisor) {
-        if (Pieces.shares(x.length)) {
-            Pieces.each(x.length, (from, to) -> divide(x, divisor, from, to));
+        if (ParallelPasses.shares(x.length)) {
+            ParallelPasses.each(x.length, (from, to) -> divide(x, divisor, from, to));
         } else {
             divide(x, divisor, 0, x.length);
         }
@@ -160,7 +160,7 @@ public final class Vectors {
 
     /** into := (1/n) Σ_i x_i over n vectors, added in their order. */
     public static void mean(double[][] x, double[] into) {
-        Pieces.each(into.length, (from, to) -> {
+        ParallelPasses.each(into.length, (from, to) -> {
             Arrays.fill(into, from, to, 0);
             for (double[] each : x) {
                 add(each, into, from, to);
@@ -171,7 +171,7 @@ public final class Vectors {
 
     /** into += rate · (x / divisor), and x := 0. */
     public static void drain(double[] x, double rate, double divisor, double[] into) {
-        Pieces.each(into.length, (from, to) -> {
+        ParallelPasses.each(into.length, (from, to) -> {
             for (int j = from; j < to; j++) {
                 into[j] += rate * (x[j] / divisor);
                 x[j] = 0;
@@ -190,8 +190,8 @@ public final class Vectors {
 
     /** into := from. */
     public static void copy(double[] from, double[] into) {
-        if (Pieces.shares(into.length)) {
-            Pieces.each(into.length, (start, end) -> System.arraycopy(from, start, into, start, end - start));
+        if (ParallelPasses.shares(into.length)) {
+            ParallelPasses.each(into.length, (start, end) -> System.arraycopy(from, start, into, start, end - start));
         } else {
             System.arraycopy(from, 0, into, 0, into.length);
         }
@@ -199,8 +199,8 @@ public final class Vectors {
 
     /** x := 0. */
     public static void zero(double[] x) {
-        if (Pieces.shares(x.length)) {
-            Pieces.each(x.length, (from, to) -> Arrays.fill(x, from, to, 0));
+        if (ParallelPasses.shares(x.length)) {
+            ParallelPasses.each(x.length, (from, to) -> Arrays.fill(x, from, to, 0));
         } else {
             Arrays.fill(x, 0);
         }
@@ -295,8 +295,8 @@ public final class Vectors {
 
     /** Whether no entry is infinite or NaN. */
     public static boolean finite(double[] x) {
-        return Pieces.shares(x.length)
-                ? Pieces.sum(x.length, (from, to) -> finite(x, from, to) ? 0 : 1) == 0
+        return ParallelPasses.shares(x.length)
+                ? ParallelPasses.sum(x.length, (from, to) -> finite(x, from, to) ? 0 : 1) == 0
                 : finite(x, 0, x.length);
     }
 
@@ -332,8 +332,8 @@ public final class Vectors {
      * be kept up under sparse changes; -0.0 and 0.0 differ.
      */
     public static long digest(double[] x) {
-        return Pieces.shares(x.length)
-                ? Pieces.sum(x.length, (from, to) -> digest(x, from, to))
+        return ParallelPasses.shares(x.length)
+                ? ParallelPasses.sum(x.length, (from, to) -> digest(x, from, to))
                 : digest(x, 0, x.length);
     }
 

@@ -2,7 +2,7 @@ package laconic.method;
 
 import java.util.List;
 import laconic.compress.Compressor;
-import laconic.math.Start;
+import laconic.math.StartVector;
 import laconic.replica.Fold;
 import laconic.replica.Stream;
 
@@ -23,7 +23,7 @@ public final class Mcm implements ServerMethod.Asynchronous, ServerMethod.Coordi
 
     private final Optimiser optimiser;
     private final boolean broadcasts;
-    private final Start x0;
+    private final StartVector x0;
     private final Stream downMemory;
     private final Stream h;
 
@@ -65,7 +65,7 @@ public final class Mcm implements ServerMethod.Asynchronous, ServerMethod.Coordi
             double[] downMemory0,
             boolean gradientStart) {
         this.optimiser = optimiser;
-        this.x0 = new Start(x0);
+        this.x0 = new StartVector(x0);
         broadcasts = groups == 0;
         downMemory = Stream.perWorker("H", broadcasts ? 1 : groups, downMemory0, Fold.add(downMemoryRate), down)
                 .lookingBack();

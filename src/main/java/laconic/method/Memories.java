@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
-import laconic.math.Pieces;
+import laconic.math.ParallelPasses;
 import laconic.math.Vectors;
 import laconic.replica.Reader;
 import laconic.replica.Stream;
@@ -86,7 +86,7 @@ public final class Memories {
 
     /** The entries that the newest increments have changed since the last call, if that is all that has happened; otherwise null. */
     private List<int[]> changes(int[] now) {
-        if (!Pieces.shares(mean.length) || !h.fold().adds()) {
+        if (!ParallelPasses.shares(mean.length) || !h.fold().adds()) {
             return null;
         }
         boolean known = Arrays.equals(members, now);
@@ -133,7 +133,7 @@ public final class Memories {
     }
 
     private static void each(int[] entries, Entry entry) {
-        Pieces.each(entries.length, Pieces.APART, (from, to) -> {
+        ParallelPasses.each(entries.length, ParallelPasses.APART, (from, to) -> {
             for (int i = from; i < to; i++) {
                 entry.at(entries[i]);
             }

@@ -3,7 +3,7 @@ package laconic.method;
 import java.util.Arrays;
 import java.util.List;
 import laconic.compress.Payload;
-import laconic.math.Pieces;
+import laconic.math.ParallelPasses;
 import laconic.math.Vectors;
 import laconic.replica.Reader;
 import laconic.replica.Stream;
@@ -64,7 +64,7 @@ public final class Messages {
                 .mapToObj(i -> ends.up(up, i).newest())
                 .toList();
         int n = responders.members().length;
-        return up.width() >= Pieces.LENGTH && messages.stream().allMatch(Payload::hasParts)
+        return up.width() >= ParallelPasses.LENGTH && messages.stream().allMatch(Payload::hasParts)
                 ? (v, rate) -> addParts(messages, weights, n, rate, v)
                 : (v, rate) -> addWhole(messages, weights, n, rate, v);
     }
@@ -72,7 +72,7 @@ public final class Messages {
     /** Sums a few entries at a time, which stay in the processor's nearest cache. */
     private static void addParts(List<Payload> messages, double[] weights, int n, double rate, double[] v) {
         boolean sparse = messages.stream().allMatch(message -> message.touched() != null);
-        Pieces.each(v.length, (start, end) -> {
+        ParallelPasses.each(v.length, (start, end) -> {
             double[] part = new double[Math.min(end - start, BLOCK)];
             for (int from = start; from < end; from += BLOCK) {
                 int to = Math.min(end, from + BLOCK);
@@ -104,7 +104,7 @@ public final class Messages {
         }
         for (Payload message : messages) {
             int[] positions = message.touched();
-            Pieces.each(positions.length, Pieces.APART, (from, to) -> {
+            ParallelPasses.each(positions.length, ParallelPasses.APART, (from, to) -> {
                 for (int i = from; i < to; i++) {
                     int j = positions[i];
                     v[j] += rate * (sum[j] / n);

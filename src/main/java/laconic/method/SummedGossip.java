@@ -1,7 +1,7 @@
 package laconic.method;
 
 import java.util.BitSet;
-import laconic.math.Start;
+import laconic.math.StartVector;
 import laconic.replica.Fold;
 import laconic.replica.Stream;
 import laconic.topology.Mixing;
@@ -28,7 +28,7 @@ public record SummedGossip(GossipMethod method) implements GossipMethod {
                 all.way(),
                 all.copies(),
                 all.mode(),
-                new Start(new double[0]),
+                new StartVector(new double[0]),
                 all.width(),
                 Fold.NONE,
                 all.compressor(),

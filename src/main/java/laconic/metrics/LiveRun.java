@@ -38,7 +38,7 @@ public final class LiveRun implements Consumer<Report> {
     private final ArrayDeque<Map<String, Object>> events = new ArrayDeque<>();
     private final BitSet lost = new BitSet();
     private RunOutline outline;
-    private Approach approach;
+    private StopProgress approach;
     private Map<String, int[]> hosts = Map.of();
     private boolean active;
     private String end = "";
@@ -73,7 +73,7 @@ public final class LiveRun implements Consumer<Report> {
     /** A run is about to begin. */
     public synchronized void begins(RunOutline of) {
         outline = of;
-        approach = new Approach(of.stop());
+        approach = new StopProgress(of.stop());
         active = true;
         began = nanos.getAsLong();
         events.clear();
@@ -273,7 +273,7 @@ public final class LiveRun implements Consumer<Report> {
     /** The stop criterion that is nearest. */
     private Map<String, Object> stop() {
         double seconds = newest == null ? 0 : newest.get(Column.TIME_S) + (nanos.getAsLong() - newestCame) / NANOS;
-        Approach.Criterion nearest = approach.nearest(seconds);
+        StopProgress.Criterion nearest = approach.nearest(seconds);
         Map<String, Object> stop = new LinkedHashMap<>();
         stop.put("criterion", nearest.name());
         stop.put("at", known(nearest.at()));

@@ -2,9 +2,9 @@ package laconic.metrics;
 
 import java.util.ArrayList;
 import java.util.List;
-import laconic.experiment.Trial;
 import laconic.node.Stop;
 import laconic.topology.Mixing;
+import laconic.trial.Trial;
 
 /**
  * What an observer knows of a run before it begins.

@@ -3,7 +3,7 @@ package laconic.node;
 import java.util.BitSet;
 import java.util.List;
 import laconic.coding.DecodeException;
-import laconic.coding.Saved;
+import laconic.coding.SavedState;
 
 /** A hub that counts the {@link Message#otherBytes} that it sends and receives, and adds them to its rows. */
 public final class CountingHub extends ForwardingOutbox implements Node {
@@ -64,12 +64,12 @@ public final class CountingHub extends ForwardingOutbox implements Node {
     }
 
     @Override
-    public Saved save() {
+    public SavedState save() {
         return hub.save();
     }
 
     @Override
-    public void restore(Saved snapshot, List<Saved> entries) throws DecodeException {
+    public void restore(SavedState snapshot, List<SavedState> entries) throws DecodeException {
         hub.restore(snapshot, entries);
     }
 

@@ -1,7 +1,7 @@
 package laconic.node;
 
 import java.util.function.BooleanSupplier;
-import laconic.coding.Saved;
+import laconic.coding.SavedState;
 
 /**
  * A part of a node's state that outlives its process.
@@ -10,7 +10,7 @@ import laconic.coding.Saved;
  * @param round how many rounds or ticks were done
  * @param saved as the node itself reads it
  */
-public record Durable(boolean whole, long round, Saved saved) {
+public record Durable(boolean whole, long round, SavedState saved) {
 
     /** When a hub keeps its state. */
     public enum Mode {

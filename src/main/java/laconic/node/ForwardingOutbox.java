@@ -22,8 +22,8 @@ public abstract class ForwardingOutbox implements Outbox {
     }
 
     @Override
-    public void wakeOnNews(News of, Timer timer) {
-        host().wakeOnNews(of, timer);
+    public void wakeWhenDone(NodeFuture of, Timer timer) {
+        host().wakeWhenDone(of, timer);
     }
 
     @Override

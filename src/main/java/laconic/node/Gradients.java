@@ -15,11 +15,11 @@ import laconic.method.Oracle;
  *
  * <p>A gradient may not be there yet. The node then takes the step back as if it had not begun, and takes it again when there is
  * news: it asks for the same points in the same order, so a source keeps what it has answered until the next {@link #begin}. Only
- * {@link #onNews} may be answered from another thread; everything else is one node's, one call at a time.
+ * {@link #whenDone} may be answered from another thread; everything else is one node's, one call at a time.
  *
  * <p>A source may have a state of its own. It is part of the node's: what a step makes of it counts when {@link #settle} says so.
  */
-public interface Gradients extends News {
+public interface Gradients extends NodeFuture {
 
     /** The step of a round begins. What a step before it still waited for is not wanted any more. */
     void begin(long round);

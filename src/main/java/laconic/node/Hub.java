@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import laconic.coding.Chunks;
 import laconic.coding.DecodeException;
-import laconic.coding.Saved;
+import laconic.coding.SavedState;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 import laconic.math.Vectors;
@@ -36,8 +36,8 @@ public final class Hub {
     /** In the round that was looked at last; NaN where it is not known. */
     private double gap = Double.NaN;
 
-    private Best stopping;
-    private Best keeping;
+    private BestRow stopping;
+    private BestRow keeping;
     private List<Row> before = List.of();
     private long kept;
     private long stateBytes;
@@ -46,7 +46,7 @@ public final class Hub {
     private String over;
 
     private boolean finished;
-    private Inquiry inquiry;
+    private PendingEvaluation evaluation;
 
     /** @param absent who has not counted to this moment, for the run's end */
     public Hub(Plan plan, Schedule schedule, HubModel model, Supplier<List<Report.Absent>> absent) {
@@ -54,8 +54,8 @@ public final class Hub {
         this.schedule = schedule;
         this.model = model;
         this.absent = absent;
-        stopping = Best.by(schedule.stop().measure());
-        keeping = Best.by(schedule.keep().best());
+        stopping = BestRow.by(schedule.stop().measure());
+        keeping = BestRow.by(schedule.keep().best());
     }
 
     public void save(StateWriter out) {
@@ -83,13 +83,13 @@ public final class Hub {
     }
 
     /** Keeps the state with which a server begins: nobody hears of its term before that is durable. */
-    public void keepFirst(long rounds, Supplier<Saved> state, Outbox out) {
+    public void checkpointAtStart(long rounds, Supplier<SavedState> state, Outbox out) {
         if (schedule.durability().keeps()) {
             keep(rounds, state.get(), out);
         }
     }
 
-    private void keep(long rounds, Saved state, Outbox out) {
+    private void keep(long rounds, SavedState state, Outbox out) {
         kept = rounds;
         stateBytes = state.length();
         logBytes = 0;
@@ -97,11 +97,11 @@ public final class Hub {
     }
 
     /** Keeps a round that closed, before anybody hears of it: an entry of the log, or the state where the log has grown to it. */
-    public void keepRound(long rounds, Supplier<Saved> entry, Supplier<Saved> state, Outbox out) {
+    public void logRound(long rounds, Supplier<SavedState> entry, Supplier<SavedState> state, Outbox out) {
         if (!keepsLog()) {
             return;
         }
-        Saved saved = entry.get();
+        SavedState saved = entry.get();
         logBytes += saved.length();
         if (logBytes < stateBytes) {
             out.persist(new Durable(false, rounds, saved));
@@ -111,14 +111,14 @@ public final class Hub {
     }
 
     /** Keeps the state after {@code rounds} rounds that were looked at, now and then. */
-    public void keepNowAndThen(long rounds, Supplier<Saved> state, Outbox out) {
-        if (keepsAt(rounds)) {
+    public void checkpointPeriodically(long rounds, Supplier<SavedState> state, Outbox out) {
+        if (isCheckpointDue(rounds)) {
             keep(rounds, state.get(), out);
         }
     }
 
-    /** Whether {@link #keepNowAndThen} would keep it. */
-    public boolean keepsAt(long rounds) {
+    /** Whether {@link #checkpointPeriodically} would keep it. */
+    public boolean isCheckpointDue(long rounds) {
         Durable.Policy policy = schedule.durability();
         return losesRounds()
                 && (rounds - kept >= policy.every()
@@ -126,7 +126,7 @@ public final class Hub {
     }
 
     /** Keeps the state after {@code rounds} ticks, before any peer hears what follows. */
-    public void keepStretch(long rounds, Supplier<Saved> state, Outbox out) {
+    public void checkpointIfStrict(long rounds, Supplier<SavedState> state, Outbox out) {
         if (keepsLog()) {
             keep(rounds, state.get(), out);
         }
@@ -145,20 +145,20 @@ public final class Hub {
         return finished;
     }
 
-    /** Whether a node looks at the model. Unless that began by {@link #lookBeside}, nothing else may go on. */
-    public boolean looks() {
-        return inquiry != null;
+    /** Whether a node looks at the model. Unless that began by {@link #evaluateConcurrently}, nothing else may go on. */
+    public boolean isEvaluating() {
+        return evaluation != null;
     }
 
     /** The next round count at which the run pauses to be looked at. */
-    public long nextLook(long rounds) {
+    public long nextEvaluation(long rounds) {
         long every = schedule.evaluateEvery();
         return Math.min((rounds / every + 1) * every, schedule.stop().rounds());
     }
 
     /**
      * Looks at a run whose nodes do not stand at the moment: reports a row, or nothing where a criterion seems met, so that they
-     * have to be looked at when they do. A loss that nodes measure is not known yet: {@link #lookBeside} asks for it.
+     * have to be looked at when they do. A loss that nodes measure is not known yet: {@link #evaluateConcurrently} asks for it.
      */
     public boolean seemsMet(long rounds, Row counts, Outbox out) {
         recallUntil(rounds);
@@ -179,7 +179,7 @@ public final class Hub {
     }
 
     private boolean seemsMet(Evaluator.Evaluation at, Row row, Outbox out) {
-        Best earlier = stopping;
+        BestRow earlier = stopping;
         stopping = stopping.after(row);
         boolean met = at.isLost() || met(row.round(), row.gap(), row, out) != null;
         stopping = earlier; // A row counts when it is reported.
@@ -190,14 +190,14 @@ public final class Hub {
      * Has a node look at the model while the others go on, if it is nodes that measure it and none is at it. The question's number is
      * below 0, so that no late answer is taken for one about the same round when all stand.
      */
-    public void lookBeside(long rounds, Row counts, BitSet there, Outbox out) {
-        if (schedule.evaluator() == null && inquiry == null) {
-            inquire(~rounds, stamped(rounds, counts, out), there, out);
+    public void evaluateConcurrently(long rounds, Row counts, BitSet there, Outbox out) {
+        if (schedule.evaluator() == null && evaluation == null) {
+            requestEvaluation(~rounds, stamped(rounds, counts, out), there, out);
         }
     }
 
-    private void inquire(long number, Row counts, BitSet there, Outbox out) {
-        inquiry = new Inquiry(number, counts, model, plan.patienceNanos());
+    private void requestEvaluation(long number, Row counts, BitSet there, Outbox out) {
+        evaluation = new PendingEvaluation(number, counts, model, plan.timeoutNanos());
         last = met(counts.round(), gap, counts, out) != null;
         wireBytes = out.wireBytes();
         share(out);
@@ -210,14 +210,14 @@ public final class Hub {
         }
     }
 
-    /** The run goes on no more: {@link #goesOn} ends it, after a last look at the model if somebody can take it. */
+    /** The run goes on no more: {@link #continues} ends it, after a last look at the model if somebody can take it. */
     public void end(String why) {
         over = why;
     }
 
     /** The model has changed under it: forgets the evaluation that is under way, and that the run was to end. */
     public void abandon() {
-        inquiry = null;
+        evaluation = null;
         over = null;
     }
 
@@ -238,9 +238,9 @@ public final class Hub {
     /**
      * Looks at the run after {@code rounds} rounds; true if it goes on.
      *
-     * @param there the nodes that can be asked what the model is like; while one of them is, see {@link #looks}, the run does not go on
+     * @param there the nodes that can be asked what the model is like; while one of them is, see {@link #isEvaluating}, the run does not go on
      */
-    public boolean goesOn(long rounds, Row counts, BitSet there, Outbox out) {
+    public boolean continues(long rounds, Row counts, BitSet there, Outbox out) {
         recallUntil(rounds);
         gap = evaluated == rounds ? gap : Double.NaN;
         if (over == null && schedule.remote().cancelled().getAsBoolean()) {
@@ -251,7 +251,7 @@ public final class Hub {
         boolean due =
                 evaluated != rounds ? rounds % schedule.evaluateEvery() == 0 || met != null : met != null && lacksFile;
         if (schedule.evaluator() == null && due) {
-            inquire(rounds, stamped(rounds, counts, out), there, out);
+            requestEvaluation(rounds, stamped(rounds, counts, out), there, out);
             return false;
         }
         if (due && evaluated != rounds) {
@@ -264,46 +264,50 @@ public final class Hub {
         return met == null || !finished && finish(Report.Outcome.STOPPED, met, out);
     }
 
-    /** Whether a message is for {@link #hears}. */
+    /** Whether a message is for {@link #onAnswer}. */
     public static boolean isAnswer(Message message) {
-        return message instanceof Message.Sight
+        return message instanceof Message.EvaluationResult
                 || message instanceof Message.FileChunk
-                || message instanceof Message.Unseen;
+                || message instanceof Message.EvaluationFailure;
     }
 
     /**
      * A node has answered a look, or cannot.
      *
-     * @return whether to ask again what {@link #goesOn} says; of a look beside the run, whether a criterion {@link #seemsMet}
+     * @return whether to ask again what {@link #continues} says; of a look beside the run, whether a criterion {@link #seemsMet}
      */
-    public boolean hears(int node, Message answer, BitSet there, Outbox out) {
-        if (answer instanceof Message.Unseen unseen && inquiry != null && inquiry.isOf(unseen.round())) {
-            long round = inquiry.counts().round();
-            out.report(new Report.Incident(Report.Incident.Kind.DECLINED, node, round, unseen.why()));
-            if (!inquiry.refused(node, there, out)) {
-                String why = over == null ? unseen.why() : over;
+    public boolean onAnswer(int node, Message answer, BitSet there, Outbox out) {
+        if (answer instanceof Message.EvaluationFailure failure
+                && evaluation != null
+                && evaluation.isOf(failure.round())) {
+            long round = evaluation.counts().round();
+            out.report(new Report.Incident(Report.Incident.Kind.DECLINED, node, round, failure.why()));
+            if (!evaluation.refused(node, there, out)) {
+                String why = over == null ? failure.why() : over;
                 finish(over == null ? Report.Outcome.FAILED : Report.Outcome.STOPPED, why, out);
             }
-        } else if (answer instanceof Message.Sight sight && inquiry != null && inquiry.isOf(sight.round())) {
-            return inquiry.sight() == null && sees(node, sight, out);
-        } else if (answer instanceof Message.FileChunk chunk && inquiry != null && inquiry.isOf(chunk.round())) {
-            Chunks file = inquiry.take(node, chunk, schedule.remote().spools(), out);
+        } else if (answer instanceof Message.EvaluationResult result
+                && evaluation != null
+                && evaluation.isOf(result.round())) {
+            return evaluation.result() == null && onResult(node, result, out);
+        } else if (answer instanceof Message.FileChunk chunk && evaluation != null && evaluation.isOf(chunk.round())) {
+            Chunks file = evaluation.take(node, chunk, schedule.remote().spools(), out);
             if (file != null) {
                 boolean common = last
                         || !model.isHeldBy(node)
                         || IntStream.range(0, plan.n()).allMatch(model::isHeldBy);
-                fetched = common ? inquiry.counts().round() : fetched;
-                return conclude(inquiry.sight(), file, out);
+                fetched = common ? evaluation.counts().round() : fetched;
+                return conclude(evaluation.result(), file, out);
             }
         }
         return false;
     }
 
-    private boolean sees(int node, Message.Sight sight, Outbox out) {
-        Row row = row(sight.at(), inquiry.counts());
-        boolean met = seemsMet(sight.at(), row, out);
-        if (sight.round() < 0 && met) {
-            inquiry = null;
+    private boolean onResult(int node, Message.EvaluationResult result, Outbox out) {
+        Row row = row(result.at(), evaluation.counts());
+        boolean met = seemsMet(result.at(), row, out);
+        if (result.round() < 0 && met) {
+            evaluation = null;
             return true;
         }
         boolean wanted =
@@ -317,16 +321,16 @@ public final class Hub {
                     case ALL -> true;
                 };
         if (wanted) {
-            inquiry.fetch(node, sight, out);
+            evaluation.fetch(node, result, out);
             return false;
         }
-        return conclude(sight, Chunks.of(List.of(sight.file())), out);
+        return conclude(result, Chunks.of(List.of(result.file())), out);
     }
 
     /** Reports an evaluation. A round that is evaluated again, for its file alone, gets no second row. */
-    private boolean conclude(Message.Sight sight, Chunks file, Outbox out) {
-        Row row = inquiry.counts();
-        inquiry = null;
+    private boolean conclude(Message.EvaluationResult result, Chunks file, Outbox out) {
+        Row row = evaluation.counts();
+        evaluation = null;
         if (schedule.remote().files() == RemoteEvaluation.Files.KEPT && row.count(Column.WIRE_BYTES) >= 0) {
             row.add(Column.WIRE_BYTES, out.wireBytes() - wireBytes); // The last row has the last model's file, too.
         }
@@ -336,40 +340,40 @@ public final class Hub {
         if (row.round() != evaluated) {
             report(row, null, out);
         }
-        return isUsable(sight.at(), row, out) && sight.round() >= 0;
+        return isUsable(result.at(), row, out) && result.round() >= 0;
     }
 
     /** A node is at work on something that takes long: on a look, if it was asked for one. */
-    public void works(int node, Message.Working working, Outbox out) {
-        if (inquiry != null && inquiry.isOf(working.round())) {
-            inquiry.works(node, working.againNanos(), out);
+    public void onHeartbeat(int node, Message.Working working, Outbox out) {
+        if (evaluation != null && evaluation.isOf(working.round())) {
+            evaluation.works(node, working.againNanos(), out);
         }
     }
 
     /** Other nodes are there than before: who was to look at the model may be gone. */
     public void onPeers(BitSet there, Outbox out) {
-        if (inquiry == null || inquiry.asked() >= 0 && there.get(inquiry.asked())) {
+        if (evaluation == null || evaluation.asked() >= 0 && there.get(evaluation.asked())) {
             return;
         }
         if (over != null && there.isEmpty()) {
             finish(Report.Outcome.STOPPED, over, out);
         } else {
-            inquiry.ask(there, out);
+            evaluation.ask(there, out);
         }
     }
 
     /** A new process stands for a node, and has not heard what the one before was asked. */
     public void onJoin(int node, BitSet there, Outbox out) {
-        if (inquiry != null && inquiry.asked() == node) {
-            inquiry.ask(there, out);
+        if (evaluation != null && evaluation.asked() == node) {
+            evaluation.ask(there, out);
         }
     }
 
     /** Nobody has said for long what the model is like. */
     public void onTimer(Timer timer, BitSet there, Outbox out) {
-        if (inquiry != null && inquiry.isOf(timer.number())) {
+        if (evaluation != null && evaluation.isOf(timer.number())) {
             share(out);
-            inquiry.onTimer(there, out);
+            evaluation.onTimer(there, out);
         }
     }
 
@@ -381,7 +385,7 @@ public final class Hub {
                     : " after round " + row.round();
             return finish(Report.Outcome.DIVERGED, "the loss is " + row.loss() + when, out);
         }
-        for (Best each : List.of(stopping, keeping)) {
+        for (BestRow each : List.of(stopping, keeping)) {
             if (each.isInVain()) {
                 Stream<String> known = Stream.of(Column.LOSS, Column.ACCURACY)
                         .filter(column -> !Double.isNaN(row.get(column)))
@@ -426,7 +430,7 @@ public final class Hub {
     public boolean finish(Report.Outcome outcome, String reason, Outbox out) {
         if (!finished) {
             finished = true;
-            inquiry = null;
+            evaluation = null;
             out.report(new Report.Finished(
                     reason.equals(Report.Finished.CANCELLED) ? Report.Outcome.FAILED : outcome,
                     reason,

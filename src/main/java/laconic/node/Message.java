@@ -216,7 +216,7 @@ public sealed interface Message {
      * @param repairs increments and states that were sent again, or instead of lost ones
      * @param abandoned flows that may have been taken at this end only
      */
-    record Standing(
+    record PeerStatus(
             long tick,
             double[] model,
             long gossipBits,
@@ -234,7 +234,7 @@ public sealed interface Message {
 
         @Override
         public boolean equals(Object other) {
-            return other instanceof Standing that
+            return other instanceof PeerStatus that
                     && tick == that.tick
                     && Arrays.equals(model, that.model)
                     && gossipBits == that.gossipBits
@@ -254,31 +254,31 @@ public sealed interface Message {
     /**
      * Peer to coordinator, without a global round: how far it has come.
      *
-     * @param standing its tick counts its own steps
+     * @param status its tick counts its own steps
      * @param heard the number of the newest {@link Ask} that it has heard
      * @param rests whether it takes no further step and no exchange of its is open
      * @param lagMax the most steps it has been ahead of an edge's last exchange
      * @param exchanges that it has taken over each of its edges, in the order of neighbours, counted from the edge's epoch times
      *     2^32 on
      */
-    record Progress(Standing standing, long heard, boolean rests, int lagMax, long[] exchanges) implements Message {
+    record Progress(PeerStatus status, long heard, boolean rests, int lagMax, long[] exchanges) implements Message {
 
         @Override
         public long otherBytes() {
-            return standing.otherBytes();
+            return status.otherBytes();
         }
 
         /** Whether it was said after another word of the same peer. */
         public boolean after(Progress other) {
             long more = Arrays.stream(exchanges).sum()
                     - Arrays.stream(other.exchanges).sum();
-            return more > 0 || more == 0 && standing.tick >= other.standing.tick;
+            return more > 0 || more == 0 && status.tick >= other.status.tick;
         }
 
         @Override
         public boolean equals(Object other) {
             return other instanceof Progress that
-                    && standing.equals(that.standing)
+                    && status.equals(that.status)
                     && heard == that.heard
                     && rests == that.rests
                     && lagMax == that.lagMax
@@ -287,12 +287,12 @@ public sealed interface Message {
 
         @Override
         public int hashCode() {
-            return 31 * standing.hashCode() + Arrays.hashCode(exchanges);
+            return 31 * status.hashCode() + Arrays.hashCode(exchanges);
         }
     }
 
     /**
-     * Worker to server, peer to neighbours: I have heard, and my gradient takes a while; to the hub, of a {@link Look}: it takes a
+     * Worker to server, peer to neighbours: I have heard, and my gradient takes a while; to the hub, of a {@link EvaluationRequest}: it takes a
      * while. Said now and then, so that nobody takes long work for a message that was lost.
      *
      * @param round or tick of the step, or of the look
@@ -312,7 +312,7 @@ public sealed interface Message {
      * @param round after which, or ~round where the others go on meanwhile; the answer has the same
      * @param x shape (d); empty where the node holds the model itself
      */
-    record Look(long round, float[] x) implements Message {
+    record EvaluationRequest(long round, float[] x) implements Message {
         @Override
         public long otherBytes() {
             return 4L * x.length;
@@ -320,7 +320,7 @@ public sealed interface Message {
 
         @Override
         public boolean equals(Object other) {
-            return other instanceof Look that && round == that.round && Arrays.equals(x, that.x);
+            return other instanceof EvaluationRequest that && round == that.round && Arrays.equals(x, that.x);
         }
 
         @Override
@@ -335,7 +335,7 @@ public sealed interface Message {
      * @param at what was measured
      * @param file the model at x as a file for its users; empty where the hub asks for that by {@link Fetch}
      */
-    record Sight(long round, Evaluator.Evaluation at, byte[] file) implements Message {
+    record EvaluationResult(long round, Evaluator.Evaluation at, byte[] file) implements Message {
         @Override
         public long otherBytes() {
             return file.length;
@@ -343,7 +343,7 @@ public sealed interface Message {
 
         @Override
         public boolean equals(Object other) {
-            return other instanceof Sight that
+            return other instanceof EvaluationResult that
                     && round == that.round
                     && at.equals(that.at)
                     && Arrays.equals(file, that.file);
@@ -356,7 +356,7 @@ public sealed interface Message {
     }
 
     /**
-     * Server of a slice to the hub: its part of the model after this many rounds. The answer is a {@link Sight}.
+     * Server of a slice to the hub: its part of the model after this many rounds. The answer is a {@link EvaluationResult}.
      *
      * @param x of the slice, shape (its width)
      * @param counts of its messages
@@ -369,7 +369,7 @@ public sealed interface Message {
         }
     }
 
-    /** Hub to the node that has answered a {@link Look}: send this chunk of the model's file. */
+    /** Hub to the node that has answered a {@link EvaluationRequest}: send this chunk of the model's file. */
     record Fetch(long round, int index) implements Message {}
 
     /**
@@ -385,7 +385,7 @@ public sealed interface Message {
     }
 
     /** Node to hub: I cannot measure anything there. */
-    record Unseen(long round, String why) implements Message {}
+    record EvaluationFailure(long round, String why) implements Message {}
 
     /**
      * Between the nodes of a run with training loops: a remote call. The hub passes one between two workers on.

@@ -3,7 +3,7 @@ package laconic.node;
 import java.util.BitSet;
 import java.util.List;
 import laconic.coding.DecodeException;
-import laconic.coding.Saved;
+import laconic.coding.SavedState;
 import laconic.math.Ranges;
 
 /**
@@ -29,7 +29,7 @@ public interface Node {
      * {@link Outbox#persist}. The checkpoint also has the state of every other node, from before it sees what the hub sends afterwards.
      * The hub itself is asked only after the end of the run.
      */
-    default Saved save() {
+    default SavedState save() {
         throw new IllegalStateException(getClass().getSimpleName() + " says by itself what is to be kept of it");
     }
 
@@ -39,7 +39,7 @@ public interface Node {
      * @param snapshot null if there are entries only
      * @throws DecodeException if this is not the state of such a node
      */
-    default void restore(Saved snapshot, List<Saved> entries) throws DecodeException {
+    default void restore(SavedState snapshot, List<SavedState> entries) throws DecodeException {
         throw new DecodeException(getClass().getSimpleName() + " keeps no state");
     }
 

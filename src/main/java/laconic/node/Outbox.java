@@ -22,7 +22,7 @@ public interface Outbox {
      * Asks for {@link Node#onTimer} when something that was not there may be: the node goes on with everything else meanwhile. There
      * may be less news than it seems.
      */
-    void wakeOnNews(News of, Timer timer);
+    void wakeWhenDone(NodeFuture of, Timer timer);
 
     /** Returns what any thread may run to ask for {@link Node#onTimer}. In virtual time that has no effect. */
     default Runnable alarm(Timer timer) {

@@ -14,7 +14,7 @@ import laconic.math.Randomness;
  * @param retry after which an answer that is missing is asked for again
  * @param lost what becomes of workers that are lost; of no meaning for peers
  */
-public record Plan(int n, Randomness randomness, Wire wire, Retry retry, Plan.Lost lost) {
+public record Plan(int n, Randomness randomness, Wire wire, RetryBounds retry, Plan.Lost lost) {
 
     /** What becomes of workers that are lost. */
     public enum Lost {
@@ -25,13 +25,13 @@ public record Plan(int n, Randomness randomness, Wire wire, Retry retry, Plan.Lo
     }
 
     /** A plan in which what the server holds of lost workers stands in for them. */
-    public Plan(int n, Randomness randomness, Wire wire, Retry retry) {
+    public Plan(int n, Randomness randomness, Wire wire, RetryBounds retry) {
         this(n, randomness, wire, retry, Plan.Lost.STAND_IN);
     }
 
     /** The same where it is known after which time an answer is missing. */
     public Plan(int n, Randomness randomness, Wire wire, long retryNanos) {
-        this(n, randomness, wire, Retry.every(retryNanos));
+        this(n, randomness, wire, RetryBounds.every(retryNanos));
     }
 
     /** After which messages without a payload are sent again, and hosts look whether others are due. */
@@ -40,7 +40,7 @@ public record Plan(int n, Randomness randomness, Wire wire, Retry retry, Plan.Lo
     }
 
     /** How long to wait where nothing is known of how long an answer takes. */
-    public long patienceNanos() {
+    public long timeoutNanos() {
         return retry.firstNanos();
     }
 

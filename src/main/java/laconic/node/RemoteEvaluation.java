@@ -21,9 +21,9 @@ public record RemoteEvaluation(
 
     /** Which evaluations bring a model file to the hub. */
     public enum Files {
-        /** Those whose {@link Message.Sight} has one. The hub fetches none. */
+        /** Those whose {@link Message.EvaluationResult} has one. The hub fetches none. */
         ATTACHED,
-        /** The last one, and those that {@link Keep} names. */
+        /** The last one, and those that {@link ModelRetention} names. */
         KEPT,
         /** All: no network is in between. */
         ALL

@@ -15,18 +15,23 @@ public record Schedule(
         double optimum,
         Stop stop,
         Durable.Policy durability,
-        Keep keep,
+        ModelRetention keep,
         RemoteEvaluation remote) {
 
     /** The same where the hub sends the model for each evaluation. */
     public Schedule(
-            Evaluator evaluator, long evaluateEvery, double optimum, Stop stop, Durable.Policy durability, Keep keep) {
+            Evaluator evaluator,
+            long evaluateEvery,
+            double optimum,
+            Stop stop,
+            Durable.Policy durability,
+            ModelRetention keep) {
         this(evaluator, evaluateEvery, optimum, stop, durability, keep, RemoteEvaluation.SENDING);
     }
 
     /** The same for a new run that keeps no models. */
     public Schedule(Evaluator evaluator, long evaluateEvery, double optimum, Stop stop, Durable.Policy durability) {
-        this(evaluator, evaluateEvery, optimum, stop, durability, Keep.NOTHING);
+        this(evaluator, evaluateEvery, optimum, stop, durability, ModelRetention.NOTHING);
     }
 
     /** The same without keeping anything. */

@@ -2,7 +2,7 @@ package laconic.node;
 
 import java.util.function.Consumer;
 import laconic.coding.DecodeException;
-import laconic.coding.Saved;
+import laconic.coding.SavedState;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 import laconic.compress.NonFiniteException;
@@ -30,8 +30,8 @@ public final class StepGradients {
     private static final long NONE = Long.MIN_VALUE;
 
     private final Gradients source;
-    private final LongWork longWork;
-    private final Saved start;
+    private final ProgressHeartbeat longWork;
+    private final SavedState start;
     private final Oracle oracle = new Oracle() {
         @Override
         public void gradient(double[] x, int h, double[] into) {
@@ -61,7 +61,7 @@ public final class StepGradients {
 
     public StepGradients(Gradients source, Plan plan) {
         this.source = source;
-        longWork = new LongWork(Timer.Cause.WORKING, plan);
+        longWork = new ProgressHeartbeat(Timer.Cause.WORKING, plan);
         StateWriter state = new StateWriter();
         source.save(state);
         start = state.saved();
@@ -77,7 +77,7 @@ public final class StepGradients {
         waiting = false;
         waiting = !complete(round, step);
         if (waiting) {
-            out.wakeOnNews(source, new Timer(Timer.Cause.NEWS, round));
+            out.wakeWhenDone(source, new Timer(Timer.Cause.FUTURE_DONE, round));
             longWork.begins(round, out);
         }
         return !waiting;
@@ -132,7 +132,7 @@ public final class StepGradients {
 
     /** Whether a wake-up is the news that the step waits for. */
     public boolean arrived(Timer timer) {
-        return waiting && timer.cause() == Timer.Cause.NEWS && timer.number() == begun;
+        return waiting && timer.cause() == Timer.Cause.FUTURE_DONE && timer.number() == begun;
     }
 
     /** The step is over: it counts, or it never happened. */

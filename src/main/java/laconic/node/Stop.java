@@ -57,7 +57,7 @@ public record Stop(
     }
 
     /** The same of the measure. */
-    String met(Best best) {
+    String met(BestRow best) {
         return best.since() < patience
                 ? null
                 : "patience (" + measure.column() + " was best after round "

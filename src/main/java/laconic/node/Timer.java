@@ -16,13 +16,13 @@ public record Timer(Cause cause, long number) {
         /** All that has come is handled: the next step. */
         STEP,
         /** A gradient that was not there may be. */
-        NEWS,
+        FUTURE_DONE,
         /** A gradient takes long: those who wait for it are to hear so. */
         WORKING,
         /** What the model looks like may be known, or nobody has said it for long. */
-        LOOK,
+        EVALUATION,
         /** To see what the model looks like takes long: the hub is to hear so. */
-        LOOKING,
+        EVALUATION_HEARTBEAT,
         /** A training loop has something to send, or a call of its is to be repeated. */
         CALL
     }

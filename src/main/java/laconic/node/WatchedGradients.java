@@ -27,8 +27,8 @@ public interface WatchedGradients extends Gradients {
     }
 
     @Override
-    default void onNews(Runnable news) {
-        source().onNews(news);
+    default void whenDone(Runnable callback) {
+        source().whenDone(callback);
     }
 
     @Override

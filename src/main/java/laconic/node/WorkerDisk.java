@@ -1,6 +1,6 @@
 package laconic.node;
 
-import laconic.coding.Saved;
+import laconic.coding.SavedState;
 
 /** Where a worker keeps one checkpoint, which its next process finds. */
 public interface WorkerDisk {
@@ -8,21 +8,21 @@ public interface WorkerDisk {
     /** Keeps nothing. */
     WorkerDisk NONE = new WorkerDisk() {
         @Override
-        public void write(Saved checkpoint) {
+        public void write(SavedState checkpoint) {
             // There is no disk.
         }
 
         @Override
-        public Saved read() {
+        public SavedState read() {
             return null;
         }
     };
 
     /** Replaces the checkpoint. If that fails, the one before stays. */
-    void write(Saved checkpoint) throws Failure;
+    void write(SavedState checkpoint) throws Failure;
 
     /** Null if there is none. */
-    Saved read() throws Failure;
+    SavedState read() throws Failure;
 
     /** The disk is full, or the file is damaged. */
     final class Failure extends Exception {

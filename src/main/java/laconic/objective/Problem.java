@@ -6,7 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
-import laconic.math.Start;
+import laconic.math.StartVector;
 import laconic.math.Vectors;
 
 /**
@@ -22,13 +22,13 @@ public final class Problem {
     private final double[] weights;
 
     private final List<Objective> terms;
-    private final Start[] starts;
+    private final StartVector[] starts;
     private final Accuracy accuracy;
     private final Data data;
     private final Constants constants;
 
     private Problem(
-            String type, List<Objective> locals, double[] weights, Start[] starts, Accuracy accuracy, Data data) {
+            String type, List<Objective> locals, double[] weights, StartVector[] starts, Accuracy accuracy, Data data) {
         this.type = type;
         this.locals = List.copyOf(locals);
         this.weights = weights;
@@ -59,12 +59,12 @@ public final class Problem {
      * @param start x^0, copied
      */
     public static Problem of(String type, List<? extends Objective> locals, double[] start) {
-        return from(type, locals, new Start(start));
+        return from(type, locals, new StartVector(start));
     }
 
     /** The same with a start that need not be an array. */
-    public static Problem from(String type, List<? extends Objective> locals, Start start) {
-        return new Problem(type, List.copyOf(locals), null, new Start[] {start}, null, Data.NONE);
+    public static Problem from(String type, List<? extends Objective> locals, StartVector start) {
+        return new Problem(type, List.copyOf(locals), null, new StartVector[] {start}, null, Data.NONE);
     }
 
     /** The shape and start of the coordinates {@code from} … {@code to} − 1, as a problem without data or constants. */
@@ -85,7 +85,7 @@ public final class Problem {
         if (perNode.length != n()) {
             throw new IllegalArgumentException(perNode.length + " starting points for " + n() + " nodes");
         }
-        Start[] copied = Arrays.stream(perNode).map(Start::new).toArray(Start[]::new);
+        StartVector[] copied = Arrays.stream(perNode).map(StartVector::new).toArray(StartVector[]::new);
         return new Problem(type, locals, weights, copied, accuracy, data);
     }
 
@@ -174,7 +174,7 @@ public final class Problem {
         if (starts.length == 1 && starts[0].isZero()) {
             return mean;
         }
-        for (Start start : starts) {
+        for (StartVector start : starts) {
             Vectors.add(start.vector(), mean);
         }
         Vectors.divide(mean, starts.length);
@@ -197,7 +197,7 @@ public final class Problem {
         return all;
     }
 
-    private Start origin(int i) {
+    private StartVector origin(int i) {
         return starts[starts.length == 1 ? 0 : i];
     }
 

@@ -9,6 +9,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import laconic.process.calibration.Calibration;
+import laconic.process.vector.Parameters;
 
 /** One process for each worker, because a training loop has a past: its optimizer's moments, its place in the data. */
 final class LoopProcesses implements ModelProcesses.Kind {
@@ -18,8 +20,8 @@ final class LoopProcesses implements ModelProcesses.Kind {
 
     private static final long FORWARD_MILLIS = 200;
 
-    private final Crew crew;
-    private final Map<Integer, Loop> loops = new ConcurrentSkipListMap<>();
+    private final ProcessLauncher launcher;
+    private final Map<Integer, TrainingLoop> loops = new ConcurrentSkipListMap<>();
     private final ScheduledExecutorService forwarder =
             Executors.newSingleThreadScheduledExecutor(LoopProcesses::daemon);
 
@@ -30,26 +32,31 @@ final class LoopProcesses implements ModelProcesses.Kind {
      * @param workers of this JVM
      * @param calibration null where the experiment says the settings
      */
-    LoopProcesses(Crew crew, ModelProcess first, SortedSet<Integer> workers, Calibration calibration)
+    LoopProcesses(ProcessLauncher launcher, ModelProcess first, SortedSet<Integer> workers, Calibration calibration)
             throws IOException {
-        this.crew = crew;
-        if (!crew.starts() && workers.size() > 1) {
-            throw new IOException("the process at " + crew.script().file()
+        this.launcher = launcher;
+        if (!launcher.starts() && workers.size() > 1) {
+            throw new IOException("the process at " + launcher.script().file()
                     + " has a loop of its own, which is one worker's, and this machine has " + workers.size()
                     + " workers: name the script in its place");
         }
-        Model model = first.begun().join();
-        int firstWorker = !crew.starts() ? workers.first() : crew.firstLoop();
+        ModelDescription model = first.begun().join();
+        int firstWorker = !launcher.starts() ? workers.first() : launcher.firstLoop();
         if (!workers.contains(firstWorker)) {
             first.close();
         }
         for (int worker : workers) {
-            Place place = new Place(workers.headSet(worker).size(), workers.size());
-            ModelProcess process = worker == firstWorker ? first : crew.loop(worker, place, model);
-            loops.put(worker, new Loop(worker, crew.setup(), process, model.dimension(), loops::get, calibration));
+            ProcessRank place = new ProcessRank(workers.headSet(worker).size(), workers.size());
+            ModelProcess process = worker == firstWorker ? first : launcher.loop(worker, place, model);
+            loops.put(
+                    worker,
+                    new TrainingLoop(worker, launcher.setup(), process, model.dimension(), loops::get, calibration));
         }
         forwarder.scheduleWithFixedDelay(
-                () -> loops.values().forEach(Loop::forward), FORWARD_MILLIS, FORWARD_MILLIS, TimeUnit.MILLISECONDS);
+                () -> loops.values().forEach(TrainingLoop::forward),
+                FORWARD_MILLIS,
+                FORWARD_MILLIS,
+                TimeUnit.MILLISECONDS);
     }
 
     private static Thread daemon(Runnable task) {
@@ -58,17 +65,17 @@ final class LoopProcesses implements ModelProcesses.Kind {
         return thread;
     }
 
-    Loop loop(int worker) {
+    TrainingLoop loop(int worker) {
         return loops.get(worker);
     }
 
-    Iterable<Loop> loops() {
+    Iterable<TrainingLoop> loops() {
         return loops.values();
     }
 
     @Override
     public CompletableFuture<Map<String, Double>> ask(
-            int worker, Question question, Point x, float[] state, float[] into) {
+            int worker, ScriptRequest question, Parameters x, float[] state, float[] into) {
         return loop(worker).ask(question, x, state, into);
     }
 
@@ -79,7 +86,7 @@ final class LoopProcesses implements ModelProcesses.Kind {
 
     @Override
     public CompletableFuture<Void> keep(int worker) {
-        return crew.starts() ? loop(worker).process().keep() : CompletableFuture.completedFuture(null);
+        return launcher.starts() ? loop(worker).process().keep() : CompletableFuture.completedFuture(null);
     }
 
     @Override
@@ -89,7 +96,7 @@ final class LoopProcesses implements ModelProcesses.Kind {
 
     /** A script that the hub has not ended is interrupted. A hub of release 467f363 ends none, so there each gets the last model. */
     @Override
-    public void close(Point last) {
+    public void close(Parameters last) {
         forwarder.shutdown();
         CompletableFuture<?>[] closed = loops.values().stream()
                 .map(loop -> (loop.hasNode() ? CompletableFuture.<Void>completedFuture(null) : loop.release(last))

@@ -15,10 +15,13 @@ import laconic.coding.DecodeException;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 import laconic.compress.Payload;
+import laconic.math.Float32Summary;
 import laconic.math.Kernels;
 import laconic.math.Ranges;
-import laconic.math.Seen;
 import laconic.node.DeclinedException;
+import laconic.process.vector.Parameters;
+import laconic.process.vector.ScratchBlock;
+import laconic.process.vector.SharedMemory;
 import laconic.store.TemporaryFolder;
 
 /**
@@ -71,7 +74,7 @@ final class MergeVector {
                 file = Files.createTempFile(folder, "merge-", "");
                 try (OutputStream zeros =
                         Files.newOutputStream(file)) { // A full disk is to show here, and not in a mapping.
-                    byte[] block = new byte[Float.BYTES * Transfer.BLOCK];
+                    byte[] block = new byte[Float.BYTES * VectorTransfer.BLOCK];
                     for (long left = bytes; left > 0; left -= block.length) {
                         zeros.write(block, 0, (int) Math.min(left, block.length));
                     }
@@ -110,11 +113,11 @@ final class MergeVector {
      * @param z the same as its way from the start
      * @return the fields that tell the loop
      */
-    Map<String, Object> prepare(Point x, Ranges z) {
+    Map<String, Object> prepare(Parameters x, Ranges z) {
         SharedMemory shared = memory();
         boolean merges = known && !question.isCompletedExceptionally();
         if (merges) {
-            Block.inParallel(dimension, (block, from, count) -> {
+            ScratchBlock.inParallel(dimension, (block, from, count) -> {
                 if (residualInModel) {
                     z.each(
                             from,
@@ -138,19 +141,19 @@ final class MergeVector {
     }
 
     /** A point may use the block itself, so it writes to an array that it leaves alone. */
-    private static void read(Point x, int from, int count, Block block) {
+    private static void read(Parameters x, int from, int count, ScratchBlock block) {
         x.read(from, count, block.other, 0);
         System.arraycopy(block.other, 0, block.narrow, 0, count);
     }
 
     /** Fills {@code into} with x − y, from the coordinate {@code first} on. Returns whether all of it is finite. */
-    boolean displacement(Point x, int first, double[] into) {
+    boolean displacement(Parameters x, int first, double[] into) {
         AtomicBoolean finite = new AtomicBoolean(true);
-        Block.inParallel(into.length, (block, from, count) -> {
+        ScratchBlock.inParallel(into.length, (block, from, count) -> {
             read(x, first + from, count, block);
             memory.get(first + from, block.other, 0, count);
             block.subtractOther(count);
-            if (!new Seen(kernels.widen(block.narrow, block.wide, 0, count)).finite()) {
+            if (!new Float32Summary(kernels.widen(block.narrow, block.wide, 0, count)).finite()) {
                 finite.set(false);
             }
             System.arraycopy(block.wide, 0, into, from, count);
@@ -172,7 +175,7 @@ final class MergeVector {
         if (rest != z) {
             counted.addTo(rest, -1);
         }
-        Block.inParallel(z.length, (block, from, count) -> {
+        ScratchBlock.inParallel(z.length, (block, from, count) -> {
             System.arraycopy(rest, from, block.wide, 0, count);
             if (byParts) {
                 counted.addTo(block.wide, 0, -1, from, from + count);

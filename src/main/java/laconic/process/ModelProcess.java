@@ -15,6 +15,16 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import laconic.process.channel.AttachedProcess;
+import laconic.process.channel.JsonChannel;
+import laconic.process.channel.OutputTail;
+import laconic.process.channel.ProcessException;
+import laconic.process.channel.ProcessGoneException;
+import laconic.process.channel.ProcessSource;
+import laconic.process.channel.ScriptErrors;
+import laconic.process.channel.ScriptExit;
+import laconic.process.channel.Watchdog;
+import laconic.process.vector.Parameters;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,23 +41,23 @@ import org.slf4j.LoggerFactory;
 public final class ModelProcess implements AutoCloseable {
 
     /** How long a process may do nothing at all, unless its answers take longer. */
-    public static final Duration PATIENCE = Duration.ofMinutes(2);
+    public static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private static final int RESTARTS = 3;
 
     private static final Logger LOG = LoggerFactory.getLogger("laconic.process");
 
-    private final Origin origin;
-    private final Setup setup;
-    private final Patience patience;
+    private final ProcessSource origin;
+    private final ScriptSetup setup;
+    private final Watchdog timeout;
     private final ThreadPoolExecutor thread;
-    private final CompletableFuture<Model> begun;
+    private final CompletableFuture<ModelDescription> begun;
     private volatile Thread own;
-    private final Board board = new Board();
+    private final PublishedState board = new PublishedState();
     private final PeerRequests requests;
-    private final Errors errors = new Errors();
+    private final ScriptErrors errors = new ScriptErrors();
     private final OutputTail output;
-    private Session session;
+    private ChannelSession session;
     private int threads;
     private volatile boolean returning;
     private volatile boolean stopping;
@@ -59,11 +69,13 @@ public final class ModelProcess implements AutoCloseable {
      * @param loop whether the process is started as a training loop
      * @param model that the process must have; null for any
      */
-    private ModelProcess(Origin origin, Setup setup, Duration patience, boolean loop, Model model) throws IOException {
+    private ModelProcess(
+            ProcessSource origin, ScriptSetup setup, Duration timeout, boolean loop, ModelDescription model)
+            throws IOException {
         this.origin = origin;
         this.setup = setup;
-        this.patience = new Patience(patience);
-        requests = new PeerRequests(board, this.patience);
+        this.timeout = new Watchdog(timeout);
+        requests = new PeerRequests(board, this.timeout);
         output = loop ? new OutputTail(origin.outputFile()) : null;
         thread = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
             Thread made = new Thread(task, "laconic-process");
@@ -75,22 +87,23 @@ public final class ModelProcess implements AutoCloseable {
     }
 
     /** Starts a script. */
-    public static ModelProcess start(Script script, Setup setup, Duration patience) throws IOException {
-        return new ModelProcess(new Started(script), setup, patience, false, null);
+    public static ModelProcess start(Script script, ScriptSetup setup, Duration timeout) throws IOException {
+        return new ModelProcess(new ChildProcesses(script), setup, timeout, false, null);
     }
 
     /** Starts a script as a worker's training loop. */
-    static ModelProcess startLoop(Script script, Setup setup, Duration patience, Model model) throws IOException {
-        return new ModelProcess(new Started(script), setup, patience, true, model);
+    static ModelProcess startLoop(Script script, ScriptSetup setup, Duration timeout, ModelDescription model)
+            throws IOException {
+        return new ModelProcess(new ChildProcesses(script), setup, timeout, true, model);
     }
 
     /** Takes the process that waits at a named socket, and that somebody else starts and ends. */
-    public static ModelProcess attach(Path socket, Setup setup, Duration patience) throws IOException {
-        return new ModelProcess(new Attached(socket), setup, patience, false, null);
+    public static ModelProcess attach(Path socket, ScriptSetup setup, Duration timeout) throws IOException {
+        return new ModelProcess(new AttachedProcess(socket), setup, timeout, false, null);
     }
 
     /** The model, when the process has begun. Where a script does not serve no other process is tried, unless it was killed. */
-    public CompletableFuture<Model> begun() {
+    public CompletableFuture<ModelDescription> begun() {
         return begun.copy();
     }
 
@@ -101,7 +114,8 @@ public final class ModelProcess implements AutoCloseable {
      * @param into the answer, of length d; empty for questions that only measure, which leave the state as it is
      * @return what the process measured, by name: {@code loss}, {@code rows}, {@code accuracy}, …
      */
-    public CompletableFuture<Map<String, Double>> ask(Question question, Point x, float[] state, float[] into) {
+    public CompletableFuture<Map<String, Double>> ask(
+            ScriptRequest question, Parameters x, float[] state, float[] into) {
         try {
             return CompletableFuture.supplyAsync(() -> answer(question, x, state, into), thread);
         } catch (RejectedExecutionException e) {
@@ -122,13 +136,13 @@ public final class ModelProcess implements AutoCloseable {
 
     /** Has a loop save what it needs from its past, beside a checkpoint of the run. */
     CompletableFuture<Void> keep() {
-        return withSession(Session::keep);
+        return withSession(ChannelSession::keep);
     }
 
     /** Something that a process is asked only if it lives. */
     @FunctionalInterface
     private interface Task {
-        void run(Session session) throws GoneException;
+        void run(ChannelSession session) throws ProcessGoneException;
     }
 
     private CompletableFuture<Void> withSession(Task task) {
@@ -137,7 +151,7 @@ public final class ModelProcess implements AutoCloseable {
                 if (session != null) {
                     task.run(session);
                 }
-            } catch (GoneException e) {
+            } catch (ProcessGoneException e) {
                 LOG.warn(e.getMessage());
                 errors.gone(origin, e.getMessage());
                 hangUp(true); // The next question has a new one begin.
@@ -160,7 +174,7 @@ public final class ModelProcess implements AutoCloseable {
     }
 
     /** Sets who answers what a training loop asks of other workers. */
-    void onRequest(Function<Lines.Line, CompletableFuture<byte[]>> peers) {
+    void onRequest(Function<JsonChannel.Line, CompletableFuture<byte[]>> peers) {
         requests.to(peers);
     }
 
@@ -175,7 +189,7 @@ public final class ModelProcess implements AutoCloseable {
         stopping = true;
     }
 
-    Board board() {
+    PublishedState board() {
         return board;
     }
 
@@ -211,7 +225,7 @@ public final class ModelProcess implements AutoCloseable {
     }
 
     /** The errors of a training loop so far. */
-    Ending ending() {
+    ScriptExit ending() {
         return errors.ending();
     }
 
@@ -220,7 +234,7 @@ public final class ModelProcess implements AutoCloseable {
      *
      * @param x the run's model
      */
-    CompletableFuture<Void> release(Point x, byte[] buffers) {
+    CompletableFuture<Void> release(Parameters x, byte[] buffers) {
         return withSession(open -> {
             if (!errors.isFailing()) {
                 open.release(x, buffers);
@@ -237,14 +251,14 @@ public final class ModelProcess implements AutoCloseable {
         }
     }
 
-    private Model begin(Model expected) {
+    private ModelDescription begin(ModelDescription expected) {
         try {
-            Model model = open(expected == null);
+            ModelDescription model = open(expected == null);
             String difference = expected == null ? null : expected.difference(model);
             if (difference != null) {
                 hangUp(false);
                 throw new ProcessException(
-                        origin + " builds another model in each worker: " + difference, List.of(), Ending.REFUSED);
+                        origin + " builds another model in each worker: " + difference, List.of(), ScriptExit.REFUSED);
             }
             return model;
         } catch (ProcessException e) {
@@ -257,14 +271,14 @@ public final class ModelProcess implements AutoCloseable {
         }
     }
 
-    private Model open(boolean first) {
+    private ModelDescription open(boolean first) {
         for (int attempt = 0; true; attempt++) {
             try {
-                session = Session.open(origin, setup, patience, requests, first);
+                session = ChannelSession.open(origin, setup, timeout, requests, first);
                 return session.model();
             } catch (UncheckedIOException e) {
                 throw new ProcessException(e.getCause().getMessage(), List.of());
-            } catch (IOException | GoneException e) {
+            } catch (IOException | ProcessGoneException e) {
                 if (attempt == RESTARTS || !origin.killed()) {
                     throw new ProcessException(e.getMessage(), origin.output());
                 }
@@ -275,14 +289,14 @@ public final class ModelProcess implements AutoCloseable {
         }
     }
 
-    private Map<String, Double> answer(Question question, Point x, float[] state, float[] into) {
-        Model model = begun.join();
+    private Map<String, Double> answer(ScriptRequest question, Parameters x, float[] state, float[] into) {
+        ModelDescription model = begun.join();
         int d = model.dimension();
         if (state.length != model.state() || into.length != d && into.length > 0) {
             throw new IllegalArgumentException("vectors of " + state.length + " and " + into.length
                     + " numbers for a model of " + d + " with a state of " + model.state());
         }
-        Question.Steps steps = model.loop() && question instanceof Question.Steps ofLoop ? ofLoop : null;
+        ScriptRequest.Steps steps = model.loop() && question instanceof ScriptRequest.Steps ofLoop ? ofLoop : null;
         if (steps != null && errors.isFailing()) { // The process has stayed only to write the model.
             errors.checkRestart(RESTARTS);
             hangUp(false);
@@ -301,23 +315,23 @@ public final class ModelProcess implements AutoCloseable {
     }
 
     private Map<String, Double> retried(
-            Question question, boolean trains, Model model, Point x, float[] state, float[] into) {
+            ScriptRequest question, boolean trains, ModelDescription model, Parameters x, float[] state, float[] into) {
         String why = "";
         for (int attempt = 0; attempt <= RESTARTS; attempt++) {
             if (trains && errors.exitedEarly()) {
-                return Map.of(Session.LEFT, 1.0);
+                return Map.of(ChannelSession.LEFT, 1.0);
             }
             if (trains) {
                 errors.checkRestart(RESTARTS);
             }
             try {
-                patience.ready(0);
+                timeout.ready(0);
                 if (session == null) {
                     returning = true;
                     session = reopen(model);
                 }
                 return session.ask(question, trains ? fieldsOfLoop() : Map.of(), x, state, into);
-            } catch (IOException | GoneException e) {
+            } catch (IOException | ProcessGoneException e) {
                 why = e.getMessage();
                 LOG.warn("{} when asked for {}", why, question);
                 errors.gone(origin, why);
@@ -355,8 +369,8 @@ public final class ModelProcess implements AutoCloseable {
         }
     }
 
-    private Session reopen(Model before) throws IOException, GoneException {
-        Session again = Session.open(origin, setup, patience, requests, false);
+    private ChannelSession reopen(ModelDescription before) throws IOException, ProcessGoneException {
+        ChannelSession again = ChannelSession.open(origin, setup, timeout, requests, false);
         if (threads > 0) {
             again.share(threads);
         }
@@ -381,7 +395,7 @@ public final class ModelProcess implements AutoCloseable {
     }
 
     private void discard() {
-        patience.close();
+        timeout.close();
         origin.discard();
     }
 
@@ -391,7 +405,7 @@ public final class ModelProcess implements AutoCloseable {
         synchronized (thread) {
             if (closed == null) {
                 closed = CompletableFuture.runAsync(() -> hangUp(false), thread).thenRun(this::discard);
-                patience.end();
+                timeout.end();
                 thread.shutdown();
             }
         }

@@ -10,6 +10,11 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import laconic.node.Report;
+import laconic.process.calibration.Calibration;
+import laconic.process.channel.JsonChannel;
+import laconic.process.channel.ProcessException;
+import laconic.process.vector.Parameters;
+import laconic.process.vector.StoredVector;
 
 /**
  * The processes that answer for the workers of this JVM: one for each where the script has a loop of its own, see {@link LoopProcesses},
@@ -21,12 +26,12 @@ public final class ModelProcesses implements AutoCloseable {
     interface Kind {
 
         /** As {@link ModelProcess#ask}, of the process that answers for a worker. */
-        CompletableFuture<Map<String, Double>> ask(int worker, Question question, Point x, float[] state, float[] into)
-                throws IOException;
+        CompletableFuture<Map<String, Double>> ask(
+                int worker, ScriptRequest question, Parameters x, float[] state, float[] into) throws IOException;
 
         /** The workers' {@link BufferMean} after so many rounds. A served model has none. */
         default CompletableFuture<byte[]> buffers(int worker, long round) {
-            return CompletableFuture.completedFuture(Lines.NO_BYTES);
+            return CompletableFuture.completedFuture(JsonChannel.NO_BYTES);
         }
 
         /** Saves what a worker's process knows besides the model. */
@@ -38,17 +43,17 @@ public final class ModelProcesses implements AutoCloseable {
         void rest();
 
         /** @param last the run's model; null where this JVM has not seen it */
-        void close(Point last);
+        void close(Parameters last);
     }
 
-    private final Crew crew;
+    private final ProcessLauncher launcher;
     private final int most;
     private final ModelProcess first;
     private final TreeSet<Integer> workers = new TreeSet<>();
     private final Map<Integer, MergeVector> mergeVectors = new HashMap<>();
     private volatile Calibration calibration;
     private volatile Kind kind;
-    private volatile Point last;
+    private volatile Parameters last;
     /** Whether a vector is the run's start; null while the first process's is. */
     private Predicate<StoredVector> isStart;
 
@@ -63,20 +68,20 @@ public final class ModelProcesses implements AutoCloseable {
      *
      * @param most processes that may answer for a model that is served; 0 for as many as suit the machine
      */
-    public ModelProcesses(Script script, Setup setup, int most, Duration patience) throws IOException {
-        this(script, setup, most, patience, List.of());
+    public ModelProcesses(Script script, ScriptSetup setup, int most, Duration timeout) throws IOException {
+        this(script, setup, most, timeout, List.of());
     }
 
     /** @param here the workers of this machine; empty for all, or where that is not known yet */
-    public ModelProcesses(Script script, Setup setup, int most, Duration patience, List<Integer> here)
+    public ModelProcesses(Script script, ScriptSetup setup, int most, Duration timeout, List<Integer> here)
             throws IOException {
-        crew = new Crew(script, setup, patience, here);
+        launcher = new ProcessLauncher(script, setup, timeout, here);
         this.most = most;
-        first = crew.first();
+        first = launcher.first();
     }
 
     /** The model, when the first process has begun. */
-    public CompletableFuture<Model> begun() {
+    public CompletableFuture<ModelDescription> begun() {
         return first.begun();
     }
 
@@ -103,7 +108,7 @@ public final class ModelProcesses implements AutoCloseable {
 
     /** As {@link ModelProcess#ask}, of the process that answers for a worker. */
     synchronized CompletableFuture<Map<String, Double>> ask(
-            int worker, Question question, Point x, float[] state, float[] into) {
+            int worker, ScriptRequest question, Parameters x, float[] state, float[] into) {
         try {
             return kind().ask(worker, question, x, state, into);
         } catch (IOException e) {
@@ -126,10 +131,10 @@ public final class ModelProcesses implements AutoCloseable {
             throw new IOException("the run is over");
         }
         if (kind == null) {
-            Model model = first.begun().join();
+            ModelDescription model = first.begun().join();
             kind = model.loop()
-                    ? new LoopProcesses(crew, first, workers, calibration)
-                    : new ServingProcesses(crew, first, crew.room(model, workers.size(), most));
+                    ? new LoopProcesses(launcher, first, workers, calibration)
+                    : new ServingProcesses(launcher, first, launcher.room(model, workers.size(), most));
             if (isStart == null) {
                 hasStart(model.start());
             }
@@ -138,7 +143,7 @@ public final class ModelProcesses implements AutoCloseable {
     }
 
     /** A worker's training loop. All workers of this JVM are known by now. */
-    Loop loop(int worker) {
+    public TrainingLoop loop(int worker) {
         try {
             return ((LoopProcesses) kind()).loop(worker);
         } catch (IOException e) {
@@ -161,7 +166,7 @@ public final class ModelProcesses implements AutoCloseable {
     }
 
     /** Completes when the model's start is the run's. */
-    synchronized CompletableFuture<Void> start(int worker) {
+    public synchronized CompletableFuture<Void> start(int worker) {
         if (start == null || start.isCompletedExceptionally() && failedStart) {
             start = isStart == null
                     ? CompletableFuture.completedFuture(null)
@@ -182,13 +187,13 @@ public final class ModelProcesses implements AutoCloseable {
     }
 
     /** The run's x⁰, once {@link #start} has completed. */
-    StoredVector runStart() {
+    public StoredVector runStart() {
         return runStart == null ? first.begun().join().start() : runStart;
     }
 
     /** Coordinates that are copied, stored or sent at a time. */
     int range() {
-        return crew.setup().range();
+        return launcher.setup().range();
     }
 
     private void hasStart(StoredVector known) {
@@ -207,31 +212,31 @@ public final class ModelProcesses implements AutoCloseable {
 
     /** How many workers the run has, here and elsewhere. */
     int workers() {
-        return crew.setup().workers();
+        return launcher.setup().workers();
     }
 
     /** The run's model is this one now. */
-    void sees(Point x) {
+    void sees(Parameters x) {
         last = x;
     }
 
     /** How many processes answer for so many workers of this JVM, at most. */
     public int count(int here) {
-        Model model = first.begun().join();
-        return model.loop() ? here * crew.script().groupSize() : crew.room(model, here, most);
+        ModelDescription model = first.begun().join();
+        return model.loop() ? here * launcher.script().groupSize() : launcher.room(model, here, most);
     }
 
     /** What they take of the machine where all workers are in this JVM, as a sentence for people. */
     public String about() {
-        Model model = first.begun().join();
-        int count = count(crew.setup().workers());
-        int group = crew.script().groupSize();
+        ModelDescription model = first.begun().join();
+        int count = count(launcher.setup().workers());
+        int group = launcher.script().groupSize();
         return count + (count == 1 ? " process" : " processes")
                 + (model.memory() == 0 ? "" : " of " + (model.memory() >> 20) + " MB")
                 + (model.loop()
                         ? ", " + (group == 1 ? "one" : group) + " for each worker"
                         : count == 1 ? "" : " at most")
-                + ", with " + new Place(0, count).threads() + " of "
+                + ", with " + new ProcessRank(0, count).threads() + " of "
                 + Runtime.getRuntime().availableProcessors()
                 + " processors each";
     }
@@ -258,6 +263,6 @@ public final class ModelProcesses implements AutoCloseable {
         synchronized (this) {
             mergeVectors.values().forEach(MergeVector::discard);
         }
-        crew.discard();
+        launcher.discard();
     }
 }

@@ -7,30 +7,33 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import laconic.process.channel.JsonChannel;
+import laconic.process.channel.ProcessGoneException;
+import laconic.process.channel.Watchdog;
 
 /**
  * The requests between one training loop and the other workers. While the loop waits for the reply to a request of its own, it answers
  * theirs, so that no two loops wait for each other.
  */
-final class PeerRequests implements Lines.Listener {
+final class PeerRequests implements JsonChannel.Listener {
 
     private static final long POLL_MILLIS = 50;
 
     private record Request(byte[] bytes, CompletableFuture<byte[]> answer) {}
 
-    private final Board board;
-    private final Patience patience;
+    private final PublishedState board;
+    private final Watchdog timeout;
     private final Queue<Request> forState = new ConcurrentLinkedQueue<>();
-    private volatile Function<Lines.Line, CompletableFuture<byte[]>> peers =
+    private volatile Function<JsonChannel.Line, CompletableFuture<byte[]>> peers =
             line -> CompletableFuture.completedFuture(null);
 
-    PeerRequests(Board board, Patience patience) {
+    PeerRequests(PublishedState board, Watchdog timeout) {
         this.board = board;
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     /** Sets who answers the loop's requests. */
-    void to(Function<Lines.Line, CompletableFuture<byte[]>> answerer) {
+    void to(Function<JsonChannel.Line, CompletableFuture<byte[]>> answerer) {
         peers = answerer;
     }
 
@@ -42,7 +45,7 @@ final class PeerRequests implements Lines.Listener {
     }
 
     /** Has the loop, which waits for a line, answer all requests for its state. */
-    void answer(Lines lines) throws GoneException {
+    void answer(JsonChannel lines) throws ProcessGoneException {
         for (Request request = forState.poll(); request != null; request = forState.poll()) {
             try {
                 if (!request.answer.isDone()) {
@@ -57,7 +60,7 @@ final class PeerRequests implements Lines.Listener {
     }
 
     @Override
-    public byte[] hears(Lines.Line line, Lines lines) throws IOException, GoneException {
+    public byte[] hears(JsonChannel.Line line, JsonChannel lines) throws IOException, ProcessGoneException {
         if (!line.fields().has("ask")) {
             board.take(line);
             return null;
@@ -67,10 +70,10 @@ final class PeerRequests implements Lines.Listener {
             reply.copy()
                     .completeOnTimeout(null, POLL_MILLIS, TimeUnit.MILLISECONDS)
                     .join();
-            if (patience.ready(0)) { // A loop that waits says nothing, so this is the channel's end.
+            if (timeout.ready(0)) { // A loop that waits says nothing, so this is the channel's end.
                 throw new IOException("the loop has ended");
             }
         }
-        return reply.join() == null ? Lines.NO_BYTES : reply.join();
+        return reply.join() == null ? JsonChannel.NO_BYTES : reply.join();
     }
 }

@@ -6,7 +6,11 @@ package laconic.process;
  * @param isAlone whether the whole run is in this JVM
  */
 public record ScriptModel(
-        ModelProcesses processes, ModelLooks evaluator, Rounds rounds, double weightDecay, boolean isAlone) {
+        ModelProcesses processes,
+        ScriptEvaluator evaluator,
+        LocalStepPlan rounds,
+        double weightDecay,
+        boolean isAlone) {
 
     /** The source of one worker's gradients. */
     public WorkerModel worker(int number) {
@@ -14,7 +18,7 @@ public record ScriptModel(
     }
 
     /** What the first process has reported about the model. */
-    public Model description() {
+    public ModelDescription description() {
         return processes.begun().join();
     }
 }

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import laconic.process.vector.Parameters;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,27 +22,27 @@ final class ServingProcesses implements ModelProcesses.Kind {
 
     private static final Logger LOG = LoggerFactory.getLogger("laconic.process");
 
-    private final Crew crew;
-    private final Model model;
+    private final ProcessLauncher launcher;
+    private final ModelDescription model;
     private final List<ModelProcess> serving = new ArrayList<>();
     private final long began = System.nanoTime();
     private int room;
     private ModelProcess coming;
 
     /** @param room how many there may be */
-    ServingProcesses(Crew crew, ModelProcess first, int room) {
-        this.crew = crew;
+    ServingProcesses(ProcessLauncher launcher, ModelProcess first, int room) {
+        this.launcher = launcher;
         this.room = room;
         model = first.begun().join();
         serving.add(first);
         if (room > 1) { // From the first answer on, because sums depend on the number of threads.
-            first.share(new Place(0, room).threads());
+            first.share(new ProcessRank(0, room).threads());
         }
     }
 
     @Override
     public synchronized CompletableFuture<Map<String, Double>> ask(
-            int worker, Question question, Point x, float[] state, float[] into) throws IOException {
+            int worker, ScriptRequest question, Parameters x, float[] state, float[] into) throws IOException {
         return leastBusy().ask(question, x, state, into);
     }
 
@@ -54,7 +55,7 @@ final class ServingProcesses implements ModelProcesses.Kind {
                 .orElseThrow();
         boolean more = least.waiting() > 0 && serving.size() < room && coming == null;
         if (more && System.nanoTime() - began > AFTER_NANOS) {
-            coming = crew.serving(new Place(serving.size(), room));
+            coming = launcher.serving(new ProcessRank(serving.size(), room));
         }
         return least;
     }
@@ -84,7 +85,7 @@ final class ServingProcesses implements ModelProcesses.Kind {
     }
 
     @Override
-    public synchronized void close(Point last) {
+    public synchronized void close(Parameters last) {
         if (coming != null) {
             coming.close();
         }

@@ -16,9 +16,9 @@ import java.util.stream.Stream;
  * @param exchange from its reports until the next models were there; may overlap with training
  * @param status those of {@link #SUMS} and {@link #NEWEST} that the loop knows
  */
-record TimeSpent(long rounds, double train, double waiting, double exchange, Map<String, Double> status) {
+public record TimeSpent(long rounds, double train, double waiting, double exchange, Map<String, Double> status) {
 
-    static final TimeSpent NONE = new TimeSpent(0, 0, 0, 0, Map.of());
+    public static final TimeSpent NONE = new TimeSpent(0, 0, 0, 0, Map.of());
 
     /** Over the rounds. The mean loss is {@code loss_sum / loss_steps}. */
     private static final List<String> SUMS = List.of("steps", "samples", "tokens", "loss_sum", "loss_steps");
@@ -29,7 +29,7 @@ record TimeSpent(long rounds, double train, double waiting, double exchange, Map
     private static final List<String> KEYS =
             Stream.concat(SUMS.stream(), NEWEST.stream()).toList();
 
-    static final int BYTES = Integer.BYTES + 3 * Float.BYTES + KEYS.size() * Double.BYTES;
+    public static final int BYTES = Integer.BYTES + 3 * Float.BYTES + KEYS.size() * Double.BYTES;
 
     /** No time, at the place that a loop's line says. */
     static TimeSpent at(JsonNode line) {
@@ -52,12 +52,12 @@ record TimeSpent(long rounds, double train, double waiting, double exchange, Map
     }
 
     /** NaN where it is not known. */
-    double get(String key) {
+    public double get(String key) {
         return status.getOrDefault(key, Double.NaN);
     }
 
     /** @param later of the rounds after these */
-    TimeSpent plus(TimeSpent later) {
+    public TimeSpent plus(TimeSpent later) {
         Map<String, Double> both = new HashMap<>(status);
         later.status.forEach(
                 (key, value) -> both.merge(key, value, SUMS.contains(key) ? Double::sum : (old, now) -> now));
@@ -65,11 +65,11 @@ record TimeSpent(long rounds, double train, double waiting, double exchange, Map
                 rounds + later.rounds, train + later.train, waiting + later.waiting, exchange + later.exchange, both);
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return !(rounds > 0 && train + waiting > 0);
     }
 
-    byte[] bytes() {
+    public byte[] bytes() {
         ByteBuffer out = ByteBuffer.allocate(BYTES)
                 .putInt((int) rounds)
                 .putFloat((float) train)
@@ -79,7 +79,7 @@ record TimeSpent(long rounds, double train, double waiting, double exchange, Map
         return out.array();
     }
 
-    static TimeSpent read(ByteBuffer in) {
+    public static TimeSpent read(ByteBuffer in) {
         TimeSpent spent = new TimeSpent(in.getInt(), in.getFloat(), in.getFloat(), in.getFloat(), new HashMap<>());
         KEYS.forEach(key -> spent.status.put(key, in.getDouble()));
         spent.status.values().removeIf(value -> value.isNaN());

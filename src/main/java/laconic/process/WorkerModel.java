@@ -15,17 +15,19 @@ import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 import laconic.compress.NonFiniteException;
 import laconic.compress.Payload;
+import laconic.math.Float32Summary;
 import laconic.math.Kernels;
-import laconic.math.Pieces;
+import laconic.math.ParallelPasses;
 import laconic.math.Ranges;
-import laconic.math.Seen;
 import laconic.method.Oracle;
+import laconic.node.AsyncEvaluator;
 import laconic.node.DeclinedException;
 import laconic.node.Gradients;
-import laconic.node.Looks;
 import laconic.node.Message;
 import laconic.node.Report;
 import laconic.objective.Layer;
+import laconic.process.vector.Parameters;
+import laconic.process.vector.StepState;
 
 /**
  * One worker's side of a model in a process: its gradients, and what the hub wants to know of the model.
@@ -33,13 +35,13 @@ import laconic.objective.Layer;
  * <p>What is trained here is z = x − x⁰, so that nobody without the process has to know the model's start: increments are the same,
  * and every vector begins at zero. Local steps count as a gradient, which is then how far they led.
  */
-public final class WorkerModel implements Gradients, Looks {
+public final class WorkerModel implements Gradients, AsyncEvaluator {
 
     private final ModelProcesses processes;
-    private final Model model;
-    private final ModelLooks looks;
+    private final ModelDescription model;
+    private final ScriptEvaluator evaluator;
     private final int worker;
-    private final Rounds rounds;
+    private final LocalStepPlan rounds;
 
     /** Null where each answer replaces the script's model. */
     private final MergeVector merged;
@@ -62,22 +64,22 @@ public final class WorkerModel implements Gradients, Looks {
 
     /** What was asked in this step, and the answer when it is there. */
     private record Answer(
-            Question question,
+            ScriptRequest question,
             Asked x,
             float[] gradient,
             float[] state,
             CompletableFuture<Map<String, Double>> there) {}
 
     /** The point of a question. Another thread may {@link #copy} it while the worker overwrites it. */
-    private static final class Asked implements Point {
+    private static final class Asked implements Parameters {
 
-        private final Point point;
+        private final Parameters point;
         /** The array that it reads; null where it reads the worker's replica. */
         private final float[] array;
 
         private volatile boolean overwritten;
 
-        Asked(Point point, float[] array) {
+        Asked(Parameters point, float[] array) {
             this.point = point;
             this.array = array;
         }
@@ -88,8 +90,8 @@ public final class WorkerModel implements Gradients, Looks {
         }
 
         @Override
-        public Point copy(int dimension) {
-            Point copy = overwritten ? null : point.copy(dimension);
+        public Parameters copy(int dimension) {
+            Parameters copy = overwritten ? null : point.copy(dimension);
             VarHandle.acquireFence();
             return overwritten ? null : copy;
         }
@@ -97,18 +99,20 @@ public final class WorkerModel implements Gradients, Looks {
 
     /**
      * @param processes of which the first has begun
-     * @param looks at its model, for all workers that it serves
+     * @param evaluator at its model, for all workers that it serves
      * @param localSteps of the process's own optimiser in the place of each gradient; 0 for gradients
      * @param weightDecay λ ≥ 0: gradients are those of f + λ/2 ‖x‖²
      */
-    public WorkerModel(ModelProcesses processes, ModelLooks looks, int worker, int localSteps, double weightDecay) {
-        this(processes, looks, worker, new Rounds(localSteps, 0, false), weightDecay);
+    public WorkerModel(
+            ModelProcesses processes, ScriptEvaluator evaluator, int worker, int localSteps, double weightDecay) {
+        this(processes, evaluator, worker, new LocalStepPlan(localSteps, 0, false), weightDecay);
     }
 
     /** The same with all that is known of the local steps. */
-    public WorkerModel(ModelProcesses processes, ModelLooks looks, int worker, Rounds rounds, double weightDecay) {
+    public WorkerModel(
+            ModelProcesses processes, ScriptEvaluator evaluator, int worker, LocalStepPlan rounds, double weightDecay) {
         this.processes = processes;
-        this.looks = looks;
+        this.evaluator = evaluator;
         model = processes.begun().join();
         processes.serves(worker);
         this.worker = worker;
@@ -130,7 +134,7 @@ public final class WorkerModel implements Gradients, Looks {
     /** An answer that nobody waits for any more is not computed, unless that has begun. */
     private void forget() {
         for (Answer answer : answers) {
-            spare = answer.there.isDone() && !looks.keeps() ? answer : spare;
+            spare = answer.there.isDone() && !evaluator.keeps() ? answer : spare;
             if (merged == null) {
                 answer.there.cancel(false);
             }
@@ -142,7 +146,7 @@ public final class WorkerModel implements Gradients, Looks {
     @Override
     public boolean gradient(double[] x, double[] into) {
         Answer answer = answer(() -> {
-            Point point = processes.runStart().plus(Ranges.of(x));
+            Parameters point = processes.runStart().plus(Ranges.of(x));
             return answers.stream()
                     .filter(each -> isAt(point, each))
                     .findFirst()
@@ -158,7 +162,7 @@ public final class WorkerModel implements Gradients, Looks {
         }
         long seen = Kernels.over(
                 into.length, (kernels, from, count) -> kernels.widen(answer.gradient, into, from, from + count));
-        if (!new Seen(seen).finite()) {
+        if (!new Float32Summary(seen).finite()) {
             throw notFinite(answer, j -> Float.isFinite(answer.gradient[j]));
         }
         decay(answer, 0, into);
@@ -178,12 +182,12 @@ public final class WorkerModel implements Gradients, Looks {
             return (first, into) -> readMerged(answer, first, into);
         }
         float[] gradient = answer.gradient;
-        if (Pieces.sum(gradient.length, (from, to) -> isFinite(gradient, from, to) ? 0 : 1) > 0) {
+        if (ParallelPasses.sum(gradient.length, (from, to) -> isFinite(gradient, from, to) ? 0 : 1) > 0) {
             throw notFinite(answer, j -> Float.isFinite(answer.gradient[j]));
         }
         accept(answer);
         return (first, into) -> {
-            Pieces.each(into.length, (from, to) -> widen(gradient, first, into, from, to));
+            ParallelPasses.each(into.length, (from, to) -> widen(gradient, first, into, from, to));
             decay(answer, first, into);
         };
     }
@@ -225,7 +229,7 @@ public final class WorkerModel implements Gradients, Looks {
                 return null;
             }
             try {
-                left = answer.there.join().containsKey(Session.LEFT);
+                left = answer.there.join().containsKey(ChannelSession.LEFT);
             } catch (CompletionException e) {
                 throw new DeclinedException(e.getCause().getMessage());
             }
@@ -238,7 +242,7 @@ public final class WorkerModel implements Gradients, Looks {
 
     private void accept(Answer answer) {
         state.next(answer.state);
-        looks.answered(worker, answer.x, answer.state, answer.there.join());
+        evaluator.answered(worker, answer.x, answer.state, answer.there.join());
     }
 
     private boolean hasStart() {
@@ -252,8 +256,8 @@ public final class WorkerModel implements Gradients, Looks {
         return start.isDone() && !start.isCompletedExceptionally();
     }
 
-    private boolean isAt(Point x, Answer answer) {
-        float[] range = new float[Math.min(model.dimension(), Transfer.BLOCK)];
+    private boolean isAt(Parameters x, Answer answer) {
+        float[] range = new float[Math.min(model.dimension(), VectorTransfer.BLOCK)];
         for (int from = 0; from < model.dimension(); from += range.length) {
             int count = Math.min(range.length, model.dimension() - from);
             x.read(from, count, range, 0);
@@ -265,13 +269,13 @@ public final class WorkerModel implements Gradients, Looks {
     }
 
     /** For a method that may change its point before the process has read it. */
-    private Asked copied(Point point) {
+    private Asked copied(Parameters point) {
         if (spare != null) {
             spare.x.overwritten = true;
         }
         float[] x = spare == null || spare.x.array == null ? new float[model.dimension()] : spare.x.array;
         point.read(0, x.length, x, 0);
-        return new Asked(Point.of(x), x);
+        return new Asked(Parameters.of(x), x);
     }
 
     private Answer ask(Asked x, Ranges z) {
@@ -279,7 +283,7 @@ public final class WorkerModel implements Gradients, Looks {
         float[] gradient = spare == null ? new float[merged == null ? model.dimension() : 0] : spare.gradient;
         float[] moved = state.now(spare == null ? new float[model.state()] : spare.state);
         spare = null;
-        Question question = rounds.steps() == 0 ? new Question.Gradient(worker, round) : steps(x, z);
+        ScriptRequest question = rounds.steps() == 0 ? new ScriptRequest.Gradient(worker, round) : steps(x, z);
         Answer answer = new Answer(question, x, gradient, moved, processes.ask(worker, question, x, moved, gradient));
         answers.add(answer);
         if (merged != null) {
@@ -288,7 +292,7 @@ public final class WorkerModel implements Gradients, Looks {
         return answer;
     }
 
-    private Question steps(Point x, Ranges z) {
+    private ScriptRequest steps(Parameters x, Ranges z) {
         Map<String, Object> further = new HashMap<>();
         if (merged != null) {
             further.putAll(merged.prepare(x, z));
@@ -302,7 +306,7 @@ public final class WorkerModel implements Gradients, Looks {
             further.put("ahead", 1);
         }
         int count = rounds.isAutomatic() ? processes.calibration().choice().steps() : rounds.steps();
-        return new Question.Steps(worker, round, count, further);
+        return new ScriptRequest.Steps(worker, round, count, further);
     }
 
     /** Adds the weight decay to the gradient's coordinates from {@code first} on. */
@@ -332,8 +336,8 @@ public final class WorkerModel implements Gradients, Looks {
     }
 
     @Override
-    public void onNews(Runnable news) {
-        newest.whenComplete((answer, e) -> news.run());
+    public void whenDone(Runnable callback) {
+        newest.whenComplete((answer, e) -> callback.run());
     }
 
     @Override
@@ -381,7 +385,7 @@ public final class WorkerModel implements Gradients, Looks {
     }
 
     @Override
-    public Pending at(Message.Look look, Ranges held) {
-        return looks.at(worker, look, held, state.now(new float[model.state()]));
+    public Pending at(Message.EvaluationRequest look, Ranges held) {
+        return evaluator.at(worker, look, held, state.now(new float[model.state()]));
     }
 }

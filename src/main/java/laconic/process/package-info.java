@@ -24,7 +24,7 @@
  * <p>A process that <b>serves</b> a model takes the steps that it is asked for. <b>Its answer depends on its question alone</b>. So several
  * may answer for the same workers, and one that was lost is replaced and the new one asked the same.
  *
- * <p>A process with a <b>training loop</b> ({@code loop} is true) is one worker's; begin with {@link laconic.process.Loop}. {@code ends}
+ * <p>A process with a <b>training loop</b> ({@code loop} is true) is one worker's; begin with {@link laconic.process.TrainingLoop}. {@code ends}
  * says whether its script ends the run. {@code steps} also tells it whether it is {@code returning}, whether workers are
  * {@code sampled}, and the run's {@code first} round. After its last step it answers {@code {left: 1}}. Its error has an exit {@code code}, and it then stays to write the
  * model. A line with the field {@code bytes} is followed by that many bytes: for {@code look}, {@code export} and {@code end} the mean of the

@@ -22,9 +22,9 @@ public final class Outlet extends WritingReplica {
      * @param bits of the increment, at hand when it has long left the processor's caches
      * @param theoryBits that the papers count for it
      */
-    private record Kept(Increment increment, long bits, double theoryBits) {}
+    private record Retained(Increment increment, long bits, double theoryBits) {}
 
-    private final ArrayDeque<Kept> log = new ArrayDeque<>();
+    private final ArrayDeque<Retained> log = new ArrayDeque<>();
     private final int keepsAtLeast;
     private long logBits;
     private CatchUp offered;
@@ -66,7 +66,7 @@ public final class Outlet extends WritingReplica {
     }
 
     private void keep(Increment increment, Payload payload) {
-        Kept kept = new Kept(increment, increment.bits(), payload.theoryBits());
+        Retained kept = new Retained(increment, increment.bits(), payload.theoryBits());
         log.addLast(kept);
         logBits += kept.bits();
     }
@@ -128,7 +128,7 @@ public final class Outlet extends WritingReplica {
                     + "; those after version " + have + " were asked for");
         }
         Increment[] increments = new Increment[missing];
-        Iterator<Kept> newestFirst = log.descendingIterator();
+        Iterator<Retained> newestFirst = log.descendingIterator();
         for (int k = missing - 1; k >= 0; k--) {
             increments[k] = newestFirst.next().increment();
         }
@@ -139,7 +139,7 @@ public final class Outlet extends WritingReplica {
     public double theoryBits(int newest) {
         return log.stream()
                 .skip(log.size() - newest)
-                .mapToDouble(Kept::theoryBits)
+                .mapToDouble(Retained::theoryBits)
                 .reduce(0, Double::sum);
     }
 

@@ -8,7 +8,7 @@ import laconic.coding.StateWriter;
 import laconic.compress.Payload;
 import laconic.math.Draw;
 import laconic.math.Formula;
-import laconic.math.Pieces;
+import laconic.math.ParallelPasses;
 import laconic.math.Randomness;
 import laconic.math.Vectors;
 
@@ -84,7 +84,7 @@ public class Replica implements Reader {
 
     /** Swaps the present and the earlier values. */
     private void exchange() {
-        Pieces.each(changed.length, Pieces.APART, (from, to) -> {
+        ParallelPasses.each(changed.length, ParallelPasses.APART, (from, to) -> {
             for (int i = from; i < to; i++) {
                 double held = now[changed[i]];
                 now[changed[i]] = before[i];
@@ -170,7 +170,7 @@ public class Replica implements Reader {
         if (touched == null) {
             Vectors.copy(now, before);
         } else {
-            Pieces.each(length, Pieces.APART, (from, to) -> {
+            ParallelPasses.each(length, ParallelPasses.APART, (from, to) -> {
                 for (int i = from; i < to; i++) {
                     before[i] = now[touched[i]];
                 }
@@ -193,7 +193,7 @@ public class Replica implements Reader {
                 return;
             }
             if (touched == null && payload.hasParts()) {
-                digest = Pieces.sum(now.length, (start, end) -> {
+                digest = ParallelPasses.sum(now.length, (start, end) -> {
                     long sum = 0;
                     for (int from = start; from < end; from += Formula.PART) {
                         int to = Math.min(end, from + Formula.PART);

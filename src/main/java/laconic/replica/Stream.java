@@ -2,7 +2,7 @@ package laconic.replica;
 
 import laconic.compress.Compressor;
 import laconic.math.Purpose;
-import laconic.math.Start;
+import laconic.math.StartVector;
 
 /**
  * The declaration of one replicated vector: who writes it, who reads it, how an increment moves it.
@@ -25,7 +25,7 @@ public record Stream(
         Way way,
         int copies,
         Mode mode,
-        Start origin,
+        StartVector origin,
         int width,
         Fold fold,
         Compressor compressor,
@@ -42,7 +42,7 @@ public record Stream(
             Way way,
             int copies,
             Mode mode,
-            Start origin,
+            StartVector origin,
             int width,
             Fold fold,
             Compressor compressor,
@@ -74,31 +74,67 @@ public record Stream(
     /** A memory h_i, g_i that worker i writes and the server decides on. */
     public static Stream memory(String name, int n, double[] start, Fold fold, Compressor compressor) {
         return new Stream(
-                name, Way.UP, n, Mode.COMMIT, new Start(start), start.length, fold, compressor, Purpose.UP, false);
+                name,
+                Way.UP,
+                n,
+                Mode.COMMIT,
+                new StartVector(start),
+                start.length,
+                fold,
+                compressor,
+                Purpose.UP,
+                false);
     }
 
     /** Uplinks without shared state; {@code dimension} is d. */
     public static Stream messages(String name, int n, int dimension, Compressor compressor) {
-        Start none = new Start(new double[0]);
+        StartVector none = new StartVector(new double[0]);
         return new Stream(name, Way.UP, n, Mode.MESSAGE, none, dimension, Fold.NONE, compressor, Purpose.UP, false);
     }
 
     /** A vector that the server broadcasts to all workers. */
     public static Stream broadcast(String name, double[] start, Fold fold, Compressor compressor) {
         return new Stream(
-                name, Way.DOWN, 1, Mode.LOG, new Start(start), start.length, fold, compressor, Purpose.DOWN, false);
+                name,
+                Way.DOWN,
+                1,
+                Mode.LOG,
+                new StartVector(start),
+                start.length,
+                fold,
+                compressor,
+                Purpose.DOWN,
+                false);
     }
 
     /** A vector of which every worker i holds a version of its own, w_i. */
     public static Stream perWorker(String name, int n, double[] start, Fold fold, Compressor compressor) {
         return new Stream(
-                name, Way.DOWN, n, Mode.LOG, new Start(start), start.length, fold, compressor, Purpose.DOWN, false);
+                name,
+                Way.DOWN,
+                n,
+                Mode.LOG,
+                new StartVector(start),
+                start.length,
+                fold,
+                compressor,
+                Purpose.DOWN,
+                false);
     }
 
     /** A vector that a peer shows to its neighbours. */
     public static Stream edge(String name, double[] start, Fold fold, Compressor compressor) {
         return new Stream(
-                name, Way.EDGE, 1, Mode.LOG, new Start(start), start.length, fold, compressor, Purpose.GOSSIP, false);
+                name,
+                Way.EDGE,
+                1,
+                Mode.LOG,
+                new StartVector(start),
+                start.length,
+                fold,
+                compressor,
+                Purpose.GOSSIP,
+                false);
     }
 
     /** The same stream, whose readers may look at the state before the newest increment (MCM's ŵ = H + Ω). */

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.zip.CRC32C;
 import laconic.node.Column;
 import laconic.node.Row;
+import laconic.report.directory.RoundsCsv;
 
 /**
  * A TensorBoard event file while a run writes it: one scalar per known value of an evaluated round, under the column's

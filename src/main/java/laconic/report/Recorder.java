@@ -19,11 +19,20 @@ import java.util.function.Supplier;
 import laconic.data.SplitFile;
 import laconic.experiment.Decimal;
 import laconic.experiment.Experiment;
-import laconic.experiment.Trial;
 import laconic.math.Vectors;
 import laconic.node.Column;
 import laconic.node.Report;
 import laconic.node.Row;
+import laconic.report.directory.IncidentMark;
+import laconic.report.directory.InvalidRunException;
+import laconic.report.directory.MeanModel;
+import laconic.report.directory.ParticipationCsv;
+import laconic.report.directory.RoundsCsv;
+import laconic.report.directory.RunDirectory;
+import laconic.report.directory.SummaryJson;
+import laconic.report.directory.TopologyFile;
+import laconic.report.directory.Warning;
+import laconic.trial.Trial;
 
 /**
  * Writes the run directory while a run goes on: the experiment at once, rows as they come, model, summary and report
@@ -50,8 +59,8 @@ public final class Recorder implements Consumer<Report> {
     private long declined;
     private Report.Incident lastDeclined;
     private int said;
-    private final Set<Mark> marks = new LinkedHashSet<>();
-    private final KeptModels models;
+    private final Set<IncidentMark> marks = new LinkedHashSet<>();
+    private final SavedModels models;
     private final ScriptRecord script;
     private boolean closed;
 
@@ -61,7 +70,7 @@ public final class Recorder implements Consumer<Report> {
      * @param directory that exists and holds no run
      */
     public Recorder(Path directory, Trial trial) throws IOException {
-        this(directory, trial, begun(directory, trial), new KeptModels(directory, trial));
+        this(directory, trial, begun(directory, trial), new SavedModels(directory, trial));
         if (recordsParticipation(trial)) {
             participation = ParticipationCsv.create(directory.resolve(ParticipationCsv.NAME));
         }
@@ -80,7 +89,7 @@ public final class Recorder implements Consumer<Report> {
         return RoundsCsv.create(directory.resolve("rounds.csv"));
     }
 
-    private Recorder(Path directory, Trial trial, RoundsCsv rounds, KeptModels models) throws IOException {
+    private Recorder(Path directory, Trial trial, RoundsCsv rounds, SavedModels models) throws IOException {
         this.directory = directory;
         this.trial = trial;
         this.rounds = rounds;
@@ -89,7 +98,7 @@ public final class Recorder implements Consumer<Report> {
         log = Files.newBufferedWriter(
                 directory.resolve("log.txt"), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         if (trial.mixing() != null) {
-            Peers.of(trial.mixing()).write(directory.resolve("topology.json"));
+            TopologyFile.of(trial.mixing()).write(directory.resolve("topology.json"));
         }
         Experiment experiment = trial.experiment();
         log("laconic " + Version.text() + ", Java " + Runtime.version() + ": " + experiment.name() + ", "
@@ -125,7 +134,7 @@ public final class Recorder implements Consumer<Report> {
 
     private static Recorder resume(Path directory, Trial trial, long round, long newest) throws IOException {
         Path file = directory.resolve("rounds.csv");
-        KeptModels models = new KeptModels(directory, trial);
+        SavedModels models = new SavedModels(directory, trial);
         rows(file).forEach(models::saw); // of which the lost ones have left their models
         RoundsCsv rounds = RoundsCsv.continueAfter(file, newest);
         long due = due(trial, round);
@@ -135,8 +144,10 @@ public final class Recorder implements Consumer<Report> {
         Recorder recorder = new Recorder(directory, trial, rounds, models);
         Path incidents = directory.resolve(INCIDENTS);
         if (Files.exists(incidents)) {
-            Mark.read(incidents).stream().filter(mark -> mark.round() < round).forEach(recorder.marks::add);
-            Mark.write(incidents, recorder.marks); // What came later happens again, or does not.
+            IncidentMark.read(incidents).stream()
+                    .filter(mark -> mark.round() < round)
+                    .forEach(recorder.marks::add);
+            IncidentMark.write(incidents, recorder.marks); // What came later happens again, or does not.
         }
         if (recordsParticipation(trial)) {
             recorder.participation =
@@ -210,7 +221,7 @@ public final class Recorder implements Consumer<Report> {
 
     /** The faults of the experiment file are injected, and marked on the curves. */
     public synchronized void injectsFaults() {
-        marks.addAll(Mark.of(trial.experiment().faults()));
+        marks.addAll(IncidentMark.of(trial.experiment().faults()));
     }
 
     private void log(Report.Incident incident) throws IOException {
@@ -219,9 +230,9 @@ public final class Recorder implements Consumer<Report> {
             declined++;
             lastDeclined = incident;
         }
-        Mark mark = incident.isEndOfLoop() ? null : Mark.of(incident);
+        IncidentMark mark = incident.isEndOfLoop() ? null : IncidentMark.of(incident);
         if (mark != null && marks.size() < MARKS_MAX && marks.add(mark)) {
-            Mark.append(directory.resolve(INCIDENTS), mark);
+            IncidentMark.append(directory.resolve(INCIDENTS), mark);
         }
         if (incidents <= INCIDENTS_LOGGED) {
             log(at(incident.nanos()) + "round " + incident.round() + ", node " + incident.node() + ": "
@@ -326,7 +337,7 @@ public final class Recorder implements Consumer<Report> {
         if (marks.isEmpty()) {
             Files.deleteIfExists(directory.resolve(INCIDENTS));
         } else {
-            Mark.write(directory.resolve(INCIDENTS), marks);
+            IncidentMark.write(directory.resolve(INCIDENTS), marks);
         }
         Experiment experiment = trial.experiment();
         Report.Outcome outcome = finished == null ? Report.Outcome.FAILED : finished.outcome();
@@ -349,7 +360,7 @@ public final class Recorder implements Consumer<Report> {
         script.addTo(summary);
         summary.put("warnings", warnings);
         SummaryJson.write(directory.resolve("summary.json"), summary);
-        laconic.report.Report.write(
+        laconic.report.page.RunReport.write(
                 RunDirectory.read(directory), RunDirectory.progress(directory), directory.resolve("report.html"));
     }
 
@@ -362,7 +373,7 @@ public final class Recorder implements Consumer<Report> {
     }
 
     /** What is odd about how the run went, since its start, which may have been recorded before it was resumed. */
-    private void warnOfCourse() throws IOException {
+    private void warnOfHistory() throws IOException {
         List<Row> rows = rows();
         if (rows.isEmpty()) {
             return;
@@ -392,9 +403,9 @@ public final class Recorder implements Consumer<Report> {
         said = warnings.size();
         dropWhatNeverCame();
         if (finished != null && finished.outcome() == Report.Outcome.STOPPED) {
-            warnOfCourse();
+            warnOfHistory();
         }
-        trial.cautions().forEach(each -> warnings.add(new Warning(each)));
+        trial.warnings().forEach(each -> warnings.add(new Warning(each)));
         if (declined > 0 && !why.contains(lastDeclined.detail())) {
             warnings.add(Warning.declined(trial, declined, lastDeclined));
         }
@@ -418,7 +429,8 @@ public final class Recorder implements Consumer<Report> {
         }
         double end = last.get(Column.TIME_S);
         boolean whole = finished != null && finished.outcome() == Report.Outcome.STOPPED;
-        List<Mark> late = marks.stream().filter(mark -> mark.timeS() > end).toList();
+        List<IncidentMark> late =
+                marks.stream().filter(mark -> mark.timeS() > end).toList();
         late.forEach(marks::remove);
         late.stream()
                 .filter(mark -> whole && mark.begins())

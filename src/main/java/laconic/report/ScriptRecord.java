@@ -9,9 +9,12 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import laconic.experiment.Trial;
 import laconic.node.LoopProgress;
 import laconic.node.Report;
+import laconic.report.directory.RunDirectory;
+import laconic.report.directory.SummaryJson;
+import laconic.report.directory.Warning;
+import laconic.trial.Trial;
 
 /** What a run directory holds of its training loops: their output and progress, what Laconic has understood, warnings, and the exit code. */
 final class ScriptRecord {

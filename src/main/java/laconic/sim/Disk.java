@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.zip.CRC32C;
 import laconic.coding.DecodeException;
-import laconic.coding.Saved;
+import laconic.coding.SavedState;
 import laconic.experiment.FaultsConfig;
 import laconic.math.Draw;
 import laconic.node.Durable;
@@ -18,7 +18,7 @@ import laconic.node.Node;
 final class Disk {
 
     /** @param checksum of what was saved, as it was written */
-    private record Part(boolean whole, Saved saved, long checksum, long durable) {}
+    private record Part(boolean whole, SavedState saved, long checksum, long durable) {}
 
     private static final int SLOWNESS = 0;
     private static final int LUCK = 1;
@@ -44,7 +44,7 @@ final class Disk {
         if (part.whole()) {
             parts.subList(0, Math.max(0, newestState(now))).clear();
         }
-        Saved saved = part.saved().copied();
+        SavedState saved = part.saved().copied();
         parts.add(new Part(part.whole(), saved, checksum(saved), free));
     }
 
@@ -72,7 +72,7 @@ final class Disk {
         byte[] torn = bytes.get(k).clone();
         torn[(int) at] ^= 1;
         bytes.set(k, cut ? Arrays.copyOf(torn, (int) at) : torn);
-        return new Part(part.whole, new Saved(cut ? bytes.subList(0, k + 1) : bytes), part.checksum, part.durable);
+        return new Part(part.whole, new SavedState(cut ? bytes.subList(0, k + 1) : bytes), part.checksum, part.durable);
     }
 
     /** The newest state that is durable, or -1. */
@@ -94,7 +94,7 @@ final class Disk {
         if (first < 0) {
             return;
         }
-        List<Saved> entries = new ArrayList<>();
+        List<SavedState> entries = new ArrayList<>();
         parts.subList(first + 1, parts.size()).forEach(each -> entries.add(each.saved));
         try {
             hub.restore(parts.get(first).saved, entries);
@@ -103,7 +103,7 @@ final class Disk {
         }
     }
 
-    private static long checksum(Saved saved) {
+    private static long checksum(SavedState saved) {
         CRC32C crc = new CRC32C();
         saved.parts().forEach(crc::update);
         return crc.getValue();

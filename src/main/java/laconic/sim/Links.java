@@ -23,7 +23,7 @@ final class Links {
     private static final long LEAST_LATENESS = 10_000_000L;
 
     /** The longest that a transport waits before it sends a packet again (RFC 6298, 2.5). */
-    private static final long MOST_PATIENCE = 60_000_000_000L;
+    private static final long TIMEOUT_MAX = 60_000_000_000L;
 
     /** Of a message's draw, beside what {@link Odds} takes. */
     private static final int PACKETS = 100;
@@ -80,10 +80,10 @@ final class Links {
     }
 
     /** Whether a cut has parted a node from the hub for so long. */
-    boolean parted(int i, long now, long patience) {
+    boolean parted(int i, long now, long timeout) {
         return config.partitions().stream()
                 .anyMatch(each ->
-                        each.workers().contains(i) && now - patience >= each.atNanos() && now < each.backNanos());
+                        each.workers().contains(i) && now - timeout >= each.atNanos() && now < each.backNanos());
     }
 
     /** A new process has nothing under way. */
@@ -155,12 +155,12 @@ final class Links {
         }
         double luck =
                 randomness.draw(Purpose.NETWORK, (int) link.number, number).uniform(PACKETS);
-        long patience = 2 * network.latencyNanos();
+        long timeout = 2 * network.latencyNanos();
         long at = there;
-        for (double chance = network.loss(); luck < chance; chance *= network.loss()) {
+        for (double random = network.loss(); luck < random; random *= network.loss()) {
             faults++;
-            at += patience;
-            patience = Math.min(2 * patience, MOST_PATIENCE);
+            at += timeout;
+            timeout = Math.min(2 * timeout, TIMEOUT_MAX);
         }
         link.last = Math.max(link.last, at);
         return link.last;

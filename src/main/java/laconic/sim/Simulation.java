@@ -5,13 +5,13 @@ import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import laconic.experiment.FaultsConfig;
 import laconic.experiment.NetworkConfig;
-import laconic.experiment.Trial;
-import laconic.experiment.WorkerStorage;
 import laconic.method.ServerMethod;
-import laconic.node.Processes;
+import laconic.node.NodeFactory;
 import laconic.node.Report;
 import laconic.node.Stop;
 import laconic.topology.Mixing;
+import laconic.trial.Trial;
+import laconic.trial.WorkerStorage;
 
 /** The simulator as the host of a trial: virtual time, with the network and the faults of the experiment file. */
 public final class Simulation {
@@ -71,7 +71,7 @@ public final class Simulation {
      * Runs nodes that {@code processes} makes for a trial, which may wrap {@link #patient}; how many messages had a
      * fault.
      */
-    public long run(Trial trial, Processes processes, Consumer<Report> reports) {
+    public long run(Trial trial, NodeFactory processes, Consumer<Report> reports) {
         Simulator simulator = new Simulator(
                         trial.n(), network, faults, trial.experiment().seed(), processes, reports)
                 .giveUpAfter(RETRIES_IN_VAIN * retryNanos(trial));
@@ -87,9 +87,9 @@ public final class Simulation {
     public Trial patient(Trial trial) {
         Trial patient = trial.retryingAfter(retryNanos(trial));
         if (trial.slices() != null && !faults.crashes().isEmpty()) {
-            return patient.keepingLog().storing(WorkerStorage.inMemory());
+            return patient.withLog().storing(WorkerStorage.inMemory());
         }
-        return faults.serverCrashes() > 0 ? patient.keeping() : patient;
+        return faults.serverCrashes() > 0 ? patient.withCheckpoints() : patient;
     }
 
     private long retryNanos(Trial trial) {

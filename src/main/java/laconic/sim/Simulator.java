@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.function.Consumer;
 import laconic.coding.DecodeException;
-import laconic.coding.Saved;
+import laconic.coding.SavedState;
 import laconic.experiment.FaultsConfig;
 import laconic.experiment.NetworkConfig;
 import laconic.math.Draw;
@@ -16,14 +16,14 @@ import laconic.math.Purpose;
 import laconic.math.Ranges;
 import laconic.math.SeededRandomness;
 import laconic.method.Oracle;
-import laconic.node.Cut;
 import laconic.node.Durable;
+import laconic.node.GlobalSnapshot;
 import laconic.node.Gradients;
 import laconic.node.Message;
-import laconic.node.News;
 import laconic.node.Node;
+import laconic.node.NodeFactory;
+import laconic.node.NodeFuture;
 import laconic.node.Outbox;
-import laconic.node.Processes;
 import laconic.node.Report;
 import laconic.node.Row;
 import laconic.node.Timer;
@@ -50,7 +50,7 @@ public final class Simulator {
     private final int n;
     private final NetworkConfig network;
     private final SeededRandomness randomness;
-    private final Processes processes;
+    private final NodeFactory processes;
     private final Consumer<Report> reports;
     private final PriorityQueue<Event> events =
             new PriorityQueue<>(Comparator.comparingLong(Event::at).thenComparingLong(Event::order));
@@ -68,10 +68,10 @@ public final class Simulator {
     private boolean finished;
     private final boolean hubDies;
     private final ArrayDeque<Row> rows = new ArrayDeque<>();
-    private Consumer<Cut> cuts;
+    private Consumer<GlobalSnapshot> cuts;
     private long lateNanos;
-    private long news;
-    private long patience = Long.MAX_VALUE;
+    private long callback;
+    private long timeout = Long.MAX_VALUE;
     private long progressed;
 
     /**
@@ -84,7 +84,7 @@ public final class Simulator {
             NetworkConfig network,
             FaultsConfig config,
             long seed,
-            Processes processes,
+            NodeFactory processes,
             Consumer<Report> reports) {
         this.n = n;
         this.network = network;
@@ -167,19 +167,19 @@ public final class Simulator {
      *
      * @param nanosMax by how much at most, drawn anew every time
      */
-    public Simulator lateNews(long nanosMax) {
+    public Simulator lateFutures(long nanosMax) {
         lateNanos = nanosMax;
         return this;
     }
 
     /** Tells of every state that the hub keeps, with the other nodes' at the same moment; said before {@link #run}. */
-    public Simulator keeping(Consumer<Cut> keeper) {
+    public Simulator keeping(Consumer<GlobalSnapshot> keeper) {
         cuts = keeper;
         return this;
     }
 
     /** Lets the nodes go on from a cut, at its moment; said before {@link #run}. */
-    public Simulator from(Cut cut) throws DecodeException {
+    public Simulator from(GlobalSnapshot cut) throws DecodeException {
         now = cut.nanos();
         for (int i = 0; i <= n; i++) {
             if (cut.states().get(i).length() > 0) {
@@ -202,7 +202,7 @@ public final class Simulator {
 
     /** Ends a run as failed where nothing has come of it for so long since the last return; said before {@link #run}. */
     public Simulator giveUpAfter(long nanos) {
-        patience = nanos;
+        timeout = nanos;
         return this;
     }
 
@@ -210,7 +210,7 @@ public final class Simulator {
     public void run() {
         while (!finished && !events.isEmpty()) {
             step();
-            if (now - progressed > patience) {
+            if (now - progressed > timeout) {
                 giveUp();
                 return;
             }
@@ -218,7 +218,7 @@ public final class Simulator {
     }
 
     private void giveUp() {
-        long seconds = patience / 1_000_000_000L;
+        long seconds = timeout / 1_000_000_000L;
         String reason = "who is away stays away, and no round has closed for " + seconds + " s of virtual time";
         reports.accept(new Report.Finished(Report.Outcome.FAILED, reason, new double[0]));
     }
@@ -359,13 +359,15 @@ public final class Simulator {
                 disk.write(part, now, diskDraw());
             }
             if (cuts != null && self == n && part.whole()) {
-                List<Saved> states = new ArrayList<>();
+                List<SavedState> states = new ArrayList<>();
                 for (int i = 0; i < n; i++) {
                     states.add(
-                            nodes[i] == null ? Saved.NOTHING : nodes[i].save().copied());
+                            nodes[i] == null
+                                    ? SavedState.NOTHING
+                                    : nodes[i].save().copied());
                 }
                 states.add(part.saved().copied());
-                cuts.accept(new Cut(part.round(), now, states));
+                cuts.accept(new GlobalSnapshot(part.round(), now, states));
             }
         }
 
@@ -381,10 +383,10 @@ public final class Simulator {
 
         /** What is not there at once is computed elsewhere: the node is not busy meanwhile. */
         @Override
-        public void wakeOnNews(News of, Timer timer) {
+        public void wakeWhenDone(NodeFuture of, Timer timer) {
             Host asker = this;
-            double late =
-                    lateNanos * randomness.draw(Purpose.NETWORK, NEWS, news++).uniform(0);
+            double late = lateNanos
+                    * randomness.draw(Purpose.NETWORK, NEWS, callback++).uniform(0);
             at(now + work + (long) late, self, (node, out) -> {
                 if (out == asker) {
                     of.await();

@@ -15,17 +15,17 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import laconic.coding.DecodeException;
-import laconic.coding.Saved;
+import laconic.coding.SavedState;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
-import laconic.node.Cut;
+import laconic.node.GlobalSnapshot;
 
 /**
- * The directory {@code checkpoint/} of a run in one JVM: the newest {@link Cut} of its nodes, in one file that is there whole
+ * The directory {@code checkpoint/} of a run in one JVM: the newest {@link GlobalSnapshot} of its nodes, in one file that is there whole
  * or not at all. Only its owner may read it. While it is open, no other process can open it.
  *
  * <p>A cut is written in the background while the run goes on; until it is on the disk the hub's next ones are passed over. A
- * {@linkplain Saved#borrowed borrowed} state is not copied: its node waits until it is written.
+ * {@linkplain SavedState#borrowed borrowed} state is not copied: its node waits until it is written.
  */
 public final class Checkpoint implements Closeable {
 
@@ -90,7 +90,7 @@ public final class Checkpoint implements Closeable {
      *
      * @throws CheckpointException if it is damaged, or of another experiment
      */
-    public Optional<Cut> newest() throws IOException {
+    public Optional<GlobalSnapshot> newest() throws IOException {
         Path path = directory.file(CUT);
         if (!Files.exists(path)) {
             return Optional.empty();
@@ -112,7 +112,7 @@ public final class Checkpoint implements Closeable {
             if (count != nodes) {
                 throw new CheckpointException(path + " holds " + count + " nodes, the run has " + nodes);
             }
-            Saved[] states = new Saved[nodes];
+            SavedState[] states = new SavedState[nodes];
             for (int k = 0; k < nodes; k++) {
                 StateReader state = new StateReader(file.next("state " + (k + 1) + " of " + nodes));
                 states[state.worker(nodes)] = state.rest();
@@ -121,7 +121,7 @@ public final class Checkpoint implements Closeable {
                 throw new CheckpointException(path + " does not hold every node once");
             }
             this.round = round;
-            return Optional.of(new Cut(round, nanos, List.of(states)));
+            return Optional.of(new GlobalSnapshot(round, nanos, List.of(states)));
         } catch (DecodeException e) {
             throw new CheckpointException(path + ": " + e.getMessage());
         }
@@ -156,7 +156,7 @@ public final class Checkpoint implements Closeable {
                 .saved());
     }
 
-    private void append(int node, Saved state) throws IOException {
+    private void append(int node, SavedState state) throws IOException {
         aside.append(new StateWriter().number(node).rest(state).saved());
     }
 
@@ -171,7 +171,7 @@ public final class Checkpoint implements Closeable {
     }
 
     /** Keeps a whole cut, in the place of one that may be under way, when no node puts anything any more; it is on the disk then. */
-    public void keep(Cut cut) {
+    public void keep(GlobalSnapshot cut) {
         write(() -> {
             if (aside != null) {
                 aside.close();
@@ -186,7 +186,7 @@ public final class Checkpoint implements Closeable {
     }
 
     /** Adds a node's state to the cut that was begun. */
-    public void put(int node, Saved state) {
+    public void put(int node, SavedState state) {
         write(() -> {
             append(node, state);
             if (left() == 1) {
@@ -202,7 +202,7 @@ public final class Checkpoint implements Closeable {
     /**
      * Adds the hub's state. If it is borrowed, the hub also waits for the other nodes: it would take their silence for lost messages.
      */
-    public void putHub(Saved state) {
+    public void putHub(SavedState state) {
         long began = System.nanoTime();
         put(nodes - 1, state);
         if (state.borrowed()) {

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.zip.CRC32C;
 import laconic.coding.Chunks;
-import laconic.coding.Saved;
+import laconic.coding.SavedState;
 
 /**
  * A file of records that only its owner may read; it begins with the name of its format. A record has as many parts as what it
@@ -29,7 +29,7 @@ import laconic.coding.Saved;
 final class RecordFile implements Closeable {
 
     private static final String NAME = "laconic ";
-    private static final String FORMAT = NAME + Saved.FORMAT;
+    private static final String FORMAT = NAME + SavedState.FORMAT;
     private static final int HEAD_BYTES = Long.BYTES + Integer.BYTES;
     private static final int HEAD_BYTES_FIRST = 2 * Integer.BYTES;
 
@@ -43,7 +43,7 @@ final class RecordFile implements Closeable {
 
     private final Path path;
     private final FileChannel channel;
-    private int format = Saved.FORMAT;
+    private int format = SavedState.FORMAT;
     private final ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
     private long records;
     private long repaired;
@@ -90,14 +90,14 @@ final class RecordFile implements Closeable {
         RecordFile file = new RecordFile(path, FileChannel.open(path, options));
         byte[] begin = file.fill((int) Math.min(FORMAT.length(), file.size())).array();
         String name = new String(begin, StandardCharsets.US_ASCII);
-        for (int format = Saved.FIRST + 1; format <= Saved.FORMAT; format++) {
+        for (int format = SavedState.FIRST + 1; format <= SavedState.FORMAT; format++) {
             if (name.equals(NAME + format)) {
                 file.format = format;
                 return file;
             }
         }
         file.channel.position(0);
-        file.format = Saved.FIRST;
+        file.format = SavedState.FIRST;
         if (file.beginsAsFirst()) {
             return file;
         }
@@ -122,7 +122,7 @@ final class RecordFile implements Closeable {
     }
 
     /** Appends one record. */
-    void append(Saved record) throws IOException {
+    void append(SavedState record) throws IOException {
         CRC32C crc = numbered();
         long length = record.length() + 2L * Integer.BYTES * record.parts().size();
         write(crc, buffer(Long.BYTES).putLong(length).array());
@@ -181,8 +181,8 @@ final class RecordFile implements Closeable {
      * @param what it is, for the message
      * @throws CheckpointException if the file is cut short or was changed
      */
-    Saved next(String what) throws IOException {
-        if (format == Saved.FIRST) {
+    SavedState next(String what) throws IOException {
+        if (format == SavedState.FIRST) {
             return nextOfFirst(what);
         }
         if (channel.size() - channel.position() < HEAD_BYTES) {
@@ -209,7 +209,7 @@ final class RecordFile implements Closeable {
             }
         }
         records++;
-        return new Saved(new Chunks(parts), format, false);
+        return new SavedState(new Chunks(parts), format, false);
     }
 
     private Chunks.Chunk part(int size, long recordBytes, CRC32C crc) throws IOException {
@@ -222,7 +222,7 @@ final class RecordFile implements Closeable {
         return kept.chunk(position, size);
     }
 
-    private Saved nextOfFirst(String what) throws IOException {
+    private SavedState nextOfFirst(String what) throws IOException {
         if (channel.size() - channel.position() < HEAD_BYTES_FIRST) {
             throw unfinished(what + " is cut short", true);
         }
@@ -240,7 +240,7 @@ final class RecordFile implements Closeable {
             throw unfinished(what + " is damaged: its checksum is wrong", onlyZerosFollow());
         }
         records++;
-        return new Saved(List.of(part), format);
+        return new SavedState(List.of(part), format);
     }
 
     /** Whether the checksum that comes next is that of all that {@code crc} has seen. */
@@ -258,7 +258,7 @@ final class RecordFile implements Closeable {
      * The next record, or null at the end. A last record that was not written to its end is cut off: a crash explains it. What
      * no crash explains, above all a damaged record with others behind it, stays an error.
      */
-    Saved nextOrRepair(String what) throws IOException {
+    SavedState nextOrRepair(String what) throws IOException {
         long begin = channel.position();
         if (begin == channel.size()) {
             return null;

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongConsumer;
 import laconic.coding.DecodeException;
-import laconic.coding.Saved;
+import laconic.coding.SavedState;
 import laconic.node.Durable;
 
 /**
@@ -43,23 +43,23 @@ public final class RunLog implements Closeable {
      * @param nanos of the run's clock
      * @param wireBytes that had crossed the hub's network
      */
-    public record Kept(Saved state, List<Saved> entries, long round, long nanos, long wireBytes) {}
+    public record Recovered(SavedState state, List<SavedState> entries, long round, long nanos, long wireBytes) {}
 
     /**
      * Something that was reported.
      *
      * @param done how many rounds or ticks are done in every state that it is true of
      */
-    public record Told(long done, byte[] frame) {}
+    public record LogRecord(long done, byte[] frame) {}
 
     /**
      * Everything that was reported.
      *
      * @param here how many of these since this log was created or opened
      */
-    public record History(List<Told> told, long here) {}
+    public record History(List<LogRecord> told, long here) {}
 
-    /** What {@link Told#done} is of the report that ends a run. */
+    /** What {@link LogRecord#done} is of the report that ends a run. */
     public static final long END = Long.MAX_VALUE;
 
     /** What it is of a report that belongs to no round: every server passes it on. */
@@ -73,8 +73,8 @@ public final class RunLog implements Closeable {
     private final OwnedDirectory directory;
     private final int term;
     private final AtomicBoolean writing = new AtomicBoolean();
-    private final List<Told> recent = new ArrayList<>();
-    private final SortedMap<Long, Told> told = new TreeMap<>();
+    private final List<LogRecord> recent = new ArrayList<>();
+    private final SortedMap<Long, LogRecord> told = new TreeMap<>();
     private RunHead head;
     private RecordFile log;
     private RecordFile reports;
@@ -82,7 +82,7 @@ public final class RunLog implements Closeable {
     private long here;
     private boolean ended;
     private long repaired;
-    private Kept kept;
+    private Recovered kept;
     private boolean first = true;
     private Executor disk = Runnable::run;
     private ExecutorService background;
@@ -153,7 +153,7 @@ public final class RunLog implements Closeable {
     /** Brings both files to what is taken up. */
     private void compact() throws IOException {
         reports = directory.aside(RunRecords.REPORTS);
-        for (Map.Entry<Long, Told> one : told.entrySet()) {
+        for (Map.Entry<Long, LogRecord> one : told.entrySet()) {
             reports.append(RunRecords.report(one.getKey(), one.getValue()));
         }
         reports.force();
@@ -162,12 +162,12 @@ public final class RunLog implements Closeable {
             Files.deleteIfExists(directory.file(RunRecords.LOG));
             return;
         }
-        if (kept.state.format() < Saved.FORMAT) {
+        if (kept.state.format() < SavedState.FORMAT) {
             return; // The file stays until the next server has a state of its own, in today's format.
         }
         log = directory.aside(RunRecords.LOG);
         log.append(RunRecords.record(true, kept.round, kept.nanos, kept.wireBytes, kept.state));
-        for (Saved entry : kept.entries) {
+        for (SavedState entry : kept.entries) {
             log.append(RunRecords.record(false, kept.round, kept.nanos, kept.wireBytes, entry));
         }
         log.force();
@@ -197,7 +197,7 @@ public final class RunLog implements Closeable {
 
     /** Everything that was reported so far. Any thread may ask. */
     public synchronized History history() throws IOException {
-        List<Told> all = RunRecords.reported(directory.file(RunRecords.REPORTS));
+        List<LogRecord> all = RunRecords.reported(directory.file(RunRecords.REPORTS));
         all.addAll(recent);
         return new History(all, here);
     }
@@ -208,15 +208,15 @@ public final class RunLog implements Closeable {
     }
 
     /** What was kept; null where the run had not begun. Given once, for it may be large. */
-    public Kept takeKept() {
-        Kept all = kept;
+    public Recovered takeRecovered() {
+        Recovered all = kept;
         kept = null;
         return all;
     }
 
     /** What was reported of these rounds, in order; given once. */
-    public List<Told> takeReports() {
-        List<Told> all = List.copyOf(told.values());
+    public List<LogRecord> takeReports() {
+        List<LogRecord> all = List.copyOf(told.values());
         told.clear();
         return all;
     }
@@ -268,7 +268,7 @@ public final class RunLog implements Closeable {
      * @throws UncheckedIOException if the disk fails, or has failed since the last call
      */
     public void persist(Durable part, long nanos, long wireBytes) {
-        Saved record = RunRecords.record(part.whole(), part.round(), nanos, wireBytes, part.saved());
+        SavedState record = RunRecords.record(part.whole(), part.round(), nanos, wireBytes, part.saved());
         if (!part.whole()) {
             tried(() -> append(record));
         } else if (writing.compareAndSet(false, true)) {
@@ -282,13 +282,13 @@ public final class RunLog implements Closeable {
         check();
     }
 
-    private void append(Saved record) throws IOException {
+    private void append(SavedState record) throws IOException {
         log.append(record);
         log.force();
         durable.accept(log.size());
     }
 
-    private void replace(Saved state) throws IOException {
+    private void replace(SavedState state) throws IOException {
         if (log != null && log.size() + state.length() < REWRITE_BYTES) {
             append(state);
             return;
@@ -316,7 +316,7 @@ public final class RunLog implements Closeable {
             return;
         }
         long number = reported - recent.size();
-        for (Told one : recent) {
+        for (LogRecord one : recent) {
             reports.append(RunRecords.report(number++, one));
         }
         reports.force();
@@ -324,7 +324,7 @@ public final class RunLog implements Closeable {
     }
 
     /** Keeps what was reported; it is durable with the next part. */
-    public void report(Told one) {
+    public void report(LogRecord one) {
         disk.execute(() -> tried(() -> {
             if (log != null) {
                 log.append(RunRecords.reportInLog(reported, one));

@@ -24,7 +24,7 @@ import laconic.coding.DecodeException;
 public record RunLogs(Path directory) {
 
     /** What stays of a run that has ended. */
-    public record Ended(String experiment, List<RunLog.Told> told, StoredModels models) {}
+    public record Ended(String experiment, List<RunLog.LogRecord> told, StoredModels models) {}
 
     private static final Pattern NAME = Pattern.compile("[0-9a-f]{16}");
     private static final Object BEGINNING = new Object();
@@ -98,8 +98,8 @@ public record RunLogs(Path directory) {
      */
     public Ended ended(long session) throws IOException {
         Path path = existing(session);
-        List<RunLog.Told> told = RunRecords.reported(path.resolve(RunRecords.REPORTS));
-        int end = told.stream().map(RunLog.Told::done).toList().indexOf(RunLog.END);
+        List<RunLog.LogRecord> told = RunRecords.reported(path.resolve(RunRecords.REPORTS));
+        int end = told.stream().map(RunLog.LogRecord::done).toList().indexOf(RunLog.END);
         if (end < 0) {
             throw new CheckpointException(path + " has not the end of its run");
         }

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import laconic.coding.DecodeException;
-import laconic.coding.Saved;
+import laconic.coding.SavedState;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 
@@ -22,8 +22,8 @@ final class RunRecords {
     private static final int ENTRY = 1;
     private static final int REPORT = 2;
 
-    private final SortedMap<Long, RunLog.Told> told = new TreeMap<>();
-    private RunLog.Kept kept;
+    private final SortedMap<Long, RunLog.LogRecord> told = new TreeMap<>();
+    private RunLog.Recovered kept;
     private long repaired;
 
     private RunRecords() {}
@@ -47,7 +47,7 @@ final class RunRecords {
     private void read(Path path, String what, Taker taker) throws IOException, DecodeException {
         if (Files.exists(path)) {
             try (RecordFile file = RecordFile.extend(path)) {
-                for (Saved next = file.nextOrRepair(what); next != null; next = file.nextOrRepair(what)) {
+                for (SavedState next = file.nextOrRepair(what); next != null; next = file.nextOrRepair(what)) {
                     taker.take(new StateReader(next));
                 }
                 repaired += file.repaired();
@@ -64,12 +64,12 @@ final class RunRecords {
         long round = in.count();
         long nanos = in.number();
         long wireBytes = in.number();
-        Saved saved = in.rest();
+        SavedState saved = in.rest();
         if (kind == STATE) {
-            kept = new RunLog.Kept(saved, new ArrayList<>(), round, nanos, wireBytes);
+            kept = new RunLog.Recovered(saved, new ArrayList<>(), round, nanos, wireBytes);
         } else if (kind == ENTRY && kept != null) {
             kept.entries().add(saved);
-            kept = new RunLog.Kept(kept.state(), kept.entries(), round, nanos, wireBytes);
+            kept = new RunLog.Recovered(kept.state(), kept.entries(), round, nanos, wireBytes);
         } else {
             throw new DecodeException("a record of kind " + kind + (kept == null ? " before the first state" : ""));
         }
@@ -77,17 +77,17 @@ final class RunRecords {
 
     /** Where one file has just become two, a report may be in both. */
     private void takeReport(StateReader in) throws DecodeException {
-        told.put(in.count(), new RunLog.Told(in.number(), in.blob()));
+        told.put(in.count(), new RunLog.LogRecord(in.number(), in.blob()));
         in.end();
     }
 
     /** What was reported, by its number. */
-    SortedMap<Long, RunLog.Told> told() {
+    SortedMap<Long, RunLog.LogRecord> told() {
         return told;
     }
 
     /** The newest state with the entries after it; null where there is none. */
-    RunLog.Kept kept() {
+    RunLog.Recovered kept() {
         return kept;
     }
 
@@ -97,13 +97,13 @@ final class RunRecords {
     }
 
     /** Reads a file {@code reports} that somebody else may be writing to. */
-    static List<RunLog.Told> reported(Path reports) throws IOException {
-        List<RunLog.Told> all = new ArrayList<>();
+    static List<RunLog.LogRecord> reported(Path reports) throws IOException {
+        List<RunLog.LogRecord> all = new ArrayList<>();
         try (RecordFile file = RecordFile.read(reports)) {
             while (!file.atEnd()) {
                 StateReader in = new StateReader(file.next("a report"));
                 in.count();
-                all.add(new RunLog.Told(in.number(), in.blob()));
+                all.add(new RunLog.LogRecord(in.number(), in.blob()));
             }
             return all;
         } catch (DecodeException e) {
@@ -112,7 +112,7 @@ final class RunRecords {
     }
 
     /** A record of {@code reports}. */
-    static Saved report(long number, RunLog.Told one) {
+    static SavedState report(long number, RunLog.LogRecord one) {
         return new StateWriter()
                 .count(number)
                 .number(one.done())
@@ -121,12 +121,12 @@ final class RunRecords {
     }
 
     /** The same for {@code log}. */
-    static Saved reportInLog(long number, RunLog.Told one) {
+    static SavedState reportInLog(long number, RunLog.LogRecord one) {
         return new StateWriter().count(REPORT).rest(report(number, one)).saved();
     }
 
     /** A record of {@code log}: a whole state, or an entry after one. */
-    static Saved record(boolean whole, long round, long nanos, long wireBytes, Saved saved) {
+    static SavedState record(boolean whole, long round, long nanos, long wireBytes, SavedState saved) {
         return new StateWriter()
                 .count(whole ? STATE : ENTRY)
                 .count(round)

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.function.LongPredicate;
 import laconic.coding.Chunks;
-import laconic.coding.Saved;
+import laconic.coding.SavedState;
 
 /** The model files of a run in its directory at the server, each named by its round. Any thread may read them. */
 public record StoredModels(Path directory) {
@@ -23,7 +23,7 @@ public record StoredModels(Path directory) {
     /** The file is on the disk when this returns. */
     public void put(long round, Chunks content) throws IOException {
         try (RecordFile file = RecordFile.create(directory.resolve(ASIDE))) {
-            file.append(new Saved(content, Saved.FORMAT, false));
+            file.append(new SavedState(content, SavedState.FORMAT, false));
             file.force();
         }
         Files.move(

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
-import laconic.coding.Saved;
+import laconic.coding.SavedState;
 import laconic.node.WorkerDisk;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -97,7 +97,7 @@ public record WorkerFolders(Path root) {
     private record FileDisk(Path file) implements WorkerDisk {
 
         @Override
-        public void write(Saved checkpoint) throws Failure {
+        public void write(SavedState checkpoint) throws Failure {
             Path aside = file.resolveSibling(file.getFileName() + ".new");
             try (RecordFile out = RecordFile.create(aside)) {
                 out.append(checkpoint);
@@ -110,7 +110,7 @@ public record WorkerFolders(Path root) {
         }
 
         @Override
-        public Saved read() throws Failure {
+        public SavedState read() throws Failure {
             if (!Files.exists(file)) {
                 return null;
             }

@@ -13,13 +13,13 @@ import laconic.math.Randomness;
 abstract class DrawnMixing implements Mixing {
 
     private final int n;
-    private final double chance;
+    private final double probability;
     private final Randomness randomness;
 
-    /** @param chance the probability that two neighbours meet at a tick */
-    DrawnMixing(int n, double chance, Randomness randomness) {
+    /** @param probability the probability that two neighbours meet at a tick */
+    DrawnMixing(int n, double probability, Randomness randomness) {
         this.n = n;
-        this.chance = chance;
+        this.probability = probability;
         this.randomness = randomness;
     }
 
@@ -61,7 +61,7 @@ abstract class DrawnMixing implements Mixing {
 
     @Override
     public final MixingMatrix mean() {
-        return MixingMatrix.of(n, (i, j) -> chance * weight(i, j));
+        return MixingMatrix.of(n, (i, j) -> probability * weight(i, j));
     }
 
     @Override
@@ -71,6 +71,6 @@ abstract class DrawnMixing implements Mixing {
 
     @Override
     public final double neighboursPerTick(int i) {
-        return chance * neighbours(i).length;
+        return probability * neighbours(i).length;
     }
 }

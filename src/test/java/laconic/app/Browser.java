@@ -32,7 +32,7 @@ final class Browser implements AutoCloseable {
 
     private static final ObjectMapper JSON = new ObjectMapper();
     /** Not waited for: what is looked for is there as soon as the machine lets it. */
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     private final Process process;
     private final WebSocket socket;
@@ -61,7 +61,7 @@ final class Browser implements AutoCloseable {
                 .redirectOutput(profile.resolve("browser.log").toFile())
                 .start();
         Path portFile = profile.resolve("DevToolsActivePort");
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() ->
                         Files.exists(portFile) && Files.readAllLines(portFile).size() > 1);
         String port = Files.readAllLines(portFile).get(0);
@@ -140,7 +140,7 @@ final class Browser implements AutoCloseable {
         CompletableFuture<JsonNode> answer = new CompletableFuture<>();
         answers.put(id, answer);
         socket.sendText(message.toString(), true).join();
-        JsonNode got = answer.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        JsonNode got = answer.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         if (got.has("error")) {
             throw new IllegalStateException(method + ": " + got.get("error"));
         }
@@ -179,8 +179,7 @@ final class Browser implements AutoCloseable {
     }
 
     void until(String expression) {
-        await().atMost(PATIENCE).ignoreExceptions().until(() -> value(expression)
-                .asBoolean());
+        await().atMost(TIMEOUT).ignoreExceptions().until(() -> value(expression).asBoolean());
     }
 
     /** Presses the mouse in the middle of the first element that a selector names, as a person would. */

@@ -8,15 +8,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import laconic.cluster.host.EmbeddedRun;
-import laconic.cluster.host.Mishaps;
+import laconic.cluster.host.InjectedFaults;
 import laconic.experiment.Catalogue;
 import laconic.experiment.Experiment;
-import laconic.experiment.Trial;
 import laconic.math.Vectors;
 import laconic.node.EndingGradients;
-import laconic.node.Processes;
+import laconic.node.NodeFactory;
 import laconic.node.Report;
 import laconic.store.Checkpoint;
+import laconic.trial.Trial;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,11 +40,11 @@ class EndStateTest {
 
     private final List<Report> reports = new ArrayList<>();
 
-    private Report.Finished run(Trial trial, Processes processes) throws Exception {
+    private Report.Finished run(Trial trial, NodeFactory processes) throws Exception {
         reports.clear();
         try (Checkpoint checkpoint = Checkpoint.open(directory, "test", trial.n() + 1)) {
             checkpoint.untilEnd();
-            EmbeddedRun.run(trial.n(), processes, reports::add, checkpoint, Mishaps.NONE);
+            EmbeddedRun.run(trial.n(), processes, reports::add, checkpoint, InjectedFaults.NONE);
         }
         return (Report.Finished) reports.get(reports.size() - 1);
     }
@@ -60,8 +60,8 @@ class EndStateTest {
         EmbeddedRun.run(trial.n(), trial, reports::add);
         long whole = Vectors.digest(((Report.Finished) reports.get(reports.size() - 1)).model());
 
-        Report.Finished left = run(trial, EndingGradients.in(trial.keepingCuts(), Map.of(3, 17L)));
-        Report.Finished end = run(trial, trial.keepingCuts());
+        Report.Finished left = run(trial, EndingGradients.in(trial.withSnapshots(), Map.of(3, 17L)));
+        Report.Finished end = run(trial, trial.withSnapshots());
 
         assertThat(left.reason()).startsWith((method.equals("ef21") ? "worker" : "peer") + " 3 has left: ");
         assertThat(left.deserted()).isTrue();

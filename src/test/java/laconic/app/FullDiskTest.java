@@ -76,12 +76,12 @@ class FullDiskTest {
                     .ignoreExceptions()
                     .until(() -> obstacle(states), Objects::nonNull);
 
-            assertThat(submitted.join().code()).isEqualTo(Exit.UNFINISHED);
+            assertThat(submitted.join().code()).isEqualTo(ExitCodes.UNFINISHED);
             assertThat(submitted.join().err())
                     .contains("the run failed: the state of the run could not be kept in")
                     .contains("laconic resume " + run + " continues the run");
 
-            assertThat(Cli.run("resume", run).code()).isEqualTo(Exit.BAD_INPUT);
+            assertThat(Cli.run("resume", run).code()).isEqualTo(ExitCodes.BAD_INPUT);
             Files.delete(obstacle);
             Cli resumed = Cli.run("resume", run);
             assertThat(resumed.code()).as(resumed.err()).isZero();

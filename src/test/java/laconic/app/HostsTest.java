@@ -11,14 +11,14 @@ import laconic.cluster.host.EmbeddedRun;
 import laconic.experiment.Catalogue;
 import laconic.experiment.Entry;
 import laconic.experiment.Experiment;
-import laconic.experiment.Trial;
 import laconic.math.Vectors;
 import laconic.node.LateGradients;
 import laconic.node.Node;
-import laconic.node.Processes;
+import laconic.node.NodeFactory;
 import laconic.node.Report;
-import laconic.sim.Loop;
+import laconic.sim.PlainLoop;
 import laconic.sim.Simulation;
+import laconic.trial.Trial;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -58,7 +58,7 @@ class HostsTest {
     @MethodSource("methods")
     void endWithTheSameBitsWhereGradientsComeLater(String method) throws InterruptedException {
         Trial trial = trial(method);
-        Processes late = LateGradients.in(trial);
+        NodeFactory late = LateGradients.in(trial);
         List<Report> simulator = new ArrayList<>();
         Simulation.of(trial).run(trial, late, simulator::add);
 
@@ -108,16 +108,16 @@ class HostsTest {
         return Trial.of(Experiment.parse(TEXT, "hosts", Path.of(""), overrides));
     }
 
-    private static String inLoop(int n, Processes processes) {
+    private static String inLoop(int n, NodeFactory processes) {
         List<Report> reports = new ArrayList<>();
         List<Node> nodes = IntStream.rangeClosed(0, n)
                 .mapToObj(i -> processes.start(i, 0, false))
                 .toList();
-        new Loop(nodes, reports::add).run();
+        new PlainLoop(nodes, reports::add).run();
         return end(reports);
     }
 
-    private static String onActors(int n, Processes processes) throws InterruptedException {
+    private static String onActors(int n, NodeFactory processes) throws InterruptedException {
         List<Report> reports = new ArrayList<>();
         EmbeddedRun.run(n, processes, reports::add);
         return end(reports);

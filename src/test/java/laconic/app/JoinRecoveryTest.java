@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import laconic.Child;
 import laconic.Ports;
 import laconic.process.PythonScripts;
-import laconic.report.RunDirectory;
+import laconic.report.directory.RunDirectory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class JoinRecoveryTest {
 
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     /** The slow link makes it last long enough to be interrupted. */
     private static final String EXPERIMENT = """
@@ -113,7 +113,7 @@ class JoinRecoveryTest {
     /** Returns when it is the server. */
     private Process server(String... words) throws IOException {
         Process server = join("server", Map.of(), words);
-        await().atMost(PATIENCE).until(() -> log("server").contains("a server at"));
+        await().atMost(TIMEOUT).until(() -> log("server").contains("a server at"));
         return server;
     }
 
@@ -127,7 +127,7 @@ class JoinRecoveryTest {
 
     private void assertEndsWith(int code, Process... members) throws Exception {
         for (Process member : members) {
-            assertThat(member.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+            assertThat(member.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .as(log("server") + log("worker"))
                     .isTrue();
             assertThat(member.exitValue()).as(log("server") + log("worker")).isEqualTo(code);
@@ -145,7 +145,7 @@ class JoinRecoveryTest {
     }
 
     private static void awaitLines(Callable<Path> file, int count) {
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .ignoreExceptions()
                 .until(() -> Files.readAllLines(file.call()).size() > count);
     }

@@ -12,12 +12,12 @@ import laconic.experiment.Catalogue;
 import laconic.experiment.Entry;
 import laconic.experiment.Experiment;
 import laconic.experiment.Key;
-import laconic.experiment.Trial;
 import laconic.lab.claims.Claim;
 import laconic.lab.claims.Claims;
 import laconic.method.GossipMethod;
 import laconic.method.Method;
 import laconic.method.ServerMethod;
+import laconic.trial.Trial;
 import org.junit.jupiter.api.Test;
 
 /** The table of docs/methods.md has a row for every method, with the catalogue's source and what the method can be combined with. */

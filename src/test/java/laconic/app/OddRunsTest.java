@@ -9,11 +9,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import laconic.experiment.Experiment;
-import laconic.experiment.Trial;
 import laconic.node.Column;
 import laconic.node.Report;
 import laconic.node.Row;
 import laconic.report.Recorder;
+import laconic.trial.Trial;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -31,9 +31,9 @@ import laconic.Ports;
 import laconic.cluster.member.ClusterMember;
 import laconic.cluster.member.Members;
 import laconic.experiment.Experiment;
-import laconic.experiment.Trial;
 import laconic.process.PythonScripts;
 import laconic.process.Scripts;
+import laconic.trial.Trial;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -47,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 class PrometheusTest {
 
     /** Not waited for: what is looked for is there as soon as the machine lets it. */
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     /** What a comparison of an alert is about, however it comes out: {@code a > b} becomes {@code a > bool b}. */
     private static final Pattern COMPARISON = Pattern.compile("(==|<|>) ([0-9.]+)(?= and |$)");
@@ -126,7 +126,7 @@ class PrometheusTest {
         Map<String, String> missing = expressions();
         assertThat(missing).hasSizeGreaterThan(60);
         // On a busy machine a run may be over before all that it reports has been scraped twice.
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long end = System.nanoTime() + TIMEOUT.toNanos();
         for (int k = 0; !missing.isEmpty() && System.nanoTime() < end; k++) {
             CompletableFuture<Void> run = submit(k % 3 == 1 ? ofLoop(loop) : k % 3 == 0 ? WITH_A_SERVER : WITH_PEERS);
             look(port, missing, () -> run.isDone() || missing.isEmpty());
@@ -163,7 +163,7 @@ class PrometheusTest {
 
     /** Asks again and again for what is missing, until then. */
     private void look(int port, Map<String, String> missing, BooleanSupplier until) {
-        await().atMost(PATIENCE).pollInterval(Duration.ofMillis(500)).until(() -> {
+        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(500)).until(() -> {
             for (String where : List.copyOf(missing.keySet())) {
                 if (hasData(port, missing.get(where))) {
                     missing.remove(where);
@@ -264,7 +264,7 @@ class PrometheusTest {
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("prometheus.log").toFile())
                 .start();
-        await().atMost(PATIENCE).ignoreExceptions().until(() -> get(port, "/api/v1/status/config")
+        await().atMost(TIMEOUT).ignoreExceptions().until(() -> get(port, "/api/v1/status/config")
                 .get("status")
                 .asText()
                 .equals("success"));

@@ -13,16 +13,16 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import laconic.cluster.host.EmbeddedRun;
-import laconic.cluster.host.Mishaps;
+import laconic.cluster.host.InjectedFaults;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Catalogue;
 import laconic.experiment.Experiment;
-import laconic.experiment.Trial;
 import laconic.math.Vectors;
-import laconic.node.Cut;
+import laconic.node.GlobalSnapshot;
 import laconic.node.Report;
 import laconic.sim.Simulation;
 import laconic.store.Checkpoint;
+import laconic.trial.Trial;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -163,12 +163,13 @@ class RangesTest {
         for (long from : new long[] {-1, 3}) {
             List<Report> reports = new ArrayList<>();
             try (Checkpoint checkpoint = Checkpoint.open(directory.resolve("checkpoint"), "test", 3)) {
-                assertThat(checkpoint.newest().map(Cut::round).orElse(-1L)).isEqualTo(from);
+                assertThat(checkpoint.newest().map(GlobalSnapshot::round).orElse(-1L))
+                        .isEqualTo(from);
                 // Each checkpoint is wanted, so none is left out for the time that it takes.
                 Thread waiting = new Thread(() -> checkpoint.awaitNext(60));
                 EmbeddedRun.run(
                         2,
-                        trial.keepingCuts(),
+                        trial.withSnapshots(),
                         report -> {
                             reports.add(report);
                             if (report instanceof Report.Evaluated evaluated
@@ -179,7 +180,7 @@ class RangesTest {
                             }
                         },
                         checkpoint,
-                        Mishaps.NONE);
+                        InjectedFaults.NONE);
             }
             assertThat(end(reports).digest()).isEqualTo(expected);
         }

@@ -122,6 +122,6 @@ class ReproduceTest {
 
     @Test
     void anUnknownClaimIsRefused() {
-        assertThat(Cli.run("reproduce", "nonsense").code()).isEqualTo(Exit.BAD_INPUT);
+        assertThat(Cli.run("reproduce", "nonsense").code()).isEqualTo(ExitCodes.BAD_INPUT);
     }
 }

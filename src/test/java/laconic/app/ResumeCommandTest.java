@@ -11,11 +11,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import laconic.cluster.host.EmbeddedRun;
-import laconic.cluster.host.Mishaps;
+import laconic.cluster.host.InjectedFaults;
 import laconic.experiment.Experiment;
-import laconic.experiment.Trial;
 import laconic.report.Recorder;
 import laconic.store.Checkpoint;
+import laconic.trial.Trial;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -71,7 +71,7 @@ class ResumeCommandTest {
             checkpoint.after(recorder::force);
             assertThatThrownBy(() -> EmbeddedRun.run(
                             trial.n(),
-                            trial.keeping(),
+                            trial.withCheckpoints(),
                             report -> {
                                 recorder.accept(report);
                                 if (now(moment, checkpoint)) {
@@ -79,7 +79,7 @@ class ResumeCommandTest {
                                 }
                             },
                             checkpoint,
-                            Mishaps.NONE))
+                            InjectedFaults.NONE))
                     .hasMessage("killed");
         }
         return folder.path();

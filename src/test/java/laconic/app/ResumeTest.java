@@ -10,24 +10,24 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
 import laconic.cluster.host.EmbeddedRun;
-import laconic.cluster.host.Mishaps;
+import laconic.cluster.host.InjectedFaults;
 import laconic.coding.DecodeException;
 import laconic.experiment.Catalogue;
 import laconic.experiment.Entry;
 import laconic.experiment.Experiment;
 import laconic.experiment.FaultsConfig;
 import laconic.experiment.FaultsConfig.Crash;
-import laconic.experiment.Trial;
 import laconic.node.Column;
-import laconic.node.Cut;
 import laconic.node.EndingGradients;
+import laconic.node.GlobalSnapshot;
+import laconic.node.NodeFactory;
 import laconic.node.Odds;
-import laconic.node.Processes;
 import laconic.node.Report;
 import laconic.node.Row;
 import laconic.sim.Network;
 import laconic.sim.Simulator;
 import laconic.store.Checkpoint;
+import laconic.trial.Trial;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -108,13 +108,13 @@ class ResumeTest {
     @ValueSource(strings = {"diana", "choco-sgd"})
     void goesOnWhereAWorkerHasLeft(String method) throws DecodeException {
         Trial trial = Trial.of(Experiment.parse(TEXT, "resume", Path.of(""), Catalogue.exampleOverrides(method)));
-        Processes nodes = EndingGradients.in(trial.keeping().retryingAfter(10_000_000_000L), Map.of(1, 6L));
-        List<Cut> cuts = new ArrayList<>();
+        NodeFactory nodes = EndingGradients.in(trial.withCheckpoints().retryingAfter(10_000_000_000L), Map.of(1, 6L));
+        List<GlobalSnapshot> cuts = new ArrayList<>();
         List<Report> whole = new ArrayList<>();
         NETWORK.simulator(trial.n(), List.of(), 1, nodes, whole::add)
                 .keeping(cuts::add)
                 .run();
-        for (Cut cut : cuts) {
+        for (GlobalSnapshot cut : cuts) {
             List<Report> rest = new ArrayList<>();
             NETWORK.simulator(trial.n(), List.of(), 1, nodes, rest::add)
                     .from(cut)
@@ -177,14 +177,14 @@ class ResumeTest {
         overrides.add("stop.rounds=40");
         Trial trial = Trial.of(Experiment.parse(TEXT, "resume", Path.of(""), overrides));
         List<Crash> crashes = List.of(new Crash(1, 40_000_000, 70_000_000), new Crash(3, 100_000_000, 130_000_000));
-        List<Cut> cuts = new ArrayList<>();
+        List<GlobalSnapshot> cuts = new ArrayList<>();
         List<Report> whole = new ArrayList<>();
-        simulator(trial.keeping(), crashes, whole).keeping(cuts::add).run();
+        simulator(trial.withCheckpoints(), crashes, whole).keeping(cuts::add).run();
         List<Row> rows = rows(whole, -1);
         long epoch = rows.get(rows.size() - 1).count(Column.EPOCH);
         assertThat(epoch).isPositive();
         int later = 0;
-        for (Cut cut : cuts) {
+        for (GlobalSnapshot cut : cuts) {
             List<Report> rest = new ArrayList<>();
             Row at = rows.stream()
                     .filter(row -> row.round() == cut.round())
@@ -218,11 +218,11 @@ class ResumeTest {
         }
         Trial trial = Trial.of(Experiment.parse(TEXT, "resume", Path.of(""), overrides));
         for (long seed = 1; seed <= 8; seed++) {
-            List<Cut> cuts = new ArrayList<>();
+            List<GlobalSnapshot> cuts = new ArrayList<>();
             List<Report> whole = new ArrayList<>();
             lossy(trial, seed, whole).keeping(cuts::add).run();
             assertThat(cuts).hasSizeGreaterThan(10);
-            for (Cut cut : cuts) {
+            for (GlobalSnapshot cut : cuts) {
                 List<Report> rest = new ArrayList<>();
                 lossy(trial, seed, rest).from(cut).run();
                 assertThat(rest.get(rest.size() - 1))
@@ -234,7 +234,8 @@ class ResumeTest {
 
     private static Simulator lossy(Trial trial, long seed, List<Report> reports) {
         return NETWORK.withFaults(0.2, 0.1, 0.1)
-                .simulator(trial.n(), List.of(), seed, trial.keeping().retryingAfter(50_000_000L), reports::add);
+                .simulator(
+                        trial.n(), List.of(), seed, trial.withCheckpoints().retryingAfter(50_000_000L), reports::add);
     }
 
     /** With a log the coordinator dies alone; the peers, one of which is in its second process, go on with its successor. */
@@ -304,7 +305,7 @@ class ResumeTest {
         for (boolean ended = false; !ended; stops++) {
             int left = stops < 20 ? 1 + random.nextInt(60) : Integer.MAX_VALUE;
             try (Checkpoint checkpoint = Checkpoint.open(directory.resolve("checkpoint"), "test", trial.n() + 1)) {
-                long round = checkpoint.newest().map(Cut::round).orElse(-1L);
+                long round = checkpoint.newest().map(GlobalSnapshot::round).orElse(-1L);
                 pieces.removeIf(report -> after(report, round));
                 ended = runs(trial, pieces, left, checkpoint);
             }
@@ -319,7 +320,7 @@ class ResumeTest {
         try {
             EmbeddedRun.run(
                     trial.n(),
-                    trial.keeping(),
+                    trial.withCheckpoints(),
                     report -> {
                         if (left[0]-- == 0) {
                             throw new Killed();
@@ -327,7 +328,7 @@ class ResumeTest {
                         into.add(report);
                     },
                     checkpoint,
-                    Mishaps.NONE);
+                    InjectedFaults.NONE);
             return true;
         } catch (Killed e) {
             return false;
@@ -339,11 +340,11 @@ class ResumeTest {
     }
 
     private static void check(Trial trial, int cutsLeast) throws DecodeException {
-        List<Cut> cuts = new ArrayList<>();
+        List<GlobalSnapshot> cuts = new ArrayList<>();
         List<Report> whole = new ArrayList<>();
         simulator(trial, whole).keeping(cuts::add).run();
         assertThat(cuts).hasSizeGreaterThanOrEqualTo(cutsLeast);
-        for (Cut cut : cuts) {
+        for (GlobalSnapshot cut : cuts) {
             List<Report> rest = new ArrayList<>();
             simulator(trial, rest).from(cut).run();
             assertThat(rest.stream().map(ResumeTest::timeless))
@@ -356,7 +357,7 @@ class ResumeTest {
     }
 
     private static Simulator simulator(Trial trial, List<Report> reports) {
-        return simulator(trial.keeping(), List.of(), reports);
+        return simulator(trial.withCheckpoints(), List.of(), reports);
     }
 
     private static Simulator simulator(Trial trial, List<Crash> crashes, List<Report> reports) {
@@ -365,7 +366,7 @@ class ResumeTest {
 
     /** A run whose server logs to a disk. */
     private static void logged(Trial trial, List<Crash> crashes, List<Report> reports) {
-        Trial kept = trial.keepingLog().retryingAfter(10_000_000_000L);
+        Trial kept = trial.withLog().retryingAfter(10_000_000_000L);
         FaultsConfig.Disk disk = new FaultsConfig.Disk(1_000_000, 0);
         NETWORK.simulator(trial.n(), crashes, List.of(), Long.MAX_VALUE, disk, 1, kept, reports::add)
                 .run();

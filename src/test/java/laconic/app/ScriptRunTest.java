@@ -15,9 +15,8 @@ import laconic.Laconic;
 import laconic.cluster.host.EmbeddedRun;
 import laconic.cluster.member.Members;
 import laconic.experiment.Experiment;
-import laconic.experiment.Trial;
 import laconic.math.Vectors;
-import laconic.node.Cut;
+import laconic.node.GlobalSnapshot;
 import laconic.node.Odds;
 import laconic.node.Report;
 import laconic.node.Row;
@@ -25,6 +24,7 @@ import laconic.process.PythonScripts;
 import laconic.process.Scripts;
 import laconic.sim.Network;
 import laconic.sim.Simulator;
+import laconic.trial.Trial;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -141,7 +141,7 @@ class ScriptRunTest {
 
     private void check(String... settings) throws Exception {
         try (Trial trial = Trial.of(Experiment.read(file, List.of(settings)))) {
-            List<Cut> cuts = new ArrayList<>();
+            List<GlobalSnapshot> cuts = new ArrayList<>();
             List<Report> whole = new ArrayList<>();
             simulator(trial, whole).keeping(cuts::add).run();
             List<Report> resumed = new ArrayList<>();
@@ -157,7 +157,8 @@ class ScriptRunTest {
 
     private static Simulator simulator(Trial trial, List<Report> reports) {
         Network network = new Network(3_000_000, 1e6, 2e6, 1_000_000, 0.3, 9, Odds.NONE);
-        return network.simulator(trial.n(), List.of(), 1, trial.keeping().retryingAfter(10_000_000_000L), reports::add);
+        return network.simulator(
+                trial.n(), List.of(), 1, trial.withCheckpoints().retryingAfter(10_000_000_000L), reports::add);
     }
 
     private static String end(List<Report> reports) {
@@ -174,7 +175,7 @@ class ScriptRunTest {
             })
     void peersNeedNoGlobalRound(String method) throws Exception {
         try (Trial trial = Trial.of(Experiment.read(file, List.of(method, "mode.type=asynchronous")))) {
-            List<Cut> cuts = new ArrayList<>();
+            List<GlobalSnapshot> cuts = new ArrayList<>();
             List<Report> whole = new ArrayList<>();
             simulator(trial, whole).keeping(cuts::add).run();
             List<Report> again = new ArrayList<>();

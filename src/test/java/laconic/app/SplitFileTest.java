@@ -99,7 +99,7 @@ class SplitFileTest {
         }) {
             Files.writeString(directory.resolve("mine.txt"), each[0]);
             Cli ran = run("a", split);
-            assertThat(ran.code()).isEqualTo(Exit.BAD_INPUT);
+            assertThat(ran.code()).isEqualTo(ExitCodes.BAD_INPUT);
             assertThat(ran.err()).contains("s.conf", "problem.split-file", each[1]);
         }
     }

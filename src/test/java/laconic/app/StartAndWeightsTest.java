@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Random;
 import laconic.Laconic;
 import laconic.experiment.Experiment;
-import laconic.experiment.Trial;
+import laconic.trial.Trial;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

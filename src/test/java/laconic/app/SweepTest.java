@@ -362,7 +362,7 @@ class SweepTest {
         assertThat(ran.out()).contains("best by consensus: consensus-step 0.1");
         conf(COUNTEREXAMPLE);
         Cli refused = sweep("b", "--by", "consensus", "--over", "method.step=0.01");
-        assertThat(refused.code()).isEqualTo(Exit.BAD_INPUT);
+        assertThat(refused.code()).isEqualTo(ExitCodes.BAD_INPUT);
         assertThat(refused.err()).contains("--by consensus is not known of these runs");
         assertThat(sweep("c", "--by", "bits", "--over", "method.step=0.01").err())
                 .contains("--by bits needs stop.gap: ");

@@ -234,7 +234,7 @@ class SyncRunTest {
             })
     void aClustersRunThatFailsOrIsCancelledLeavesItsNewestModel(String inside, int code) throws Exception {
         Path script = script(NEVER_SAVES, inside, "");
-        if (code == Exit.UNFINISHED) {
+        if (code == ExitCodes.UNFINISHED) {
             Files.writeString(script, Files.readString(script).replace("run.epochs(4)", "run.epochs(10**6)"));
         }
         Members members = new Members(new ClusterProgram(false, false, null));
@@ -244,7 +244,7 @@ class SyncRunTest {
                     new ClusterProgram(true, false, Scripts.only(String.join(" ", PythonScripts.PYTHON), directory)));
             CompletableFuture<Cli> ran = CompletableFuture.supplyAsync(
                     () -> train("submit", script, "--cluster", members.seed(), "--members", 1, "--set", "range=7"));
-            if (code == Exit.UNFINISHED) {
+            if (code == ExitCodes.UNFINISHED) {
                 await().atMost(Duration.ofMinutes(3)).until(() -> Files.exists(directory.resolve("waits")));
                 assertThat(Cli.run("runs", "train", "--cluster", members.seed(), "--cancel")
                                 .code())

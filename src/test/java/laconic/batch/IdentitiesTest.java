@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import laconic.experiment.Experiment;
-import laconic.experiment.Trial;
+import laconic.trial.Trial;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -33,9 +33,9 @@ class IdentitiesTest {
     private static double[] model(String method, int rounds) {
         String text = PROBLEM + "evaluate.every = " + rounds + ", stop.rounds = " + rounds
                 + "\nmethod { step = 0.3, type = " + method + " }";
-        Course course = Course.of(Trial.of(Experiment.parse(text, method, Path.of(""), List.of())));
-        assertThat(course.diverged()).isFalse();
-        return course.finished().model();
+        RunHistory history = RunHistory.of(Trial.of(Experiment.parse(text, method, Path.of(""), List.of())));
+        assertThat(history.diverged()).isFalse();
+        return history.finished().model();
     }
 
     private static void assertEqual(double[] one, double[] other) {

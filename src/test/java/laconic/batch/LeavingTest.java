@@ -12,8 +12,8 @@ import java.util.Locale;
 import java.util.Random;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
-import laconic.experiment.Trial;
 import laconic.sim.Simulation;
+import laconic.trial.Trial;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,9 +66,10 @@ class LeavingTest {
                 method,
                 "workers = 3, participation.lost = leave, network.latency = 1ms\n"
                         + "faults { crash = [ { node = worker-2, at = 0ms } ] }");
-        Course course = Course.of(trial, (same, reports) -> Simulation.of(same).run(same, reports));
-        assertThat(course.finished().absent()).hasSize(1);
-        return course.finished().model();
+        RunHistory history =
+                RunHistory.of(trial, (same, reports) -> Simulation.of(same).run(same, reports));
+        assertThat(history.finished().absent()).hasSize(1);
+        return history.finished().model();
     }
 
     @ParameterizedTest
@@ -95,7 +96,7 @@ class LeavingTest {
     void theOthersDescendOnTheirOwnData(String method) {
         double[] model = without(method);
         double[] others =
-                Course.of(trial("two", "gd", "workers = 2")).finished().model();
+                RunHistory.of(trial("two", "gd", "workers = 2")).finished().model();
 
         for (int j = 0; j < others.length; j++) {
             assertThat(model[j]).isCloseTo(others[j], within(1e-12));

@@ -8,11 +8,11 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import laconic.cluster.host.EmbeddedRun;
-import laconic.cluster.host.Mishaps;
+import laconic.cluster.host.InjectedFaults;
 import laconic.experiment.Experiment;
-import laconic.experiment.Trial;
 import laconic.node.Report;
 import laconic.node.Report.Incident.Kind;
+import laconic.trial.Trial;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,10 +66,10 @@ class InjectedFaultsTest {
 
     private void run(String more) throws Exception {
         Trial trial = Trial.of(Experiment.parse(EXPERIMENT + more, "test", Path.of(""), List.of()));
-        Mishaps mishaps =
-                new Mishaps(trial.experiment().faults(), trial.experiment().seed());
+        InjectedFaults injectedFaults = new InjectedFaults(
+                trial.experiment().faults(), trial.experiment().seed());
         List<Report> reports = new ArrayList<>();
-        EmbeddedRun.run(trial.n(), trial, reports::add, null, mishaps);
+        EmbeddedRun.run(trial.n(), trial, reports::add, null, injectedFaults);
         ServerShadow plain = new ServerShadow(trial);
         for (Report report : reports) {
             if (report instanceof Report.Incident incident) {

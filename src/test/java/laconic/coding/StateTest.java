@@ -16,7 +16,7 @@ class StateTest {
 
     private static final long[] NUMBERS = {0, -1, 63, 64, -65, Long.MAX_VALUE, Long.MIN_VALUE};
 
-    private static byte[] joined(Saved saved) {
+    private static byte[] joined(SavedState saved) {
         byte[] all = new byte[(int) saved.length()];
         int at = 0;
         for (byte[] part : saved.parts()) {
@@ -27,7 +27,7 @@ class StateTest {
     }
 
     /** The same bytes in parts of other lengths; every third part is empty. */
-    private static Saved cut(byte[] bytes, int partBytes) {
+    private static SavedState cut(byte[] bytes, int partBytes) {
         List<byte[]> parts = new ArrayList<>();
         for (int at = 0; at < bytes.length; at += partBytes) {
             parts.add(Arrays.copyOfRange(bytes, at, Math.min(bytes.length, at + partBytes)));
@@ -35,7 +35,7 @@ class StateTest {
                 parts.add(new byte[0]);
             }
         }
-        return new Saved(parts);
+        return new SavedState(parts);
     }
 
     private static double[] vector(int length) {
@@ -48,8 +48,8 @@ class StateTest {
     void givesBackWhatWasWritten(int partBytes) throws DecodeException {
         byte[] blob = new byte[1000];
         new Random(1).nextBytes(blob);
-        Saved rest = new StateWriter().vector(vector(300)).saved();
-        Saved state = new StateWriter()
+        SavedState rest = new StateWriter().vector(vector(300)).saved();
+        SavedState state = new StateWriter()
                 .flag(true)
                 .vector(vector(1000))
                 .numbers(NUMBERS)
@@ -81,7 +81,7 @@ class StateTest {
     void readsNothingBeyondTheEnd() throws DecodeException {
         byte[] bytes = joined(new StateWriter().vector(vector(40)).saved());
         for (int length = 0; length < bytes.length; length++) {
-            Saved torn = cut(Arrays.copyOf(bytes, length), 7);
+            SavedState torn = cut(Arrays.copyOf(bytes, length), 7);
             assertThatThrownBy(() -> new StateReader(torn).vector()).isInstanceOf(DecodeException.class);
         }
         StateReader longer = new StateReader(cut(Arrays.copyOf(bytes, bytes.length + 9), 7));
@@ -93,10 +93,10 @@ class StateTest {
     @Test
     void aStateMayBeLongerThanAnArray() throws DecodeException {
         double[] vector = vector(1 << 19);
-        Saved one = new StateWriter().vector(vector).saved();
+        SavedState one = new StateWriter().vector(vector).saved();
         StateWriter all = new StateWriter().count(600);
         Collections.nCopies(600, one).forEach(all::rest);
-        Saved state = all.saved();
+        SavedState state = all.saved();
         assertThat(state.length()).isGreaterThan(1L << 31);
 
         StateReader in = new StateReader(state);

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import laconic.data.Reading.Decimal;
-import laconic.data.Reading.Missing;
+import laconic.data.ReadOptions.Decimal;
+import laconic.data.ReadOptions.Missing;
 import laconic.objective.DenseRows;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,8 +38,8 @@ class TableTest {
         return ((DenseRows) data.samples().rows()).values();
     }
 
-    private static Reading reading(Boolean header, List<String> leaveOut, List<String> words, Missing missing) {
-        return new Reading(null, null, header, leaveOut, words, missing, null);
+    private static ReadOptions reading(Boolean header, List<String> leaveOut, List<String> words, Missing missing) {
+        return new ReadOptions(null, null, header, leaveOut, words, missing, null);
     }
 
     /** The same two samples, (1.5, 2) with label 3 and (2.5, 4) with label 1234. */
@@ -304,7 +304,7 @@ class TableTest {
                 .hasMessageStartingWith(file
                         + ", line 2, column a: '2.100' may be a thousand or have decimals; decimal = comma or point");
         for (Decimal decimal : Decimal.values()) {
-            Reading said = new Reading(null, null, null, null, List.of(), Missing.REFUSE, decimal);
+            ReadOptions said = new ReadOptions(null, null, null, null, List.of(), Missing.REFUSE, decimal);
             assertThat(rows(SampleFile.of(file, said))[0][0]).isEqualTo(decimal == Decimal.POINT ? 2.1 : 2100);
         }
     }
@@ -315,7 +315,8 @@ class TableTest {
         Path file = directory.resolve("encoded.csv");
         for (String name : List.of("windows-1252", "UTF-8", "UTF-16", "UTF-16LE")) {
             Files.writeString(file, text, Charset.forName(name));
-            Reading said = new Reading(null, Charset.forName(name), null, null, List.of(), Missing.REFUSE, null);
+            ReadOptions said =
+                    new ReadOptions(null, Charset.forName(name), null, null, List.of(), Missing.REFUSE, null);
             assertThat(SampleFile.of(file, said).words()).as(name).containsExactly("Köln", "Kölsch");
         }
 
@@ -373,7 +374,7 @@ class TableTest {
             Path file = Files.writeString(directory.resolve("drawn"), text, charset);
 
             SampleFile data =
-                    SampleFile.of(file, new Reading(null, charset, null, null, List.of(), Missing.REFUSE, null));
+                    SampleFile.of(file, new ReadOptions(null, charset, null, null, List.of(), Missing.REFUSE, null));
 
             assertThat(rows(data)).as("seed %d", seed).isDeepEqualTo(rows);
             assertThat(data.features()).as("seed %d", seed).containsExactly("a", "größe");

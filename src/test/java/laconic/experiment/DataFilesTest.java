@@ -10,7 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import laconic.node.Report;
-import laconic.sim.Loop;
+import laconic.sim.PlainLoop;
+import laconic.trial.Trial;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,7 +42,7 @@ class DataFilesTest {
         List<laconic.node.Node> nodes = java.util.stream.IntStream.rangeClosed(0, trial.n())
                 .mapToObj(i -> trial.start(i, 0, false))
                 .toList();
-        new Loop(nodes, report -> {
+        new PlainLoop(nodes, report -> {
                     if (report instanceof Report.Evaluated evaluated) {
                         loss[0] = evaluated.row().loss();
                     }
@@ -124,13 +125,13 @@ class DataFilesTest {
         Path file = Files.writeString(directory.resolve("sorted.csv"), sorted);
         String problem = "type = logistic, data = \"" + file + "\", test = ";
 
-        assertThat(trial(problem + 12, 1, 0.1).cautions())
+        assertThat(trial(problem + 12, 1, 0.1).warnings())
                 .containsExactly(
                         "The features differ much in size or spread, which makes training slow: problem.standardise = true"
                                 + " helps.",
                         "All 12 test samples are of one class, yes, so that their accuracy says little: a file that is"
                                 + " sorted by its labels must be shuffled.");
-        assertThat(trial(problem + "5, standardise = true", 1, 0.1).cautions()).isEmpty();
+        assertThat(trial(problem + "5, standardise = true", 1, 0.1).warnings()).isEmpty();
     }
 
     @Test
@@ -138,12 +139,12 @@ class DataFilesTest {
         String run =
                 "problem { type = quadratic, dimension = 20 }, workers = 2, method { type = ef21, up { type = top-k, k = ";
         assertThat(Trial.of(Experiment.parse(run + "20 } }", "k", directory, List.of()))
-                        .cautions())
+                        .warnings())
                 .singleElement()
                 .asString()
                 .startsWith("A compressor picks all 20 coordinates");
         assertThat(Trial.of(Experiment.parse(run + "19 } }", "k", directory, List.of()))
-                        .cautions())
+                        .warnings())
                 .isEmpty();
     }
 

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import laconic.node.Report;
 import laconic.sim.Simulation;
+import laconic.trial.Trial;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

@@ -15,7 +15,8 @@ import laconic.math.Vectors;
 import laconic.node.Node;
 import laconic.node.Odds;
 import laconic.node.Report;
-import laconic.sim.Loop;
+import laconic.sim.PlainLoop;
+import laconic.trial.Trial;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -89,7 +90,7 @@ class ResolvedTest {
         List<Node> nodes = IntStream.rangeClosed(0, trial.n())
                 .mapToObj(i -> trial.start(i, 0, false))
                 .toList();
-        new Loop(nodes, reports::add).run();
+        new PlainLoop(nodes, reports::add).run();
         Report.Finished finished = (Report.Finished) reports.get(reports.size() - 1);
         assertThat(finished.outcome()).isEqualTo(Report.Outcome.STOPPED);
         return Vectors.digest(finished.model());

@@ -14,7 +14,8 @@ import laconic.node.Column;
 import laconic.node.Node;
 import laconic.node.Report;
 import laconic.node.Row;
-import laconic.sim.Loop;
+import laconic.sim.PlainLoop;
+import laconic.trial.Trial;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,7 +46,7 @@ class SampleProblemsTest {
         List<Node> nodes = IntStream.rangeClosed(0, trial.n())
                 .mapToObj(i -> trial.start(i, 0, false))
                 .toList();
-        new Loop(nodes, report -> {
+        new PlainLoop(nodes, report -> {
                     if (report instanceof Report.Evaluated evaluated) {
                         rows.add(evaluated.row());
                     }

@@ -26,8 +26,8 @@ import laconic.node.Epoch;
 import laconic.node.Evaluator;
 import laconic.node.Message;
 import laconic.node.Node;
+import laconic.node.NodeFactory;
 import laconic.node.Outbox;
-import laconic.node.Processes;
 import laconic.node.Report;
 import laconic.node.Row;
 import laconic.node.SliceMessage;
@@ -35,7 +35,7 @@ import laconic.node.server.Participation;
 import laconic.objective.Problem;
 import laconic.replica.CatchUp;
 import laconic.replica.Increment;
-import laconic.sim.Loop;
+import laconic.sim.PlainLoop;
 import org.junit.jupiter.api.Test;
 
 class FrameCodecTest {
@@ -74,15 +74,16 @@ class FrameCodecTest {
                 new Message.Grant(Long.MAX_VALUE, Epoch.first(9), new BitSet()),
                 new Message.Grant(
                         90, new Epoch(2, 80, 0.5, new long[] {0, -1, 7}, BitSet.valueOf(new long[] {4})), new BitSet()),
-                new Message.Standing(100, state, 1234567, 8, 1.25e9, -1, 3, 2),
+                new Message.PeerStatus(100, state, 1234567, 8, 1.25e9, -1, 3, 2),
                 new Message.Meeting(0, 1L << 40, new CatchUp.Replay(41, List.of(increment(41, 5))), -1),
                 new Message.Meeting(1, 0, state8, 3),
                 new Message.Ask(7, true, new Message.Grant(12, Epoch.first(9), new BitSet())),
                 new Message.Progress(
-                        new Message.Standing(100, state, 1, 8, 1.25e9, -1, 3, 2), 7, true, 9, new long[] {4, 0, 1L << 33
+                        new Message.PeerStatus(100, state, 1, 8, 1.25e9, -1, 3, 2), 7, true, 9, new long[] {
+                            4, 0, 1L << 33
                         }),
-                new Message.Look(1L << 40, new float[] {1.5f, -0.0f, Float.MIN_VALUE}),
-                new Message.Sight(
+                new Message.EvaluationRequest(1L << 40, new float[] {1.5f, -0.0f, Float.MIN_VALUE}),
+                new Message.EvaluationResult(
                         50,
                         new Evaluator.Evaluation(0.5, Double.NaN, 0.75, new TreeMap<>(Map.of("test_loss", 0.6))),
                         new byte[] {1, 2, 3}),
@@ -97,7 +98,7 @@ class FrameCodecTest {
                 new Message.Updated(2, -1),
                 new Message.Fetch(-51, 3),
                 new Message.FileChunk(50, 3, 120, Chunks.Chunk.of(new byte[] {1, 2, 3})),
-                new Message.Unseen(50, "no such row"),
+                new Message.EvaluationFailure(50, "no such row"),
                 new Message.Call(-7, 3, "gather 0 data 0", new byte[] {1, 2}, 1 << 20),
                 new Message.Reply(-7, 3, 5, 2, new byte[] {1, 2, 3}),
                 new Message.Reply(9, 0, Message.Reply.PENDING, 0, new byte[0]),
@@ -163,16 +164,16 @@ class FrameCodecTest {
     @Test
     void everyMessageComesBack() throws Exception {
         for (Message message : messages()) {
-            FrameCodec.Letter letter = codec.decode(codec.encode(3, message));
-            assertThat(letter).isEqualTo(new FrameCodec.Letter(3, message, null));
+            FrameCodec.Envelope letter = codec.decode(codec.encode(3, message));
+            assertThat(letter).isEqualTo(new FrameCodec.Envelope(3, message, null));
         }
     }
 
     @Test
     void everyReportComesBack() throws Exception {
         for (Report report : reports()) {
-            FrameCodec.Letter letter = codec.decode(codec.encode(HUB, report));
-            assertThat(letter).isEqualTo(new FrameCodec.Letter(HUB, null, report));
+            FrameCodec.Envelope letter = codec.decode(codec.encode(HUB, report));
+            assertThat(letter).isEqualTo(new FrameCodec.Envelope(HUB, null, report));
         }
     }
 
@@ -222,9 +223,9 @@ class FrameCodecTest {
     void piecesMeanWhatTheWholeFrameMeans() throws DecodeException {
         Random random = new Random(5);
         for (byte[] frame : frames()) {
-            FrameCodec.Letter whole = codec.decode(Rope.of(frame));
+            FrameCodec.Envelope whole = codec.decode(CompositeBuffer.of(frame));
             for (int length = 1; length < frame.length; length++) {
-                assertThat(codec.decode(Rope.of(pieces(Rope.of(frame), length))))
+                assertThat(codec.decode(CompositeBuffer.of(pieces(CompositeBuffer.of(frame), length))))
                         .isEqualTo(whole);
             }
         }
@@ -233,14 +234,15 @@ class FrameCodecTest {
         random.nextBytes(increment);
         CatchUp offer = new CatchUp.Snapshot(5, state, new Increment(4, increment));
         Message large = new Message.Downlink(1, 2, 5, 0, 4, List.of(offer), 7);
-        Rope frame = codec.encode(3, large);
+        CompositeBuffer frame = codec.encode(3, large);
         assertThat(frame.length()).isGreaterThan(870_000);
         for (int length : List.of(frame.length(), 128 << 10, 70_000, 1001)) {
-            assertThat(codec.decode(Rope.of(pieces(frame, length))).message()).isEqualTo(large);
+            assertThat(codec.decode(CompositeBuffer.of(pieces(frame, length))).message())
+                    .isEqualTo(large);
         }
     }
 
-    private static List<byte[]> pieces(Rope frame, int length) {
+    private static List<byte[]> pieces(CompositeBuffer frame, int length) {
         return IntStream.range(0, (frame.length() + length - 1) / length)
                 .mapToObj(k -> frame.toBytes(k * length, Math.min(frame.length(), (k + 1) * length)))
                 .toList();
@@ -252,7 +254,8 @@ class FrameCodecTest {
             for (int bit = 0; bit < 8 * frame.length; bit++) {
                 byte[] changed = frame.clone();
                 changed[bit / 8] ^= (byte) (1 << bit % 8);
-                assertThatThrownBy(() -> codec.decode(Rope.of(changed))).isInstanceOf(DecodeException.class);
+                assertThatThrownBy(() -> codec.decode(CompositeBuffer.of(changed)))
+                        .isInstanceOf(DecodeException.class);
             }
         }
     }
@@ -261,13 +264,13 @@ class FrameCodecTest {
     void framesOfOtherSessionsAndVersionsAreRefused() {
         byte[] frame = codec.encode(3, new Message.Grant(9, Epoch.first(1), new BitSet()))
                 .toBytes();
-        assertThatThrownBy(() -> new FrameCodec(SESSION + 1, HUB).decode(Rope.of(frame)))
+        assertThatThrownBy(() -> new FrameCodec(SESSION + 1, HUB).decode(CompositeBuffer.of(frame)))
                 .hasMessageContaining("wrong checksum");
         byte[] other = frame.clone();
         other[0] = (byte) (3 << 5 | other[0] & 31);
-        assertThatThrownBy(() -> codec.decode(Rope.of(sealed(other, other.length))))
+        assertThatThrownBy(() -> codec.decode(CompositeBuffer.of(sealed(other, other.length))))
                 .hasMessage("a frame of version 3, not 2");
-        Rope stranger = codec.encode(-1, new Message.Grant(9, Epoch.first(1), new BitSet()));
+        CompositeBuffer stranger = codec.encode(-1, new Message.Grant(9, Epoch.first(1), new BitSet()));
         assertThatThrownBy(() -> codec.decode(stranger)).hasMessageContaining("node -1");
     }
 
@@ -280,8 +283,8 @@ class FrameCodecTest {
         for (int k = 0; k < 300_000; k++) {
             byte[] changed = mutated(frames.get(random.nextInt(frames.size())), random);
             try {
-                FrameCodec.Letter letter = codec.decode(Rope.of(changed));
-                Rope again = letter.message() != null
+                FrameCodec.Envelope letter = codec.decode(CompositeBuffer.of(changed));
+                CompositeBuffer again = letter.message() != null
                         ? codec.encode(letter.from(), letter.message())
                         : codec.encode(letter.from(), letter.report());
                 assertThat(again.toBytes()).isEqualTo(changed);
@@ -311,15 +314,15 @@ class FrameCodecTest {
 
     private static byte[] sealed(byte[] frame, int length) {
         byte[] sealed = Arrays.copyOf(frame, length);
-        int checksum = Rope.of(sealed).checksum(SESSION, length - 4);
+        int checksum = CompositeBuffer.of(sealed).checksum(SESSION, length - 4);
         ByteBuffer.wrap(sealed).order(ByteOrder.LITTLE_ENDIAN).putInt(length - 4, checksum);
         return sealed;
     }
 
     @Test
     void announcedSizesBeyondTheFrameAreRefusedBeforeAllocation() {
-        FrameWriter standing = new FrameWriter().u8(2 << 5 | 6).varint(0).varint(5);
-        assertThatThrownBy(() -> codec.decode(standing.varint(Integer.MAX_VALUE).sealed(SESSION)))
+        FrameWriter status = new FrameWriter().u8(2 << 5 | 6).varint(0).varint(5);
+        assertThatThrownBy(() -> codec.decode(status.varint(Integer.MAX_VALUE).sealed(SESSION)))
                 .hasMessageContaining("more bytes are due");
         FrameWriter uplink =
                 new FrameWriter().u8(2 << 5 | 1).varint(0).varint(0).zigzag(4);
@@ -338,7 +341,7 @@ class FrameCodecTest {
         int counted = 0;
         for (Message message : sent) {
             if (message.payloadBits() > 0) {
-                Rope frame = codec.encode(0, late(message));
+                CompositeBuffer frame = codec.encode(0, late(message));
                 most = Math.max(most, frame.length() - (int) (message.payloadBits() / 8));
                 counted++;
             }
@@ -385,7 +388,7 @@ class FrameCodecTest {
     }
 
     /** Runs the nodes in the plain loop and keeps what they send. */
-    private static void record(Processes processes, List<Message> sent) {
+    private static void record(NodeFactory processes, List<Message> sent) {
         List<Node> nodes = new ArrayList<>();
         for (int i = 0; i <= HUB; i++) {
             Node node = processes.start(i, 0, false);
@@ -402,7 +405,7 @@ class FrameCodecTest {
                 }
             });
         }
-        new Loop(nodes, report -> {}).run();
+        new PlainLoop(nodes, report -> {}).run();
     }
 
     /** Worker 3 knows its own key only. */

@@ -32,11 +32,11 @@ class SegmentsTest {
         return new Message.Downlink(0, 1, 4, 0, 3, offers, seed);
     }
 
-    private List<Message> received(List<Rope> frames, long room) throws DecodeException {
+    private List<Message> received(List<CompositeBuffer> frames, long room) throws DecodeException {
         Segments segments = new Segments(room);
         List<Message> messages = new ArrayList<>();
-        for (Rope frame : frames) {
-            FrameCodec.Letter letter = codec.decode(0, Rope.of(frame.toBytes()), segments);
+        for (CompositeBuffer frame : frames) {
+            FrameCodec.Envelope letter = codec.decode(0, CompositeBuffer.of(frame.toBytes()), segments);
             if (letter != null) {
                 messages.add(letter.message());
             }
@@ -48,7 +48,7 @@ class SegmentsTest {
     @ValueSource(ints = {101, 4_099, 50_000})
     void noFrameIsLongerThanAllowed(int limit) throws DecodeException {
         for (int seed = 0; seed < 5; seed++) {
-            List<Rope> frames = codec.frames(2, 0, downlink(seed), limit);
+            List<CompositeBuffer> frames = codec.frames(2, 0, downlink(seed), limit);
 
             assertThat(frames).hasSizeGreaterThan(1).allMatch(frame -> frame.length() <= limit);
             assertThat(received(frames, Long.MAX_VALUE)).containsExactly(downlink(seed));
@@ -64,9 +64,9 @@ class SegmentsTest {
 
     @Test
     void aLostSegmentLosesOnlyItsMessage() throws DecodeException {
-        List<Rope> first = codec.frames(2, 0, downlink(1), 50_000);
+        List<CompositeBuffer> first = codec.frames(2, 0, downlink(1), 50_000);
         for (int lost = 0; lost < first.size(); lost++) {
-            List<Rope> frames = new ArrayList<>(first);
+            List<CompositeBuffer> frames = new ArrayList<>(first);
             frames.remove(lost);
             frames.addAll(codec.frames(2, 0, downlink(2), 50_000));
 

@@ -7,16 +7,14 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import laconic.compress.Wire;
-import laconic.experiment.LocalData;
-import laconic.experiment.LocalSteps;
 import laconic.math.Randomness;
 import laconic.method.GossipMethod;
 import laconic.method.ServerMethod;
 import laconic.node.Epoch;
 import laconic.node.Evaluator;
 import laconic.node.Gradients;
+import laconic.node.NodeFactory;
 import laconic.node.Plan;
-import laconic.node.Processes;
 import laconic.node.Report;
 import laconic.node.Row;
 import laconic.node.Schedule;
@@ -31,6 +29,8 @@ import laconic.objective.Problem;
 import laconic.sim.Network;
 import laconic.topology.Graph;
 import laconic.topology.MixingMatrix;
+import laconic.trial.LocalData;
+import laconic.trial.LocalSteps;
 
 /**
  * A run of a golden file through the production nodes in the simulator, over an ideal network with a float64 wire. Its
@@ -70,7 +70,7 @@ final class Replay {
         GossipMethod made = method.apply(file);
         MixingMatrix mixing = mixing(file.weights());
         List<Supplier<double[]>> peers = new ArrayList<>();
-        Processes processes = (number, process, returning, watch) -> {
+        NodeFactory processes = (number, process, returning, watch) -> {
             if (number == file.n()) {
                 return new CoordinatorNode(
                         replay.plan(),
@@ -114,7 +114,7 @@ final class Replay {
         return MixingMatrix.given(new Graph(w.length, edges), weights);
     }
 
-    private void run(Processes processes) {
+    private void run(NodeFactory processes) {
         Network.IDEAL.simulator(file.n(), List.of(), 0, processes, this::take).run();
         if (finished == null || rows.size() != file.iterations() + 1) {
             throw new IllegalStateException("the run ended after " + (rows.size() - 1) + " of " + file.iterations()

@@ -60,7 +60,7 @@ class SelectionTest {
     @Test
     void equalsASortWhereTheVectorIsLong() {
         Selection selection = new Selection();
-        int m = 4 * Pieces.LENGTH + 12_345;
+        int m = 4 * ParallelPasses.LENGTH + 12_345;
         for (int kind : new int[] {0, 4}) {
             Random random = new Random(kind);
             double[] x = new double[m + 1];
@@ -75,7 +75,7 @@ class SelectionTest {
     @Test
     void equalsASortWhereVectorsFollowOneAnother() {
         Selection selection = new Selection();
-        int m = 4 * Pieces.LENGTH + 77;
+        int m = 4 * ParallelPasses.LENGTH + 77;
         int k = m / 50;
         Random random = new Random(8);
         double[] scale = {1, 1.02, 0.98, 40, 40, 0.01, 0.011, 0, 1, 1};

@@ -66,7 +66,7 @@ class VectorsTest {
     /** All processors share these; an entry is what it would be by itself. */
     @Test
     void longVectorsHaveTheBitsOfShortOnes() {
-        int d = 4 * Pieces.LENGTH + 12_345;
+        int d = 4 * ParallelPasses.LENGTH + 12_345;
         double[] x = new SplittableRandom(1).doubles(d, -1, 1).toArray();
         double[] y = new SplittableRandom(2).doubles(d, -1, 1).toArray();
         double[] z = y.clone();

@@ -161,7 +161,7 @@ class WideKernelsTest {
         double[] sum = y.clone();
         Arrays.fill(start, 0.1f);
         Kernels.WIDE.narrow(start, x, narrow, from, x.length);
-        boolean finite = new Seen(Kernels.WIDE.widen(narrow, wide, from, x.length)).finite();
+        boolean finite = new Float32Summary(Kernels.WIDE.widen(narrow, wide, from, x.length)).finite();
         Kernels.WIDE.drain(part, x.length - from, 0.25, -0.3, sum, from);
         for (int j = from; j < x.length; j++) {
             if (Double.compare(wide[j], (float) (0.1f + x[j])) != 0
@@ -183,8 +183,8 @@ class WideKernelsTest {
     }
 
     private static void same(long seen, long seenToo, byte[] bytes, byte[] bytesToo, double[] x, double[] too) {
-        Seen one = new Seen(seen);
-        Seen other = new Seen(seenToo);
+        Float32Summary one = new Float32Summary(seen);
+        Float32Summary other = new Float32Summary(seenToo);
         if (one.any() != other.any() || one.finite() != other.finite() || !Arrays.equals(bytes, bytesToo)) {
             throw new AssertionError(seen + " " + seenToo);
         }

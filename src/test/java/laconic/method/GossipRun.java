@@ -6,8 +6,8 @@ import laconic.math.Randomness;
 import laconic.node.Epoch;
 import laconic.node.Evaluator;
 import laconic.node.Gradients;
+import laconic.node.NodeFactory;
 import laconic.node.Plan;
-import laconic.node.Processes;
 import laconic.node.Report;
 import laconic.node.RoundGradients;
 import laconic.node.Row;
@@ -48,7 +48,7 @@ record GossipRun(double[][] models, Row last) {
             starts[i] = problem.start(i);
         }
         Evaluator nothing = x -> new Evaluator.Evaluation(0, Double.NaN, Double.NaN);
-        Processes processes = (number, process, returning, watch) -> {
+        NodeFactory processes = (number, process, returning, watch) -> {
             if (number == n) {
                 Schedule schedule = new Schedule(nothing, ticks, 0, Stop.after(ticks));
                 return new CoordinatorNode(

@@ -18,7 +18,7 @@ public final class EndingGradients implements WatchedGradients {
     }
 
     /** The same nodes, of which some have loops that end; those of later processes do not. */
-    public static Processes in(Processes processes, Map<Integer, Long> ends) {
+    public static NodeFactory in(NodeFactory processes, Map<Integer, Long> ends) {
         return (number, process, returning, watch) -> processes.start(
                 number,
                 process,

@@ -12,13 +12,13 @@ import org.junit.jupiter.api.Test;
 /** A hub that has to ask others what its model is like. */
 class HubTest {
 
-    private static final long PATIENCE = 1000;
+    private static final long TIMEOUT = 1000;
 
     private final Recorder out = new Recorder();
     private final double[] model = new double[2];
 
     private static Plan plan() {
-        return new Plan(3, new SeededRandomness(1, 3), Wire.FLOAT32, PATIENCE);
+        return new Plan(3, new SeededRandomness(1, 3), Wire.FLOAT32, TIMEOUT);
     }
 
     private static BitSet nodes(int... numbers) {
@@ -37,11 +37,11 @@ class HubTest {
 
         double[] losses = {2, 1.4};
         for (int round = 0; round < losses.length; round++) {
-            assertThat(hub.goesOn(round, new Row(), nodes(0), out)).isFalse();
+            assertThat(hub.continues(round, new Row(), nodes(0), out)).isFalse();
             Evaluator.Evaluation at = new Evaluator.Evaluation(losses[round], Double.NaN, Double.NaN);
-            assertThat(hub.hears(0, new Message.Sight(round, at, new byte[0]), nodes(0), out))
+            assertThat(hub.onAnswer(0, new Message.EvaluationResult(round, at, new byte[0]), nodes(0), out))
                     .isTrue();
-            assertThat(hub.goesOn(round, new Row(), nodes(0), out)).isEqualTo(round == 0);
+            assertThat(hub.continues(round, new Row(), nodes(0), out)).isEqualTo(round == 0);
         }
         assertThat(out.of(Report.Finished.class)).singleElement().satisfies(end -> assertThat(end.reason())
                 .isEqualTo("gap"));
@@ -52,15 +52,15 @@ class HubTest {
     void asksTheNextWhenTheLastIsOverdue() {
         Hub hub = new Hub(plan(), new Schedule(null, 1, Double.NaN, Stop.after(5)), () -> Ranges.of(model), List::of);
 
-        assertThat(hub.goesOn(0, new Row(), nodes(0, 1, 2), out)).isFalse();
+        assertThat(hub.continues(0, new Row(), nodes(0, 1, 2), out)).isFalse();
         assertThat(out.sent.remove().to()).isZero();
-        out.now = PATIENCE / 2;
+        out.now = TIMEOUT / 2;
         hub.onPeers(nodes(1, 2), out);
         assertThat(out.sent.remove().to()).isEqualTo(1);
-        out.now = PATIENCE;
+        out.now = TIMEOUT;
         hub.onTimer(out.timers.get(0), nodes(1, 2), out);
         assertThat(out.sent).isEmpty();
-        out.now = PATIENCE + PATIENCE / 2;
+        out.now = TIMEOUT + TIMEOUT / 2;
         hub.onTimer(out.timers.get(1), nodes(1, 2), out);
         assertThat(out.sent.remove().to()).isEqualTo(2);
     }
@@ -71,7 +71,7 @@ class HubTest {
         Hub hub = new Hub(plan(), new Schedule(null, 5, Double.NaN, Stop.after(10)), () -> Ranges.of(model), List::of);
         hub.end("all have left");
 
-        assertThat(hub.goesOn(3, new Row(), nodes(1), out)).isFalse();
+        assertThat(hub.continues(3, new Row(), nodes(1), out)).isFalse();
         assertThat(out.sent.remove().to()).isEqualTo(1);
         assertThat(out.of(Report.Finished.class)).isEmpty();
         hub.onPeers(nodes(), out);
@@ -100,7 +100,7 @@ class HubTest {
         Hub hub = new Hub(plan(), schedule, () -> Ranges.of(model), List::of);
         for (int round = 0; round < 4; round++) {
             model[0] = losses[round];
-            assertThat(hub.goesOn(round, new Row(), nodes(), out)).isTrue();
+            assertThat(hub.continues(round, new Row(), nodes(), out)).isTrue();
         }
 
         Hub next = new Hub(plan(), schedule, () -> Ranges.of(model), List::of);
@@ -110,7 +110,7 @@ class HubTest {
         boolean goesOn = true;
         for (int round = 4; goesOn; round++) {
             model[0] = losses[round];
-            goesOn = next.goesOn(round, new Row(), nodes(), out);
+            goesOn = next.continues(round, new Row(), nodes(), out);
         }
 
         assertThat(out.of(Report.Finished.class)).singleElement().satisfies(end -> assertThat(end.reason())

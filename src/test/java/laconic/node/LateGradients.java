@@ -28,7 +28,7 @@ public final class LateGradients implements WatchedGradients {
     }
 
     /** The same nodes, whose gradients come later. */
-    public static Processes in(Processes processes) {
+    public static NodeFactory in(NodeFactory processes) {
         return (number, process, returning, watch) -> processes.start(
                 number, process, returning, source -> watch.apply(new LateGradients(source, number + 31 * process)));
     }

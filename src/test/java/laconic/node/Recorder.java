@@ -56,7 +56,7 @@ public final class Recorder implements Outbox {
     }
 
     @Override
-    public void wakeOnNews(News of, Timer timer) {
+    public void wakeWhenDone(NodeFuture of, Timer timer) {
         awaited.add(timer);
     }
 

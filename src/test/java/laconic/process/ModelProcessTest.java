@@ -15,6 +15,8 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import laconic.objective.Layer;
+import laconic.process.channel.ProcessException;
+import laconic.process.vector.Parameters;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -27,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What can befall a process: nobody notices, or one sentence says what to do; and nothing stays behind. */
 class ModelProcessTest {
 
-    private static final Setup SETUP = new Setup(1, 2, Setup.Split.CONTIGUOUS, false);
+    private static final ScriptSetup SETUP = new ScriptSetup(1, 2, ScriptSetup.Split.CONTIGUOUS, false);
     private static final float[] NONE = {};
 
     @TempDir
@@ -47,13 +49,13 @@ class ModelProcessTest {
         return PythonScripts.running(directory);
     }
 
-    private ModelProcess start(String script, Duration patience) throws IOException {
-        return ModelProcess.start(PythonScripts.write(directory, script), SETUP, patience);
+    private ModelProcess start(String script, Duration timeout) throws IOException {
+        return ModelProcess.start(PythonScripts.write(directory, script), SETUP, timeout);
     }
 
     private static List<Double> gradient(ModelProcess process, int worker, long round, float... x) {
         float[] into = new float[x.length];
-        double loss = process.ask(new Question.Gradient(worker, round), Point.of(x), NONE, into)
+        double loss = process.ask(new ScriptRequest.Gradient(worker, round), Parameters.of(x), NONE, into)
                 .join()
                 .get("loss");
         List<Double> answer = new ArrayList<>(List.of(loss));
@@ -63,7 +65,7 @@ class ModelProcessTest {
         return answer;
     }
 
-    private static float[] start(Model model) {
+    private static float[] start(ModelDescription model) {
         float[] start = new float[model.dimension()];
         model.start().read(0, start.length, start, 0);
         return start;
@@ -77,14 +79,14 @@ class ModelProcessTest {
 
     @Test
     void aProcessSaysWhatItsModelIs() throws IOException {
-        try (ModelProcess process = start(PythonScripts.SERVING, ModelProcess.PATIENCE)) {
-            Model model = process.begun().join();
+        try (ModelProcess process = start(PythonScripts.SERVING, ModelProcess.TIMEOUT)) {
+            ModelDescription model = process.begun().join();
             assertThat(start(model)).containsExactly(0, 0.125f, 0.25f, 0.375f);
             assertThat(model.layers()).containsExactly(new Layer("x", 0, 1, 4));
             assertThat(model.rows()).containsExactly(500, 500);
             assertThat(model.test()).isZero();
             Map<String, Double> look = process.ask(
-                            new Question.Look(Question.Look.Part.TRAIN, OptionalInt.of(1), 10),
+                            new ScriptRequest.Evaluate(ScriptRequest.Evaluate.Part.TRAIN, OptionalInt.of(1), 10),
                             model.start(),
                             NONE,
                             NONE)
@@ -108,7 +110,7 @@ class ModelProcessTest {
 
     @Test
     void aProcessThatDiesUnaskedIsReplacedWhenAsked() throws IOException {
-        try (ModelProcess process = start(PythonScripts.SERVING, ModelProcess.PATIENCE)) {
+        try (ModelProcess process = start(PythonScripts.SERVING, ModelProcess.TIMEOUT)) {
             List<Double> answer = gradient(process, 1, 7, 0, 2, 3, 4);
             assertThat(running()).hasSize(1).allMatch(ProcessHandle::destroyForcibly);
             assertThat(gradient(process, 1, 7, 0, 2, 3, 4)).isEqualTo(answer);
@@ -117,7 +119,7 @@ class ModelProcessTest {
 
     @Test
     void aProcessThatRestsIsThereAgainWhenAsked() throws IOException {
-        try (ModelProcess process = start(PythonScripts.SERVING, ModelProcess.PATIENCE)) {
+        try (ModelProcess process = start(PythonScripts.SERVING, ModelProcess.TIMEOUT)) {
             List<Double> answer = gradient(process, 1, 7, 0, 2, 3, 4);
             process.rest();
             await().atMost(Duration.ofMinutes(2)).untilAsserted(this::nothingIsLeft);
@@ -136,9 +138,9 @@ class ModelProcessTest {
                         + " gradient of worker 1 in round 7",
             })
     void aQuestionFailsInOneSentenceAndTheNextIsAnswered(int misfortune, String sentence) throws IOException {
-        try (ModelProcess process = start(PythonScripts.SERVING, ModelProcess.PATIENCE)) {
+        try (ModelProcess process = start(PythonScripts.SERVING, ModelProcess.TIMEOUT)) {
             float[] x = {misfortune, 2, 3, 4};
-            assertThat(sentence(process.ask(new Question.Gradient(1, 7), Point.of(x), NONE, new float[4])))
+            assertThat(sentence(process.ask(new ScriptRequest.Gradient(1, 7), Parameters.of(x), NONE, new float[4])))
                     .isEqualTo(sentence);
             assertThat(gradient(process, 1, 7, 0, 2, 3, 4)).hasSize(5);
         }
@@ -165,7 +167,7 @@ class ModelProcessTest {
         String said = sentence.replace("PYTHON;", String.join(" ", PythonScripts.PYTHON) + ";");
         try (ModelProcess process = start(script, Duration.ofSeconds(3))) {
             assertThat(sentence(process.begun())).isEqualTo(said);
-            assertThat(sentence(process.ask(new Question.Gradient(0, 0), Point.of(NONE), NONE, NONE)))
+            assertThat(sentence(process.ask(new ScriptRequest.Gradient(0, 0), Parameters.of(NONE), NONE, NONE)))
                     .isEqualTo(said);
         }
     }
@@ -179,13 +181,11 @@ class ModelProcessTest {
                 if os.path.getsize(f"{sys.path[0]}/started") <= COUNT:
                     os.kill(os.getpid(), signal.SIGKILL)
                 """;
-        try (ModelProcess process =
-                start(killed.replace("COUNT", "2") + PythonScripts.SERVING, ModelProcess.PATIENCE)) {
+        try (ModelProcess process = start(killed.replace("COUNT", "2") + PythonScripts.SERVING, ModelProcess.TIMEOUT)) {
             assertThat(start(process.begun().join())).containsExactly(0, 0.125f, 0.25f, 0.375f);
         }
         Files.delete(directory.resolve("started"));
-        try (ModelProcess process =
-                start(killed.replace("COUNT", "9") + PythonScripts.SERVING, ModelProcess.PATIENCE)) {
+        try (ModelProcess process = start(killed.replace("COUNT", "9") + PythonScripts.SERVING, ModelProcess.TIMEOUT)) {
             assertThat(sentence(process.begun()))
                     .isEqualTo(
                             "train.py was killed by signal 9 (was there enough memory?) before it called laconic.sync,"
@@ -196,21 +196,21 @@ class ModelProcessTest {
 
     @Test
     void everyQuestionIsUnderstood() throws IOException {
-        try (ModelProcess process = start(PythonScripts.SERVING, ModelProcess.PATIENCE)) {
+        try (ModelProcess process = start(PythonScripts.SERVING, ModelProcess.TIMEOUT)) {
             float[] x = {0, 2, 3, 4};
-            for (Question.Look.Part part : Question.Look.Part.values()) {
+            for (ScriptRequest.Evaluate.Part part : ScriptRequest.Evaluate.Part.values()) {
                 for (OptionalInt worker : List.of(OptionalInt.empty(), OptionalInt.of(1))) {
-                    assertThat(process.ask(new Question.Look(part, worker, 10), Point.of(x), NONE, NONE)
+                    assertThat(process.ask(new ScriptRequest.Evaluate(part, worker, 10), Parameters.of(x), NONE, NONE)
                                     .join())
-                            .containsEntry("rows", part == Question.Look.Part.TRAIN ? 10.0 : 0.0);
+                            .containsEntry("rows", part == ScriptRequest.Evaluate.Part.TRAIN ? 10.0 : 0.0);
                 }
             }
             Path file = directory.resolve("model.safetensors");
-            assertThat(process.ask(new Question.Export(file), Point.of(x), NONE, NONE)
+            assertThat(process.ask(new ScriptRequest.Export(file), Parameters.of(x), NONE, NONE)
                             .join())
                     .isEmpty();
             assertThat(file).exists();
-            assertThat(sentence(process.ask(new Question.Steps(1, 7, 3), Point.of(x), NONE, new float[4])))
+            assertThat(sentence(process.ask(new ScriptRequest.Steps(1, 7, 3), Parameters.of(x), NONE, new float[4])))
                     .isEqualTo("train.py: NotImplementedError: Laconic was told so when it began");
         }
     }
@@ -235,12 +235,12 @@ class ModelProcessTest {
                     say(progress=True)
                     say(loss=float("nan"))
                 """;
-        try (ModelProcess process = start(script, ModelProcess.PATIENCE)) {
+        try (ModelProcess process = start(script, ModelProcess.TIMEOUT)) {
             assertThat(process.begun().join().layers())
                     .containsExactly(new Layer("a", 0, 1, 1), new Layer("b", 1, 1, 1));
             float[] into = {1, 1};
             float[] state = {5};
-            assertThat(process.ask(new Question.Gradient(0, 0), Point.of(new float[2]), state, into)
+            assertThat(process.ask(new ScriptRequest.Gradient(0, 0), Parameters.of(new float[2]), state, into)
                             .join())
                     .containsExactly(Map.entry("loss", Double.NaN));
             assertThat(into).containsExactly(0, 0);
@@ -252,7 +252,7 @@ class ModelProcessTest {
     void aPythonThatIsNotThereIsNamed() throws IOException {
         Script script = PythonScripts.write(directory, PythonScripts.SERVING);
         Script wrong = new Script(List.of("no-python"), script.file(), List.of(), directory, Map.of(), script.output());
-        try (ModelProcess process = ModelProcess.start(wrong, SETUP, ModelProcess.PATIENCE)) {
+        try (ModelProcess process = ModelProcess.start(wrong, SETUP, ModelProcess.TIMEOUT)) {
             assertThat(sentence(process.begun()))
                     .startsWith("train.py cannot be started: Cannot run program \"no-python\"");
         }
@@ -261,16 +261,19 @@ class ModelProcessTest {
     @Test
     void dataThatOneProcessDrewAreNotMixedWithAnothers() throws IOException {
         String script = PythonScripts.SERVING.replace("train=(np.arange(1000),)", "train=(np.random.rand(1000),)");
-        try (ModelProcess process = start(script, ModelProcess.PATIENCE)) {
+        try (ModelProcess process = start(script, ModelProcess.TIMEOUT)) {
             assertThat(sentence(process.ask(
-                            new Question.Gradient(0, 0), Point.of(new float[] {1, 0, 0, 0}), NONE, new float[4])))
+                            new ScriptRequest.Gradient(0, 0),
+                            Parameters.of(new float[] {1, 0, 0, 0}),
+                            NONE,
+                            new float[4])))
                     .isEqualTo("train.py came with another model or other data than before: seed what draws them");
         }
     }
 
     @Test
     void whatAScriptPrintsDisturbsNothing() throws IOException {
-        try (ModelProcess process = start(PythonScripts.SERVING, ModelProcess.PATIENCE)) {
+        try (ModelProcess process = start(PythonScripts.SERVING, ModelProcess.TIMEOUT)) {
             assertThat(gradient(process, 0, 0, 15, 2, 3, 4)).hasSize(5);
             assertThat(Files.readString(directory.resolve("printed")))
                     .startsWith("a line\na line\n")
@@ -284,7 +287,7 @@ class ModelProcessTest {
                 directory,
                 "import os\nopen('where', 'x').write(os.readlink('/proc/self/fd/1'))\n" + PythonScripts.SERVING);
         Script script = new Script(kept.python(), kept.file(), List.of(), directory, Map.of(), null);
-        try (ModelProcess process = ModelProcess.start(script, SETUP, ModelProcess.PATIENCE)) {
+        try (ModelProcess process = ModelProcess.start(script, SETUP, ModelProcess.TIMEOUT)) {
             process.begun().join();
             assertThat(Path.of(Files.readString(directory.resolve("where")))).exists();
         }
@@ -293,15 +296,15 @@ class ModelProcessTest {
 
     @Test
     void closingFailsWhatWaits() throws IOException {
-        ModelProcess process = start(PythonScripts.SERVING, ModelProcess.PATIENCE);
+        ModelProcess process = start(PythonScripts.SERVING, ModelProcess.TIMEOUT);
         process.begun().join();
-        CompletableFuture<?> computing =
-                process.ask(new Question.Gradient(0, 0), Point.of(new float[] {16, 0, 0, 0}), NONE, new float[4]);
+        CompletableFuture<?> computing = process.ask(
+                new ScriptRequest.Gradient(0, 0), Parameters.of(new float[] {16, 0, 0, 0}), NONE, new float[4]);
         CompletableFuture<?> waiting =
-                process.ask(new Question.Gradient(1, 0), Point.of(new float[4]), NONE, new float[4]);
+                process.ask(new ScriptRequest.Gradient(1, 0), Parameters.of(new float[4]), NONE, new float[4]);
         process.close();
-        for (CompletableFuture<?> each :
-                List.of(computing, waiting, process.ask(new Question.Gradient(1, 0), Point.of(NONE), NONE, NONE))) {
+        for (CompletableFuture<?> each : List.of(
+                computing, waiting, process.ask(new ScriptRequest.Gradient(1, 0), Parameters.of(NONE), NONE, NONE))) {
             assertThat(sentence(each)).isEqualTo("train.py is not asked any more");
         }
     }
@@ -323,7 +326,7 @@ class ModelProcessTest {
         ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
         builder.environment().put("PYTHONPATH", Script.packages());
         Process running = builder.start();
-        try (ModelProcess process = ModelProcess.attach(socket, SETUP, ModelProcess.PATIENCE)) {
+        try (ModelProcess process = ModelProcess.attach(socket, SETUP, ModelProcess.TIMEOUT)) {
             assertThat(gradient(process, 1, 7, 0, 2, 3, 4)).hasSize(5);
         } finally {
             assertThat(running.waitFor()).isZero();
@@ -369,8 +372,8 @@ class ModelProcessTest {
         public static void main(String[] directory) throws IOException {
             Path folder = Path.of(directory[0]);
             Script script = PythonScripts.write(folder, Files.readString(folder.resolve("train.py")));
-            ModelProcess process = ModelProcess.start(script, SETUP, ModelProcess.PATIENCE);
-            process.ask(new Question.Gradient(0, 0), Point.of(new float[] {16, 0, 0, 0}), NONE, new float[4])
+            ModelProcess process = ModelProcess.start(script, SETUP, ModelProcess.TIMEOUT);
+            process.ask(new ScriptRequest.Gradient(0, 0), Parameters.of(new float[] {16, 0, 0, 0}), NONE, new float[4])
                     .join();
         }
     }

@@ -28,9 +28,9 @@ import java.util.stream.Stream;
 import laconic.Laconic;
 import laconic.experiment.DataSource;
 import laconic.experiment.Hocon;
-import laconic.experiment.LocalData;
-import laconic.experiment.LocalSteps;
-import laconic.experiment.Trial;
+import laconic.trial.LocalData;
+import laconic.trial.LocalSteps;
+import laconic.trial.Trial;
 
 /**
  * What Java programs and extensions may import, with the erased types that compiled ones link to: the public classes of {@link #BEGIN},
@@ -46,7 +46,7 @@ final class JavaMembers {
             Set.of(Trial.class, DataSource.class, Hocon.class, LocalData.class, LocalSteps.class);
 
     private final Set<Class<?>> found = new HashSet<>();
-    private final Deque<Class<?>> unseen = new ArrayDeque<>();
+    private final Deque<Class<?>> failure = new ArrayDeque<>();
     private final Set<String> lines = new TreeSet<>();
 
     private JavaMembers() {}
@@ -61,8 +61,8 @@ final class JavaMembers {
         for (String name : names(classes)) {
             members.find(Class.forName(name, false, Laconic.class.getClassLoader()));
         }
-        while (!members.unseen.isEmpty()) {
-            members.see(members.unseen.remove());
+        while (!members.failure.isEmpty()) {
+            members.see(members.failure.remove());
         }
         return members.lines;
     }
@@ -94,7 +94,7 @@ final class JavaMembers {
                     && isPublic(each)
                     && !FOR_HOSTS.contains(each)
                     && found.add(each)) {
-                unseen.add(each);
+                failure.add(each);
             }
         }
     }

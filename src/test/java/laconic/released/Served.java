@@ -9,7 +9,7 @@ import java.net.http.HttpResponse;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
-import laconic.cluster.member.ServedRuns;
+import laconic.cluster.web.ServedRuns;
 import laconic.metrics.Metric;
 
 /** What members answer over HTTP, and the names of their metrics. */

@@ -16,6 +16,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import laconic.Child;
 import laconic.node.Column;
+import laconic.report.directory.IncidentMark;
+import laconic.report.directory.Run;
+import laconic.report.directory.SampleRuns;
+import laconic.report.directory.TopologyFile;
+import laconic.report.page.Comparison;
+import laconic.report.page.RunReport;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -76,7 +82,7 @@ class ChromiumTest {
     @Test
     void theReportOfARunDrawsEveryChart() throws IOException, InterruptedException {
         Path file = directory.resolve("report.html");
-        Report.write(SampleRuns.run(directory.resolve("run"), SampleRuns.MCM), file);
+        RunReport.write(SampleRuns.run(directory.resolve("run"), SampleRuns.MCM), file);
         String dom = opened(file, "");
         // The explorer; gap and loss against rounds, bits and time; bits by direction, participation, repairs,
         // staleness.
@@ -127,12 +133,12 @@ class ChromiumTest {
                 plain.summary(),
                 "",
                 List.of(
-                        new Mark(100, Double.NaN, "peer_lost", 2),
-                        new Mark(200, Double.NaN, "peer_returned", 2),
-                        new Mark(250, Double.NaN, "peer_lost", 1),
-                        new Mark(Double.NaN, plain.column(Column.TIME_S)[150], "epoch", -1)),
-                new Peers(3, List.of(new int[] {0, 1}, new int[] {1, 2}), 0.25));
-        Report.write(marked, file);
+                        new IncidentMark(100, Double.NaN, "peer_lost", 2),
+                        new IncidentMark(200, Double.NaN, "peer_returned", 2),
+                        new IncidentMark(250, Double.NaN, "peer_lost", 1),
+                        new IncidentMark(Double.NaN, plain.column(Column.TIME_S)[150], "epoch", -1)),
+                new TopologyFile(3, List.of(new int[] {0, 1}, new int[] {1, 2}), 0.25));
+        RunReport.write(marked, file);
         dom = opened(file, "");
         assertThat(dom)
                 .contains("Marked: ▼ peer lost ×2, ◆ epoch, ▲ peer returned.", "<title>peer lost: node 2</title>")
@@ -152,11 +158,11 @@ class ChromiumTest {
                         "diverges", new double[] {1, 1e300, Double.MAX_VALUE, Double.POSITIVE_INFINITY, Double.NaN}));
         for (Run run : runs) {
             Path file = directory.resolve(run.name() + ".html");
-            Report.write(run, file);
+            RunReport.write(run, file);
             assertThat(opened(file, "")).doesNotContain("NaN,", ",NaN", "Infinity");
         }
         Path file = directory.resolve("below.html");
-        Report.write(runs.get(3), file);
+        RunReport.write(runs.get(3), file);
         assertThat(opened(file, ""))
                 .contains("2 of 5 values are zero or negative and have no place on a logarithmic axis.");
         Comparison.write(runs, file);

@@ -12,14 +12,13 @@ import laconic.compress.TopK;
 import laconic.compress.Wire;
 import laconic.experiment.Experiment;
 import laconic.experiment.FaultsConfig.Crash;
-import laconic.experiment.Trial;
 import laconic.math.SeededRandomness;
 import laconic.math.Vectors;
 import laconic.method.ChocoSgd;
 import laconic.node.Column;
-import laconic.node.Cut;
 import laconic.node.Epoch;
 import laconic.node.Evaluator;
+import laconic.node.GlobalSnapshot;
 import laconic.node.Gradients;
 import laconic.node.Node;
 import laconic.node.Odds;
@@ -39,6 +38,7 @@ import laconic.objective.Problem;
 import laconic.objective.ReferenceOptimum;
 import laconic.topology.Graph;
 import laconic.topology.MixingMatrix;
+import laconic.trial.Trial;
 import org.junit.jupiter.api.Test;
 
 /** Gossip without a global round. {@code -Dseeds=} runs more. */
@@ -139,9 +139,9 @@ class AsynchronousGossipTest {
     @Test
     void goesOnFromEveryCutWithTheSameMean() throws DecodeException {
         Trial trial = Trial.of(Experiment.parse(AVERAGING, "averaging", null, List.of()))
-                .keepingCuts()
+                .withSnapshots()
                 .retryingAfter(1_000 * MILLI);
-        List<Cut> cuts = new ArrayList<>();
+        List<GlobalSnapshot> cuts = new ArrayList<>();
         STRAGGLER
                 .simulator(trial.n(), List.of(), 1, trial, this::take)
                 .keeping(cuts::add)
@@ -149,7 +149,7 @@ class AsynchronousGossipTest {
         double[] mean = finished.model();
         double distance = rows.get(rows.size() - 1).consensusDistance();
         assertThat(cuts).hasSize(4);
-        for (Cut cut : cuts) {
+        for (GlobalSnapshot cut : cuts) {
             finished = null;
             STRAGGLER
                     .withFaults(0.2, 0.2, 0.2)

@@ -19,18 +19,18 @@ import laconic.method.ServerMethod;
 import laconic.node.Evaluator;
 import laconic.node.Gradients;
 import laconic.node.Node;
+import laconic.node.NodeFactory;
 import laconic.node.Odds;
 import laconic.node.Plan;
-import laconic.node.Processes;
 import laconic.node.Report;
 import laconic.node.RoundGradients;
 import laconic.node.Row;
 import laconic.node.Schedule;
 import laconic.node.Stop;
 import laconic.node.server.Barrier;
-import laconic.node.server.Buffer;
-import laconic.node.server.Closing;
+import laconic.node.server.BufferedRounds;
 import laconic.node.server.Participation;
+import laconic.node.server.RoundPolicy;
 import laconic.node.server.ServerNode;
 import laconic.node.server.WorkerNode;
 import laconic.objective.GeneratedProblems;
@@ -113,7 +113,7 @@ class AsynchronousTest {
         finished = null;
         Plan plan = new Plan(N, new SeededRandomness(1, N), Wire.FLOAT32, 3 * SECOND);
         Stop stop = new Stop(200_000, TARGET, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);
-        Processes processes = (number, process, returning, watch) -> number == N
+        NodeFactory processes = (number, process, returning, watch) -> number == N
                 ? server(
                         method,
                         plan,
@@ -127,7 +127,7 @@ class AsynchronousTest {
     }
 
     private static Node server(ServerMethod method, Plan plan, int buffer, Schedule schedule) {
-        Closing closing = buffer == 0 ? new Barrier(Participation.full(N), N) : new Buffer(buffer);
+        RoundPolicy closing = buffer == 0 ? new Barrier(Participation.full(N), N) : new BufferedRounds(buffer);
         return new ServerNode(method, plan, closing, schedule, 1);
     }
 

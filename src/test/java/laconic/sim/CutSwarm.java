@@ -7,14 +7,14 @@ import laconic.check.PlainServer;
 import laconic.coding.DecodeException;
 import laconic.experiment.Catalogue;
 import laconic.experiment.Experiment;
-import laconic.experiment.Trial;
 import laconic.method.ServerMethod;
-import laconic.node.Cut;
 import laconic.node.DriftingGradients;
+import laconic.node.GlobalSnapshot;
 import laconic.node.LateGradients;
+import laconic.node.NodeFactory;
 import laconic.node.Odds;
-import laconic.node.Processes;
 import laconic.node.Report;
+import laconic.trial.Trial;
 
 /**
  * One run of a method over a lossy network that keeps cuts, and the same run once more from one of them. It goes on
@@ -46,10 +46,10 @@ final class CutSwarm {
         List<String> overrides = new ArrayList<>(Catalogue.exampleOverrides(METHODS[(int) (seed % METHODS.length)]));
         overrides.add("seed=" + seed);
         Trial trial = Trial.of(Experiment.parse(TEXT, "cut", null, overrides));
-        List<Cut> cuts = new ArrayList<>();
+        List<GlobalSnapshot> cuts = new ArrayList<>();
         List<Report> whole = new ArrayList<>();
         simulator(trial, seed, whole).keeping(cuts::add).run();
-        Cut cut = cuts.get((int) (seed % cuts.size()));
+        GlobalSnapshot cut = cuts.get((int) (seed % cuts.size()));
         List<Report> rest = new ArrayList<>();
         try {
             simulator(trial, seed + 1, rest).from(cut).run();
@@ -88,13 +88,13 @@ final class CutSwarm {
     }
 
     private static Simulator simulator(Trial trial, long seed, List<Report> reports) {
-        Trial kept = trial.keeping().retryingAfter(RETRY_NANOS);
-        Processes processes = (number, process, returning, watch) -> kept.start(
+        Trial kept = trial.withCheckpoints().retryingAfter(RETRY_NANOS);
+        NodeFactory processes = (number, process, returning, watch) -> kept.start(
                 number,
                 process,
                 returning,
                 source -> watch.apply(new LateGradients(new DriftingGradients(source), seed + number)));
         return NETWORK.simulator(trial.n(), List.of(), seed, processes, reports::add)
-                .lateNews(LATE_NANOS);
+                .lateFutures(LATE_NANOS);
     }
 }

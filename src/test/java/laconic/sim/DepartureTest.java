@@ -11,12 +11,12 @@ import laconic.check.Invariants;
 import laconic.experiment.Experiment;
 import laconic.experiment.FaultsConfig;
 import laconic.experiment.FaultsConfig.Crash;
-import laconic.experiment.Trial;
 import laconic.math.Vectors;
 import laconic.node.EndingGradients;
 import laconic.node.Odds;
 import laconic.node.Report;
 import laconic.node.Row;
+import laconic.trial.Trial;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -196,7 +196,7 @@ class DepartureTest {
     void nextHubOfSlicesHearsOfIt() {
         Trial trial = Trial.of(Experiment.parse(
                         COMMON + "method { type = sgd, step = 0.1 }, slices = 3", "test", Path.of(""), List.of()))
-                .keepingLog()
+                .withLog()
                 .retryingAfter(200 * MILLI);
         Network network =
                 new Network(10 * MILLI, Double.POSITIVE_INFINITY, Double.POSITIVE_INFINITY, 5 * MILLI, 0, 1, Odds.NONE);

@@ -25,6 +25,7 @@ import laconic.method.DPsgd;
 import laconic.method.GossipMethod;
 import laconic.node.Durable;
 import laconic.node.Epoch;
+import laconic.node.EvaluatingNode;
 import laconic.node.Evaluator;
 import laconic.node.Gradients;
 import laconic.node.LateGradients;
@@ -34,7 +35,6 @@ import laconic.node.Report;
 import laconic.node.RoundGradients;
 import laconic.node.Row;
 import laconic.node.Schedule;
-import laconic.node.SeenNode;
 import laconic.node.Stop;
 import laconic.node.gossip.AsynchronousCoordinatorNode;
 import laconic.node.gossip.AsynchronousPeerNode;
@@ -223,7 +223,7 @@ final class ExchangeSwarm {
                 seed,
                 (i, process, returning, watch) -> i == n
                         ? new AsynchronousCoordinatorNode(plan, schedule, method, mixing, starts())
-                        : new SeenNode(
+                        : new EvaluatingNode(
                                 peers[i] = new AsynchronousPeerNode(
                                         log,
                                         plan,
@@ -235,7 +235,7 @@ final class ExchangeSwarm {
                                 LateLooks.at(problem::loss),
                                 plan),
                 this::take);
-        simulator.lateNews(late ? 10 * MILLI : 0).giveUpAfter(60_000 * MILLI).run();
+        simulator.lateFutures(late ? 10 * MILLI : 0).giveUpAfter(60_000 * MILLI).run();
         return log;
     }
 

@@ -116,7 +116,7 @@ final class GossipScenario {
                                 ? coordinator
                                 : new Watched(number, returning ? process : Epoch.FIRST, watch),
                         this::take)
-                .lateNews(lateNanos);
+                .lateFutures(lateNanos);
         simulator.run();
         return this;
     }

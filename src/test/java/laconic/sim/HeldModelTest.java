@@ -13,24 +13,24 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import laconic.coding.Chunks;
 import laconic.experiment.Experiment;
-import laconic.experiment.Trial;
 import laconic.method.ServerMethod;
 import laconic.node.CountingHub;
 import laconic.node.EndingGradients;
+import laconic.node.EvaluatingNode;
 import laconic.node.Gradients;
 import laconic.node.Message;
 import laconic.node.Node;
+import laconic.node.NodeFactory;
 import laconic.node.Outbox;
-import laconic.node.Processes;
 import laconic.node.RemoteEvaluation;
 import laconic.node.Report;
 import laconic.node.Row;
 import laconic.node.Schedule;
-import laconic.node.SeenNode;
 import laconic.node.Timer;
 import laconic.node.server.Barrier;
 import laconic.node.server.Participation;
 import laconic.node.server.ServerNode;
+import laconic.trial.Trial;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -88,13 +88,13 @@ class HeldModelTest {
     }
 
     private static Course byServer(Trial trial) {
-        Course course = new Course();
-        Simulation.of(trial).run(trial, course::take);
-        return course;
+        Course history = new Course();
+        Simulation.of(trial).run(trial, history::take);
+        return history;
     }
 
     private static Course byWorkers(Trial trial, UnaryOperator<Gradients> gradients) {
-        Course course = new Course();
+        Course history = new Course();
         Trial patient = Simulation.of(trial).patient(trial);
         Experiment experiment = trial.experiment();
         RemoteEvaluation remote =
@@ -104,7 +104,7 @@ class HeldModelTest {
                 experiment.evaluateEvery(),
                 trial.optimum(),
                 experiment.stop(),
-                patient.keeping().durability(),
+                patient.withCheckpoints().durability(),
                 experiment.keep(),
                 remote);
         Barrier barrier = new Barrier(
@@ -113,21 +113,21 @@ class HeldModelTest {
                         experiment.participation().quorum(),
                         experiment.participation().deadline()),
                 trial.n());
-        Processes processes = (number, process, returning, watch) -> number == trial.n()
+        NodeFactory processes = (number, process, returning, watch) -> number == trial.n()
                 ? new CountingHub(new ServerNode(
                         (ServerMethod) trial.method(), patient.plan(), barrier, schedule, Math.toIntExact(process)))
                 : watched(
-                        new SeenNode(
+                        new EvaluatingNode(
                                 patient.start(
                                         number, process, returning, source -> watch.apply(gradients.apply(source))),
                                 LateLooks.at(trial.problem()::value),
                                 patient.plan()),
-                        course);
-        Simulation.of(trial).run(trial, processes, course::take);
-        return course;
+                        history);
+        Simulation.of(trial).run(trial, processes, history::take);
+        return history;
     }
 
-    private static Node watched(Node worker, Course course) {
+    private static Node watched(Node worker, Course history) {
         return new Node() {
             @Override
             public void onStart(Outbox out) {
@@ -136,8 +136,8 @@ class HeldModelTest {
 
             @Override
             public void onMessage(int from, Message message, Outbox out) {
-                course.modelsSent += message instanceof Message.Look look && look.x().length > 0 ? 1 : 0;
-                course.bitsSent += message.payloadBits();
+                history.modelsSent += message instanceof Message.EvaluationRequest look && look.x().length > 0 ? 1 : 0;
+                history.bitsSent += message.payloadBits();
                 worker.onMessage(from, message, out);
             }
 
@@ -148,13 +148,13 @@ class HeldModelTest {
         };
     }
 
-    private static void assertFileIsTheModel(Course course, Trial trial) {
-        Row last = course.rows.get(course.rows.size() - 1);
-        double[] file = Arrays.stream(course.files.get(last.round()).split(" "))
+    private static void assertFileIsTheModel(Course history, Trial trial) {
+        Row last = history.rows.get(history.rows.size() - 1);
+        double[] file = Arrays.stream(history.files.get(last.round()).split(" "))
                 .mapToDouble(Double::parseDouble)
                 .toArray();
-        assertThat(file).containsExactly(course.end.model(), within(1e-6));
-        assertThat(last.loss()).isCloseTo(trial.problem().value(course.end.model()), within(1e-6));
+        assertThat(file).containsExactly(history.end.model(), within(1e-6));
+        assertThat(last.loss()).isCloseTo(trial.problem().value(history.end.model()), within(1e-6));
     }
 
     @ParameterizedTest
@@ -173,22 +173,22 @@ class HeldModelTest {
     void runAndCountsAreTheSame(int modelsSent, String method, String more) {
         Trial trial = trial(method, more);
         Course expected = byServer(trial);
-        Course course = byWorkers(trial, UnaryOperator.identity());
+        Course history = byWorkers(trial, UnaryOperator.identity());
 
-        assertThat(course.end.digest()).isEqualTo(expected.end.digest());
-        assertThat(course.modelsSent).isEqualTo(modelsSent);
-        assertThat(course.files).containsOnlyKeys(20L);
-        assertFileIsTheModel(course, trial);
-        assertThat(course.rows).hasSameSizeAs(expected.rows);
-        for (int k = 0; k < course.rows.size(); k++) {
-            Row row = course.rows.get(k);
+        assertThat(history.end.digest()).isEqualTo(expected.end.digest());
+        assertThat(history.modelsSent).isEqualTo(modelsSent);
+        assertThat(history.files).containsOnlyKeys(20L);
+        assertFileIsTheModel(history, trial);
+        assertThat(history.rows).hasSameSizeAs(expected.rows);
+        for (int k = 0; k < history.rows.size(); k++) {
+            Row row = history.rows.get(k);
             assertThat(row.loss()).isCloseTo(expected.rows.get(k).loss(), within(1e-6));
             assertThat(row.totalBits()).isEqualTo(expected.rows.get(k).totalBits());
             assertThat(row.resyncBits()).isEqualTo(expected.rows.get(k).resyncBits());
         }
-        assertThat(course.rows.get(course.rows.size() - 1).get(CountingHub.COLUMN))
+        assertThat(history.rows.get(history.rows.size() - 1).get(CountingHub.COLUMN))
                 .isEqualTo(4.0 * trial.dimension() * modelsSent
-                        + course.files.get(20L).length());
+                        + history.files.get(20L).length());
     }
 
     @Test
@@ -203,9 +203,9 @@ class HeldModelTest {
 
     @Test
     void keptModelsAreFetched() {
-        Course course = byWorkers(trial("type = sgd, step = 0.5", "keep.every = 9"), UnaryOperator.identity());
+        Course history = byWorkers(trial("type = sgd, step = 0.5", "keep.every = 9"), UnaryOperator.identity());
 
-        assertThat(course.files).containsOnlyKeys(9L, 18L, 20L);
+        assertThat(history.files).containsOnlyKeys(9L, 18L, 20L);
     }
 
     /** With 9 rounds the last one has its evaluation before the workers leave, and needs only its file. */
@@ -213,11 +213,11 @@ class HeldModelTest {
     @ValueSource(longs = {8, 9})
     void theLastModelIsFetchedWhenWorkersHaveLeft(long rounds) {
         Trial trial = trial(TOP_K, "range = 3");
-        Course course = byWorkers(trial, source -> new EndingGradients(rounds, source));
+        Course history = byWorkers(trial, source -> new EndingGradients(rounds, source));
 
-        assertThat(course.rows).extracting(Row::round).containsExactly(0L, 3L, 6L, rounds);
-        assertThat(course.modelsSent).isZero();
-        assertFileIsTheModel(course, trial);
+        assertThat(history.rows).extracting(Row::round).containsExactly(0L, 3L, 6L, rounds);
+        assertThat(history.modelsSent).isZero();
+        assertFileIsTheModel(history, trial);
     }
 
     /** Every round waits for all, so lost messages and a new server change no bit. */
@@ -231,12 +231,12 @@ class HeldModelTest {
                     common + "faults { loss = 0.2, duplicate = 0.2, reorder = 0.2, crash = [{ node = server, at = "
                             + (5 + 37 * seed) + "ms, back = 3s }] }");
 
-            Course course = byWorkers(trial, UnaryOperator.identity());
+            Course history = byWorkers(trial, UnaryOperator.identity());
 
-            assertThat(course.end.digest())
+            assertThat(history.end.digest())
                     .as("seed %d", seed)
                     .isEqualTo(byServer(trial(method, common)).end.digest());
-            assertFileIsTheModel(course, trial);
+            assertFileIsTheModel(history, trial);
         }
     }
 
@@ -250,10 +250,10 @@ class HeldModelTest {
                             + "faults { loss = 0.1, duplicate = 0.1, reorder = 0.2, crash = [{ node = worker-0, at = "
                             + (1 + 13 * seed) + "ms, back = " + (100 + 29 * seed) + "ms }] }");
 
-            Course course = byWorkers(trial, UnaryOperator.identity());
+            Course history = byWorkers(trial, UnaryOperator.identity());
 
-            assertThat(course.end.reason()).as("seed %d", seed).isEqualTo("rounds");
-            assertFileIsTheModel(course, trial);
+            assertThat(history.end.reason()).as("seed %d", seed).isEqualTo("rounds");
+            assertFileIsTheModel(history, trial);
         }
     }
 }

@@ -4,8 +4,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 import laconic.coding.Chunks;
+import laconic.node.AsyncEvaluator;
 import laconic.node.Evaluator;
-import laconic.node.Looks;
 import laconic.node.Message;
 
 /** Looks of nodes that know a loss. */
@@ -14,8 +14,8 @@ final class LateLooks {
     private LateLooks() {}
 
     /** Each is answered when it has been asked for two times in vain. Its file is the model's numbers as text, one in each chunk. */
-    static Looks at(ToDoubleFunction<double[]> loss) {
-        return (look, held) -> new Looks.Pending() {
+    static AsyncEvaluator at(ToDoubleFunction<double[]> loss) {
+        return (look, held) -> new AsyncEvaluator.Pending() {
             private final float[] x = held == null ? look.x() : held.floats(0, held.length());
             private int asked;
 
@@ -25,14 +25,14 @@ final class LateLooks {
                         IntStream.range(0, x.length).mapToDouble(j -> x[j]).toArray();
                 return asked++ < 2
                         ? null
-                        : new Message.Sight(
+                        : new Message.EvaluationResult(
                                 look.round(),
                                 new Evaluator.Evaluation(loss.applyAsDouble(wide), Double.NaN, Double.NaN),
                                 new byte[0]);
             }
 
             @Override
-            public Looks.Pending chunk(int index) {
+            public AsyncEvaluator.Pending chunk(int index) {
                 byte[] text = (x[index] + " ").getBytes(StandardCharsets.US_ASCII);
                 return () -> new Message.FileChunk(look.round(), index, x.length, Chunks.Chunk.of(text));
             }

@@ -7,24 +7,24 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import laconic.experiment.Experiment;
-import laconic.experiment.Trial;
 import laconic.math.Vectors;
 import laconic.method.GossipMethod;
 import laconic.method.ServerMethod;
 import laconic.node.EndingGradients;
+import laconic.node.EvaluatingNode;
 import laconic.node.Node;
-import laconic.node.Processes;
+import laconic.node.NodeFactory;
 import laconic.node.Report;
 import laconic.node.Row;
 import laconic.node.Schedule;
-import laconic.node.SeenNode;
 import laconic.node.gossip.AsynchronousCoordinatorNode;
 import laconic.node.gossip.CoordinatorNode;
 import laconic.node.server.Barrier;
-import laconic.node.server.Buffer;
+import laconic.node.server.BufferedRounds;
 import laconic.node.server.Participation;
 import laconic.node.server.ServerNode;
 import laconic.topology.MixingMatrix;
+import laconic.trial.Trial;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -55,14 +55,14 @@ class LookTest {
         }
     }
 
-    private static Course run(Trial trial, Processes processes) {
-        Course course = new Course();
-        Simulation.of(trial).run(trial, processes, course::take);
-        return course;
+    private static Course run(Trial trial, NodeFactory processes) {
+        Course history = new Course();
+        Simulation.of(trial).run(trial, processes, history::take);
+        return history;
     }
 
     /** The trial's nodes, but its hub does not know the problem. */
-    private static Processes blind(Trial trial) {
+    private static NodeFactory blind(Trial trial) {
         Trial patient = Simulation.of(trial).patient(trial);
         Schedule schedule = new Schedule(
                 null,
@@ -71,7 +71,7 @@ class LookTest {
                 trial.experiment().stop(),
                 patient.durability());
         return (number, process, returning, watch) -> number < trial.n()
-                ? new SeenNode(
+                ? new EvaluatingNode(
                         patient.start(number, process, returning, watch),
                         LateLooks.at(trial.problem()::value),
                         patient.plan())
@@ -85,7 +85,7 @@ class LookTest {
                     method,
                     trial.plan(),
                     buffer > 0
-                            ? new Buffer(buffer)
+                            ? new BufferedRounds(buffer)
                             : new Barrier(
                                     new Participation(trial.sampling(), 0.5, Participation.Deadline.NONE), trial.n()),
                     schedule,
@@ -149,7 +149,7 @@ class LookTest {
             })
     void nobodyWaitsForALook(String reason, String method, String more) {
         Trial trial = trial("type = " + method + ", step = 0.3", "mode.type = asynchronous\n" + more)
-                .keepingCuts();
+                .withSnapshots();
         Course told = run(trial, Simulation.of(trial).patient(trial));
         Course seen = run(trial, blind(trial));
         assertThat(seen.end.reason()).isEqualTo(reason);
@@ -182,7 +182,7 @@ class LookTest {
             })
     void looksWhenAllHaveLeft(long rounds, String method, String more) {
         Trial trial = trial(method, more);
-        Processes nodes = blind(trial);
+        NodeFactory nodes = blind(trial);
         Course seen = run(
                 trial,
                 (number, process, returning, watch) -> nodes.start(

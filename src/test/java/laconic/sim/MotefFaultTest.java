@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import laconic.experiment.Experiment;
-import laconic.experiment.Trial;
 import laconic.node.Column;
 import laconic.node.Report;
 import laconic.node.Row;
+import laconic.trial.Trial;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 

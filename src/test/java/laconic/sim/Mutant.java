@@ -122,18 +122,19 @@ enum Mutant {
             "uplink, uplink.round(), waited"),
     NO_DEDUPE_WITHOUT_A_BARRIER(
             Prey.ASYNCHRONOUS, "node/server/ServerNode.java", "uplink, expected, waited", "uplink, expected, true"),
-    SAME_EXCHANGE_FOR_EVER(Prey.ASYNCHRONOUS, "node/server/Exchanges.java", "numbers[worker]++;", ""),
+    SAME_EXCHANGE_FOR_EVER(Prey.ASYNCHRONOUS, "node/server/RoundHistory.java", "numbers[worker]++;", ""),
     NEVER_ASKED_AGAIN_WITHOUT_A_BARRIER(
             Prey.ASYNCHRONOUS, "node/server/ServerNode.java", "askAll(late.stream(), true, out);", ""),
-    CLOSED_BEFORE_THE_BUFFER_IS_FULL("node/server/Buffer.java", "round.counted() < size", "round.counted() < 1"),
-    STALENESS_FROM_THE_BEGINNING(Prey.ASYNCHRONOUS, "node/server/Exchanges.java", "askedAt[worker] = round;", ""),
+    CLOSED_BEFORE_THE_BUFFER_IS_FULL(
+            "node/server/BufferedRounds.java", "round.counted() < size", "round.counted() < 1"),
+    STALENESS_FROM_THE_BEGINNING(Prey.ASYNCHRONOUS, "node/server/RoundHistory.java", "askedAt[worker] = round;", ""),
     STALENESS_NOT_COUNTED(
             Prey.ASYNCHRONOUS,
-            "node/server/Exchanges.java",
+            "node/server/RoundHistory.java",
             "stalenessMax = Math.max(stalenessMax, (int) (round - askedAt[i]));",
             ""),
     DIGEST_IGNORED("node/server/WorkerNode.java", "digest != downlink.digest()", "false"),
-    ROUND_NOT_LOGGED("node/server/ServerNode.java", "hub.keepRound(done, this::entry, this::state, out);", ""),
+    ROUND_NOT_LOGGED("node/server/ServerNode.java", "hub.logRound(done, this::entry, this::state, out);", ""),
     EPOCH_NOT_RAISED(
             "node/server/Uplinks.java",
             "Math.max(term, (int) Math.min(Integer.MAX_VALUE, in.size() + 1L))",
@@ -169,8 +170,8 @@ enum Mutant {
     EDGE_FLOW_WITH_THE_CURRENT_COPY(
             "node/gossip/TickingEdge.java", "while (theirs.version() <= tick) {", "while (!arrived.isEmpty()) {"),
     EXCHANGE_NOT_DEDUPED("node/gossip/TickingEdge.java", "long k = received - replay.from()", "long k = 0"),
-    REPEAT_NOT_ANSWERED("node/gossip/PeerNode.java", "if (asks && !edge.patience", "if (false && !edge.patience"),
-    REPEATS_ANSWERED_WITHOUT_END("node/gossip/PeerNode.java", " && !edge.patience.isFresh(out.nanos())", ""),
+    REPEAT_NOT_ANSWERED("node/gossip/PeerNode.java", "if (asks && !edge.timeout", "if (false && !edge.timeout"),
+    REPEATS_ANSWERED_WITHOUT_END("node/gossip/PeerNode.java", " && !edge.timeout.isFresh(out.nanos())", ""),
     EXCHANGE_NEVER_ACKNOWLEDGED(
             "node/gossip/TickingEdge.java", "acknowledged = Math.max(acknowledged, exchange.acknowledged());", ""),
     EXCHANGE_ACKNOWLEDGED_WHEN_SENT(
@@ -206,7 +207,7 @@ enum Mutant {
     RETURN_WITHOUT_RECALL(
             "node/gossip/PeerNode.java", "phase = blank ? Phase.RECALLING : Phase.READY;", "phase = Phase.READY;"),
     OLDEST_COPY_RECALLED(
-            "node/gossip/OwnRecall.java",
+            "node/gossip/PeerRecovery.java",
             "if (edge.recalled().version() > (best == null ? 0 : best.recalled().version())) {",
             "if (edge.recalled().version() > 0) {") {
         @Override
@@ -214,15 +215,15 @@ enum Mutant {
             return "an older copy is a checkpoint too: it costs a step more and breaks nothing";
         }
     },
-    COPY_TAKEN_FOR_HELD("node/gossip/OwnRecall.java", "edge.begin(held, best", "edge.begin(!edge.suspended(), best"),
-    RECALLED_COPY_NOT_SHOWN("node/gossip/OwnRecall.java", "        half.restore(own.now());\n", ""),
+    COPY_TAKEN_FOR_HELD("node/gossip/PeerRecovery.java", "edge.begin(held, best", "edge.begin(!edge.suspended(), best"),
+    RECALLED_COPY_NOT_SHOWN("node/gossip/PeerRecovery.java", "        half.restore(own.now());\n", ""),
     OPENING_WITH_THE_CURRENT_STATE("node/gossip/TickingEdge.java", "if (opening == null) {", "if (true) {"),
     OPENING_FOR_HELD_COPIES(
             "node/gossip/TickingEdge.java", "acknowledged = held ? begins : NOTHING;", "acknowledged = begins;"),
     RECALL_NOT_REPEATED("node/gossip/PeerNode.java", "            recall(out);\n            goOn(out);\n", ""),
     JOIN_OF_A_PEER_NOT_REPEATED("node/gossip/PeerNode.java", "            onStart(out);\n", ""),
     EPOCH_BEFORE_ALL_STAND(
-            "node/gossip/CoordinatorNode.java", "live.isEmpty() || !live.equals(stood)", "live.isEmpty()"),
+            "node/gossip/CoordinatorNode.java", "live.isEmpty() || !live.equals(paused)", "live.isEmpty()"),
     FLOW_WITH_THE_CURRENT_OWN_VECTOR("node/gossip/AsynchronousPeerNode.java", "edge.mine(), edge", "own.now(), edge"),
     EXCHANGE_TAKEN_FOR_ANOTHER(
             "node/gossip/AsynchronousEdge.java",
@@ -282,10 +283,10 @@ enum Mutant {
     EARLIER_TABLE_TAKEN("cluster/rules/Hosting.java", "table > known.table", "true"),
     RELEASE_NOT_SAID(
             "cluster/rules/Hosting.java",
-            "            effects.released(stage, process);\n            return false;",
+            "            effects.released(deployment, process);\n            return false;",
             "            return false;"),
     RECALL_NOT_CROSS_CHECKED(
-            "node/gossip/OwnRecall.java", "held && edge.recalled().digest() != best.digest()", "false") {
+            "node/gossip/PeerRecovery.java", "held && edge.recalled().digest() != best.digest()", "false") {
         @Override
         String equivalent() {
             return "copies of one version are equal in every run of the protocol; a test of the node feeds two that differ";
@@ -339,7 +340,7 @@ enum Mutant {
         }
         return switch (file) {
             case "node/Epoch.java" -> Prey.PEERS;
-            case "node/server/Buffer.java" -> Prey.ASYNCHRONOUS;
+            case "node/server/BufferedRounds.java" -> Prey.ASYNCHRONOUS;
             case "cluster/rules/Placement.java", "cluster/rules/Hosting.java" -> Prey.PLACEMENT;
             default -> Prey.ROUNDS;
         };

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import laconic.experiment.FaultsConfig;
 import laconic.experiment.NetworkConfig;
+import laconic.node.NodeFactory;
 import laconic.node.Odds;
-import laconic.node.Processes;
 import laconic.node.Report;
 
 /** The network of a test, and what happens to messages on it. */
@@ -30,7 +30,7 @@ public record Network(
 
     /** A simulator in which some processes die. */
     public Simulator simulator(
-            int n, List<FaultsConfig.Crash> crashes, long seed, Processes processes, Consumer<Report> reports) {
+            int n, List<FaultsConfig.Crash> crashes, long seed, NodeFactory processes, Consumer<Report> reports) {
         return simulator(n, crashes, List.of(), Long.MAX_VALUE, FaultsConfig.Disk.FAST, seed, processes, reports);
     }
 
@@ -42,7 +42,7 @@ public record Network(
             long calmFrom,
             FaultsConfig.Disk disk,
             long seed,
-            Processes processes,
+            NodeFactory processes,
             Consumer<Report> reports) {
         return new Simulator(
                 n,

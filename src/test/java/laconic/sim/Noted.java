@@ -3,7 +3,7 @@ package laconic.sim;
 import java.util.function.BiConsumer;
 import laconic.node.Durable;
 import laconic.node.Message;
-import laconic.node.News;
+import laconic.node.NodeFuture;
 import laconic.node.Outbox;
 import laconic.node.Report;
 import laconic.node.Timer;
@@ -28,8 +28,8 @@ record Noted(Outbox out, BiConsumer<Integer, Message> look) implements Outbox {
     }
 
     @Override
-    public void wakeOnNews(News of, Timer timer) {
-        out.wakeOnNews(of, timer);
+    public void wakeWhenDone(NodeFuture of, Timer timer) {
+        out.wakeWhenDone(of, timer);
     }
 
     @Override

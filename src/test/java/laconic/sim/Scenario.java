@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import laconic.coding.DecodeException;
-import laconic.coding.Saved;
+import laconic.coding.SavedState;
 import laconic.compress.Wire;
 import laconic.experiment.FaultsConfig;
 import laconic.experiment.FaultsConfig.Crash;
@@ -25,7 +25,7 @@ import laconic.node.Node;
 import laconic.node.Outbox;
 import laconic.node.Plan;
 import laconic.node.Report;
-import laconic.node.Retry;
+import laconic.node.RetryBounds;
 import laconic.node.RoundGradients;
 import laconic.node.Row;
 import laconic.node.Schedule;
@@ -53,7 +53,7 @@ final class Scenario {
     record Round(long round, int participants, int[] responders, List<Integer> joined, Set<Integer> lost) {}
 
     private static final long STUCK = 20_000;
-    private static final long PATIENCE = 3_600_000_000_000L;
+    private static final long TIMEOUT = 3_600_000_000_000L;
 
     final Quadratics problem;
     final List<Round> schedule = new ArrayList<>();
@@ -94,10 +94,10 @@ final class Scenario {
     }
 
     Scenario(ServerMethod method, Quadratics problem, Participation participation, long retryNanos, long seed) {
-        this(method, problem, participation, Retry.every(retryNanos), seed);
+        this(method, problem, participation, RetryBounds.every(retryNanos), seed);
     }
 
-    Scenario(ServerMethod method, Quadratics problem, Participation participation, Retry retry, long seed) {
+    Scenario(ServerMethod method, Quadratics problem, Participation participation, RetryBounds retry, long seed) {
         this.method = method;
         this.problem = problem;
         this.participation = participation;
@@ -141,7 +141,7 @@ final class Scenario {
         stop = Stop.after(rounds);
         FaultsConfig.Disk disk = new FaultsConfig.Disk(diskNanos, 0.9);
         simulator = network.simulator(problem.n, crashes, cuts, Long.MAX_VALUE, disk, seed, this::start, this::take)
-                .lateNews(lateNanos);
+                .lateFutures(lateNanos);
         simulator.run();
         return this;
     }
@@ -298,7 +298,7 @@ final class Scenario {
                 if (message instanceof Message.Join join) {
                     newestJoin.put(number, join.nonce());
                 }
-                if (out.nanos() > PATIENCE) {
+                if (out.nanos() > TIMEOUT) {
                     throw new IllegalStateException("no progress in an hour");
                 }
             });
@@ -315,7 +315,7 @@ final class Scenario {
         }
 
         @Override
-        public void restore(Saved snapshot, List<Saved> entries) throws DecodeException {
+        public void restore(SavedState snapshot, List<SavedState> entries) throws DecodeException {
             node.restore(snapshot, entries);
         }
 

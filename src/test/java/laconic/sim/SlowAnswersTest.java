@@ -24,7 +24,7 @@ import laconic.node.Odds;
 import laconic.node.Outbox;
 import laconic.node.Plan;
 import laconic.node.Report;
-import laconic.node.Retry;
+import laconic.node.RetryBounds;
 import laconic.node.RoundGradients;
 import laconic.node.Row;
 import laconic.node.Schedule;
@@ -48,8 +48,8 @@ class SlowAnswersTest {
     private static final int N = 6;
     private static final long SECOND = 1_000_000_000L;
     private static final double INSTANT = Double.POSITIVE_INFINITY;
-    private static final Retry PATIENT = new Retry(2 * SECOND, 600 * SECOND, 600 * SECOND);
-    private static final Retry UNPREPARED = new Retry(2 * SECOND, 2 * SECOND, 600 * SECOND);
+    private static final RetryBounds PATIENT = new RetryBounds(2 * SECOND, 600 * SECOND, 600 * SECOND);
+    private static final RetryBounds UNPREPARED = new RetryBounds(2 * SECOND, 2 * SECOND, 600 * SECOND);
 
     /** The last two compute three times as long as the others. */
     private static final Network FAR = new Network(60 * SECOND, INSTANT, INSTANT, 30 * SECOND, 0.3, 3, Odds.NONE);
@@ -123,7 +123,7 @@ class SlowAnswersTest {
     @ValueSource(doubles = {0.05, 0.3})
     void lostMessagesStopNobody(double loss) {
         Network lossy = new Network(SECOND, INSTANT, INSTANT, SECOND / 2, 0.3, 3, new Odds(loss, 0, 0, 0, 0));
-        Retry retry = new Retry(SECOND, 20 * SECOND, 60 * SECOND);
+        RetryBounds retry = new RetryBounds(SECOND, 20 * SECOND, 60 * SECOND);
         double[] calm = server(MethodCase.MCM, PATIENT)
                 .run(FAR, List.of(), 3, 10)
                 .finished
@@ -142,7 +142,7 @@ class SlowAnswersTest {
         assertThat(finished.outcome()).isEqualTo(Report.Outcome.STOPPED);
     }
 
-    private Scenario server(MethodCase method, Retry retry) {
+    private Scenario server(MethodCase method, RetryBounds retry) {
         return new Scenario(method.method(problem), problem, Participation.full(N), retry, 3);
     }
 
@@ -153,7 +153,7 @@ class SlowAnswersTest {
         ASYNCHRONOUS
     }
 
-    private void run(Peers peers, Retry retry, Network network) {
+    private void run(Peers peers, RetryBounds retry, Network network) {
         rows.clear();
         incidents.clear();
         finished = null;

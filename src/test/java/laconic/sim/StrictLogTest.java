@@ -6,10 +6,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import laconic.experiment.Experiment;
-import laconic.experiment.Trial;
-import laconic.node.Cut;
+import laconic.node.GlobalSnapshot;
 import laconic.node.Odds;
 import laconic.node.Report;
+import laconic.trial.Trial;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -38,8 +38,8 @@ class StrictLogTest {
                 "type = double-squeeze, step = 0.1, up.type = identity, down.type = identity"
             })
     void mostRoundsWriteNoWholeState(String method) {
-        Trial trial = trial(method, "").keeping();
-        List<Cut> states = new ArrayList<>();
+        Trial trial = trial(method, "").withCheckpoints();
+        List<GlobalSnapshot> states = new ArrayList<>();
 
         new Network(1_000_000, 1e9, 1e9, 0, 0, 1, new Odds(0, 0, 0, 0, 0))
                 .simulator(trial.n(), List.of(), 1, trial, report -> {})

@@ -11,18 +11,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import laconic.coding.Saved;
-import laconic.node.Cut;
+import laconic.coding.SavedState;
+import laconic.node.GlobalSnapshot;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class CheckpointTest {
 
     /** In one part, none, and two. */
-    private static final List<Saved> STATES = List.of(
-            new Saved(List.of(new byte[] {1, 2, 3})),
-            Saved.NOTHING,
-            new Saved(List.of(new byte[] {-1, 0, 7}, new byte[] {9, 11})));
+    private static final List<SavedState> STATES = List.of(
+            new SavedState(List.of(new byte[] {1, 2, 3})),
+            SavedState.NOTHING,
+            new SavedState(List.of(new byte[] {-1, 0, 7}, new byte[] {9, 11})));
 
     @TempDir
     private Path temporary;
@@ -42,7 +42,7 @@ class CheckpointTest {
         }
     }
 
-    private Cut newest() throws IOException {
+    private GlobalSnapshot newest() throws IOException {
         try (Checkpoint checkpoint = open(directory())) {
             return checkpoint.newest().orElse(null);
         }

@@ -22,7 +22,7 @@ import java.util.concurrent.Future;
 import laconic.cluster.member.ClusterMember;
 import laconic.cluster.member.MemberConfig;
 import laconic.cluster.protocol.ClusterException;
-import laconic.coding.Saved;
+import laconic.coding.SavedState;
 import laconic.node.Durable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -64,8 +64,8 @@ class RunLogTest {
     }
 
     /** In two parts. */
-    private static Saved saved(int value, int length) {
-        return new Saved(List.of(bytes(value, length / 2), bytes(value, length - length / 2)));
+    private static SavedState saved(int value, int length) {
+        return new SavedState(List.of(bytes(value, length / 2), bytes(value, length - length / 2)));
     }
 
     private static void state(RunLog log, int round, int length) {
@@ -77,11 +77,11 @@ class RunLogTest {
     }
 
     private static void report(RunLog log, long done) {
-        log.report(new RunLog.Told(done, bytes((int) done, 2)));
+        log.report(new RunLog.LogRecord(done, bytes((int) done, 2)));
     }
 
     private static List<Long> told(RunLog log) {
-        return log.takeReports().stream().map(RunLog.Told::done).toList();
+        return log.takeReports().stream().map(RunLog.LogRecord::done).toList();
     }
 
     /** A state after round 1, entries of rounds 2 … 4, and a report of each round. */
@@ -122,7 +122,7 @@ class RunLogTest {
                 assertThat(log.head().secret()).containsExactly(1, 2, 3);
                 assertThat(log.head().contract()).containsEntry("data", "42");
                 assertThat(log.head().membersMin()).isEqualTo(4);
-                RunLog.Kept kept = log.takeKept();
+                RunLog.Recovered kept = log.takeRecovered();
                 assertThat(kept.state()).isEqualTo(saved(1, 5));
                 assertThat(kept.entries()).containsExactly(saved(2, 3), saved(3, 3), saved(4, 3));
                 assertThat(List.of(kept.round(), kept.nanos(), kept.wireBytes()))
@@ -142,7 +142,7 @@ class RunLogTest {
             report(log, 5);
         }
         try (RunLog log = open()) {
-            RunLog.Kept kept = log.takeKept();
+            RunLog.Recovered kept = log.takeRecovered();
             assertThat(kept.state()).isEqualTo(saved(4, 6));
             assertThat(kept.entries()).containsExactly(saved(5, 3));
             assertThat(told(log)).containsExactly(0L, 1L, 2L, 3L, 4L, 5L);
@@ -163,7 +163,7 @@ class RunLogTest {
             entry(log, 7);
         }
         try (RunLog log = open()) {
-            RunLog.Kept kept = log.takeKept();
+            RunLog.Recovered kept = log.takeRecovered();
             assertThat(kept.state()).isEqualTo(saved(6, large));
             assertThat(kept.round()).isEqualTo(7);
             assertThat(told(log)).containsExactly(1L, 2L, 3L, 4L, 5L, 6L, 7L);
@@ -180,7 +180,7 @@ class RunLogTest {
         }
         for (int k = 0; k < 2; k++) {
             try (RunLog log = open().inBackground()) {
-                assertThat(log.takeKept().round()).isEqualTo(1);
+                assertThat(log.takeRecovered().round()).isEqualTo(1);
                 assertThat(told(log)).containsExactly(0L);
                 report(log, 2);
             }
@@ -191,7 +191,7 @@ class RunLogTest {
     void runThatHadNotBegunBeginsAgain() throws IOException {
         create().close();
         try (RunLog log = open()) {
-            assertThat(log.takeKept()).isNull();
+            assertThat(log.takeRecovered()).isNull();
             assertThat(log.term()).isEqualTo(1);
         }
     }
@@ -214,7 +214,7 @@ class RunLogTest {
             for (int zeros : new int[] {0, 5, 100}) {
                 Files.write(file("log"), Arrays.copyOf(Arrays.copyOf(whole, length), length + zeros));
                 try (RunLog log = open()) {
-                    RunLog.Kept kept = log.takeKept();
+                    RunLog.Recovered kept = log.takeRecovered();
                     int entries = kept == null ? 0 : kept.entries().size();
                     assertThat(entries).isGreaterThanOrEqualTo(before);
                     before = entries;
@@ -275,10 +275,10 @@ class RunLogTest {
         byte[] part = new byte[64 << 20];
         new Random(1).nextBytes(part);
         try (RunLog log = create()) {
-            log.persist(new Durable(true, 1, new Saved(Collections.nCopies(33, part))), 0, 0);
+            log.persist(new Durable(true, 1, new SavedState(Collections.nCopies(33, part))), 0, 0);
         }
         try (RunLog log = open()) {
-            Saved state = log.takeKept().state();
+            SavedState state = log.takeRecovered().state();
             assertThat(state.length()).isGreaterThan(1L << 31);
             assertThat(state.parts()).hasSize(33).allMatch(each -> Arrays.equals(each, part));
         }
@@ -328,7 +328,7 @@ class RunLogTest {
         }
         Files.delete(file("log.tmp").resolve("in the way"));
         try (RunLog log = open()) {
-            assertThat(log.takeKept().round()).isEqualTo(1);
+            assertThat(log.takeRecovered().round()).isEqualTo(1);
         }
     }
 
@@ -364,7 +364,7 @@ class RunLogTest {
         }
         try (RunLog log = open()) {
             assertThat(log.ended()).isFalse();
-            assertThat(log.takeKept().round()).isEqualTo(2);
+            assertThat(log.takeRecovered().round()).isEqualTo(2);
         }
     }
 
@@ -380,7 +380,7 @@ class RunLogTest {
             }
             Files.write(file("log"), other);
             try (RunLog log = open()) {
-                RunLog.Kept kept = log.takeKept();
+                RunLog.Recovered kept = log.takeRecovered();
                 assertThat(kept == null || kept.state().length() == 5).isTrue();
             } catch (CheckpointException e) {
                 assertThat(e).hasMessageContaining("/log");

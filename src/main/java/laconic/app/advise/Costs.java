@@ -4,12 +4,12 @@ import java.util.Arrays;
 import laconic.coding.DecodeException;
 import laconic.compress.Compressor;
 import laconic.compress.Payload;
-import laconic.experiment.Trial;
 import laconic.math.Draw;
 import laconic.math.SeededRandomness;
 import laconic.method.GossipMethod;
 import laconic.method.ServerMethod;
 import laconic.replica.Stream;
+import laconic.trial.Trial;
 
 /**
  * The work of one round or tick on its longest path, in seconds: what happens on one machine after another, not what all

@@ -3,8 +3,8 @@ package laconic.app.advise;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import laconic.experiment.Trial;
-import laconic.process.Choice;
+import laconic.process.calibration.AutomaticChoice;
+import laconic.trial.Trial;
 
 /**
  * What the automatic settings would choose for a training loop on a link.
@@ -12,12 +12,12 @@ import laconic.process.Choice;
  * @param step seconds of the script's step
  * @param exchange seconds of an exchange with the choice
  */
-public record LoopAdvice(Choice choice, double step, double exchange) {
+public record LoopAdvice(AutomaticChoice choice, double step, double exchange) {
 
     /** What to probe where the experiment leaves its settings to the run. */
     public static final List<String> PROBED = List.of(
             "local={ steps = 4 }",
-            Choice.FIRST.method().replaceFirst(" ", "="),
+            AutomaticChoice.FIRST.method().replaceFirst(" ", "="),
             "slices=null",
             "stop={ rounds = 16 }",
             "evaluate.every=16");
@@ -30,8 +30,8 @@ public record LoopAdvice(Choice choice, double step, double exchange) {
                 + 2 * link.latencySeconds()
                 + link.lostSeconds(trial.n() * (trial.n() - 1.0), 2);
         double perBit = 2.0 * (trial.n() - 1) / trial.n() * trial.dimension() / Math.min(link.up(), link.down());
-        Choice choice = Choice.of(step, fixed, perBit, fixed + perBit * Float.SIZE);
-        return new LoopAdvice(choice, step, fixed + perBit * Choice.bits(choice.ratio()));
+        AutomaticChoice choice = AutomaticChoice.of(step, fixed, perBit, fixed + perBit * Float.SIZE);
+        return new LoopAdvice(choice, step, fixed + perBit * AutomaticChoice.bits(choice.ratio()));
     }
 
     /** A sentence, and the keys of an experiment. */

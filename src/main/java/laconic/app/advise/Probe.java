@@ -5,8 +5,7 @@ import java.util.List;
 import java.util.OptionalDouble;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
-import laconic.batch.Course;
-import laconic.experiment.Trial;
+import laconic.batch.RunHistory;
 import laconic.math.Ranges;
 import laconic.method.Oracle;
 import laconic.node.Gradients;
@@ -17,7 +16,8 @@ import laconic.node.Report;
 import laconic.node.Row;
 import laconic.node.Timer;
 import laconic.node.WatchedGradients;
-import laconic.sim.Loop;
+import laconic.sim.PlainLoop;
+import laconic.trial.Trial;
 
 /**
  * The beginning of a run without a network: what a synchronous run does to the loss and how many bits it takes is the same on
@@ -161,7 +161,7 @@ public record Probe(
                     return i < trial.n() ? ways.watching(node) : node;
                 })
                 .toList();
-        Course course = Course.of(trial, (same, reports) -> new Loop(nodes, report -> {
+        RunHistory history = RunHistory.of(trial, (same, reports) -> new PlainLoop(nodes, report -> {
                     ways.see(report);
                     if (report instanceof Report.RoundClosed round) {
                         closed.add(round);
@@ -175,18 +175,18 @@ public record Probe(
             asked += round.participants();
             answered += round.responders().length;
         }
-        long rounds = course.last().round();
+        long rounds = history.last().round();
         long openings = trial.experiment().gossips() ? 0 : closed.size() - rounds;
         long steps = Math.max(1, trial.experiment().gossips() ? rounds * trial.n() : answered);
         return new Probe(
                 trial,
-                course.rows(),
+                history.rows(),
                 openings,
                 asked,
                 answered,
                 stopwatch.secondsPerStep(steps),
                 ways.seconds(trial.n(), trial.experiment().gossips()),
-                course.finished().outcome() != Report.Outcome.STOPPED);
+                history.finished().outcome() != Report.Outcome.STOPPED);
     }
 
     /** The last evaluated round. */

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.protocol.Commands;
 import laconic.cluster.protocol.ContactActor;
-import laconic.cluster.tls.Door;
+import laconic.cluster.tls.PortProbe;
 import laconic.cluster.wire.ActorSystems;
 
 /** This process as a client of a cluster: it has one actor, which speaks to members. */
@@ -59,7 +59,7 @@ public final class ClientSystem implements AutoCloseable {
         InetSocketAddress contact = contact("--cluster", hostPort);
         String here = localHost(contact);
         await(contact, hostPort, notices);
-        String mistake = Door.mistake(contact, client.tls());
+        String mistake = PortProbe.mistake(contact, client.tls());
         if (mistake != null) {
             throw new ClusterException(ClusterException.BAD_INPUT, mistake);
         }
@@ -116,7 +116,7 @@ public final class ClientSystem implements AutoCloseable {
             throws ClusterException, InterruptedException {
         long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(LISTEN_SECONDS);
         boolean told = false;
-        while (!Door.listens(contact)) {
+        while (!PortProbe.listens(contact)) {
             if (System.nanoTime() > until) {
                 throw new ClusterException(
                         ClusterException.NOT_FINISHED,

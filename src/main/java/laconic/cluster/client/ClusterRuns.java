@@ -50,19 +50,20 @@ public final class ClusterRuns {
     private static List<Run> ask(
             String hostPort, ClusterSubmission.Client client, Long cancelled, Consumer<String> notices)
             throws ClusterException, InterruptedException {
-        try (Inquiry inquiry = Inquiry.open(hostPort, client, notices)) {
-            ActorRef<Commands.Runs> self = inquiry.self();
+        try (BlockingClient connection = BlockingClient.open(hostPort, client, notices)) {
+            ActorRef<Commands.Runs> self = connection.self();
             Map<ActorRef<Commands.Server>, List<Run>> answers = new HashMap<>();
             List<ActorRef<Commands.Server>> servers = List.of();
             for (long began = System.nanoTime(); System.nanoTime() - began < ANSWER.toNanos(); ) {
-                servers = inquiry.find(Control.Found::servers, NO_SERVER, ContactActor.NO_SERVER);
+                servers = connection.find(Control.Found::servers, NO_SERVER, ContactActor.NO_SERVER);
                 for (ActorRef<Commands.Server> server : servers) {
                     if (!answers.containsKey(server)) {
-                        server.tell(cancelled == null ? new Control.Look(self) : new Control.Cancel(cancelled, self));
+                        server.tell(
+                                cancelled == null ? new Control.ListRuns(self) : new Control.Cancel(cancelled, self));
                     }
                 }
                 while (!answers.keySet().containsAll(servers)) {
-                    Inquiry.Told told = inquiry.next(ASK_EVERY);
+                    BlockingClient.Reply told = connection.next(ASK_EVERY);
                     if (told == null) {
                         break; // It, or the question, may be lost; or that server is gone.
                     }

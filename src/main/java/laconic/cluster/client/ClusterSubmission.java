@@ -19,13 +19,13 @@ import laconic.cluster.protocol.Commands;
 import laconic.cluster.protocol.ContactActor;
 import laconic.cluster.protocol.Control;
 import laconic.cluster.wire.AkkaSettings;
-import laconic.cluster.wire.Assembly;
-import laconic.cluster.wire.Carried;
+import laconic.cluster.wire.Reassembler;
+import laconic.cluster.wire.TransportMessage;
 import laconic.coding.Chunks;
 import laconic.coding.DecodeException;
+import laconic.frame.CompositeBuffer;
 import laconic.frame.FrameCodec;
 import laconic.frame.FrameVersions;
-import laconic.frame.Rope;
 import laconic.frame.Segments;
 import laconic.node.Message;
 import laconic.node.Report;
@@ -40,11 +40,11 @@ public final class ClusterSubmission implements AutoCloseable {
     private static final Duration FOUND_WITHIN = Duration.ofSeconds(60);
     private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
 
-    private final Inquiry inquiry;
+    private final BlockingClient connection;
     private final Consumer<String> notices;
-    private final Standstill standstill = new Standstill(System.nanoTime());
+    private final PauseDetector standstill = new PauseDetector(System.nanoTime());
     /** Pieces of reports that came before {@link #started}: no more than fit a lane's window without credit. */
-    private final Deque<Carried.Piece> early = new ArrayDeque<>();
+    private final Deque<TransportMessage.Piece> early = new ArrayDeque<>();
 
     private final Segments segments = new Segments(Runtime.getRuntime().maxMemory() / 2);
     /** The chunks so far of a model file. */
@@ -53,8 +53,8 @@ public final class ClusterSubmission implements AutoCloseable {
     private ActorRef<Commands.Server> server;
     private Control.Started started;
 
-    private ClusterSubmission(Inquiry inquiry, Consumer<String> notices) {
-        this.inquiry = inquiry;
+    private ClusterSubmission(BlockingClient connection, Consumer<String> notices) {
+        this.connection = connection;
         this.notices = notices;
     }
 
@@ -126,22 +126,23 @@ public final class ClusterSubmission implements AutoCloseable {
     public static Resolved resolve(
             String hostPort, Client client, String experiment, String wanted, Consumer<String> notices)
             throws ClusterException, InterruptedException {
-        try (Inquiry inquiry = Inquiry.open(hostPort, client, notices)) {
+        try (BlockingClient connection = BlockingClient.open(hostPort, client, notices)) {
             ActorRef<Commands.Member> member = null;
-            Inquiry.Told told = null;
+            BlockingClient.Reply told = null;
             while (told == null) {
-                List<ActorRef<Commands.Member>> hosts = inquiry.find(
+                List<ActorRef<Commands.Member>> hosts = connection.find(
                         found -> found.hosts().stream()
                                 .filter(host ->
                                         wanted.isEmpty() || Addresses.name(host).equals(wanted))
                                 .toList(),
                         FOUND_WITHIN,
-                        Inquiry.NO_HOST);
+                        BlockingClient.NO_HOST);
                 if (!hosts.contains(member)) {
                     member = Collections.min(hosts, Comparator.comparing(Addresses::name));
                 }
-                member.tell(new Control.Resolve(experiment, inquiry.self())); // one that is at it leaves it unanswered
-                told = inquiry.next(ASK_EVERY);
+                member.tell(
+                        new Control.Resolve(experiment, connection.self())); // one that is at it leaves it unanswered
+                told = connection.next(ASK_EVERY);
             }
             Control.Resolved resolved = (Control.Resolved) told.answer();
             if (!resolved.completed()) {
@@ -174,14 +175,14 @@ public final class ClusterSubmission implements AutoCloseable {
             Function<ActorRef<Commands.Submit>, Commands.Server> request,
             Consumer<String> notices)
             throws ClusterException, InterruptedException {
-        Inquiry inquiry = Inquiry.open(hostPort, client, notices);
+        BlockingClient connection = BlockingClient.open(hostPort, client, notices);
         ClusterSubmission run = null;
         try {
-            run = begun(inquiry, anywhere, request, notices);
+            run = begun(connection, anywhere, request, notices);
             return run;
         } finally {
             if (run == null) {
-                inquiry.close();
+                connection.close();
             }
         }
     }
@@ -192,32 +193,32 @@ public final class ClusterSubmission implements AutoCloseable {
      * @param anywhere whether any server may have what is asked for
      */
     static ClusterSubmission begun(
-            Inquiry inquiry,
+            BlockingClient connection,
             boolean anywhere,
             Function<ActorRef<Commands.Submit>, Commands.Server> request,
             Consumer<String> notices)
             throws ClusterException, InterruptedException {
-        ClusterSubmission run = new ClusterSubmission(inquiry, notices);
-        Commands.Server question = request.apply(inquiry.self());
+        ClusterSubmission run = new ClusterSubmission(connection, notices);
+        Commands.Server question = request.apply(connection.self());
         Deque<ActorRef<Commands.Server>> servers = new ArrayDeque<>();
         long until = System.nanoTime() + FOUND_WITHIN.toNanos();
         while (run.started == null) {
             if (servers.isEmpty()) {
                 Duration left = Duration.ofNanos(Math.max(0, until - System.nanoTime()));
-                inquiry.find(Control.Found::servers, left, ContactActor.NO_SERVER).stream()
-                        .sorted(Comparator.<ActorRef<Commands.Server>, Boolean>comparing(it -> !inquiry.isNamed(it))
+                connection.find(Control.Found::servers, left, ContactActor.NO_SERVER).stream()
+                        .sorted(Comparator.<ActorRef<Commands.Server>, Boolean>comparing(it -> !connection.isNamed(it))
                                 .thenComparing(Addresses::name))
                         .forEach(servers::add);
             }
             run.server = servers.remove();
-            inquiry.watch(run.server);
+            connection.watch(run.server);
             Object answer = run.answer(question);
             if (answer instanceof Control.Started started) {
-                inquiry.watch(started.run());
+                connection.watch(started.run());
                 run.started = started;
             } else if (answer instanceof Control.Rejected rejected && (!anywhere || servers.isEmpty())) {
                 throw new ClusterException(rejected);
-            } else if (answer instanceof Inquiry.Lost) {
+            } else if (answer instanceof BlockingClient.Lost) {
                 if (System.nanoTime() - until > 0) {
                     throw run.lost();
                 }
@@ -242,17 +243,17 @@ public final class ClusterSubmission implements AutoCloseable {
     /** What the server or the run has said; null where nothing has come lately that is not seen to. */
     private Object next() throws ClusterException, InterruptedException {
         standstill.look(System.nanoTime());
-        Inquiry.Told told = inquiry.next(LOOK_EVERY);
+        BlockingClient.Reply told = connection.next(LOOK_EVERY);
         Object said = told == null ? null : told.answer();
         if (said instanceof Control.Notice notice) {
             notices.accept(notice.text());
             return null;
         }
-        if (said instanceof Carried.Piece piece && started == null) {
+        if (said instanceof TransportMessage.Piece piece && started == null) {
             early.add(piece);
             return null;
         }
-        boolean another = said instanceof Inquiry.Lost lost
+        boolean another = said instanceof BlockingClient.Lost lost
                 && !lost.actor().equals(server)
                 && (started == null || !lost.actor().equals(started.run()));
         return another ? null : said;
@@ -297,43 +298,44 @@ public final class ClusterSubmission implements AutoCloseable {
     public void follow(Consumer<Report> reports) throws ClusterException, InterruptedException {
         FrameCodec codec = new FrameCodec(started.session(), 0);
         codec.speak(started.wire());
-        Assembly assembly = new Assembly();
+        Reassembler assembly = new Reassembler();
         boolean finished = false;
         while (!finished) {
             Object said = early.isEmpty() ? next() : early.remove();
             if (said instanceof Control.Rejected rejected) {
                 throw new ClusterException(rejected);
             }
-            if (said instanceof Inquiry.Lost) {
+            if (said instanceof BlockingClient.Lost) {
                 throw lost();
             }
-            if (said instanceof Carried.Piece piece) {
+            if (said instanceof TransportMessage.Piece piece) {
                 Report report = report(piece, assembly, codec);
                 if (report != null) {
                     reports.accept(report);
                 }
                 finished = report instanceof Report.Finished;
                 if (finished || assembly.creditDue()) {
-                    started.run().tell(new Carried.Credit(piece.from(), assembly.received()));
+                    started.run().tell(new TransportMessage.Credit(piece.from(), assembly.received()));
                 }
             }
         }
     }
 
     /** The report that a piece completes; null for none. */
-    private Report report(Carried.Piece piece, Assembly assembly, FrameCodec codec) throws ClusterException {
-        Rope frame = assembly.add(piece);
+    private Report report(TransportMessage.Piece piece, Reassembler assembly, FrameCodec codec)
+            throws ClusterException {
+        CompositeBuffer frame = assembly.add(piece);
         if (assembly.lost() > 0) {
             throw new ClusterException(ClusterException.NOT_FINISHED, "reports of the run were lost");
         }
         try {
-            FrameCodec.Letter letter = frame == null ? null : codec.decode(0, frame, segments);
-            if (letter != null && letter.message() instanceof Message.FileChunk chunk) {
+            FrameCodec.Envelope envelope = frame == null ? null : codec.decode(0, frame, segments);
+            if (envelope != null && envelope.message() instanceof Message.FileChunk chunk) {
                 file = chunk.index() == 0 ? OpenFile.temporary() : file;
                 file.append(chunk.chunk().bytes());
                 return chunk.index() + 1 < chunk.count() ? null : new Report.ModelFile(chunk.round(), file.chunks());
             }
-            return letter == null ? null : letter.report();
+            return envelope == null ? null : envelope.report();
         } catch (DecodeException e) {
             throw new ClusterException(
                     ClusterException.NOT_FINISHED, "the server sent what cannot be read: " + e.getMessage(), e);
@@ -343,6 +345,6 @@ public final class ClusterSubmission implements AutoCloseable {
     /** A run that is not kept, and has not ended, is interrupted. */
     @Override
     public void close() {
-        inquiry.close();
+        connection.close();
     }
 }

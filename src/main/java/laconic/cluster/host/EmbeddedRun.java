@@ -24,13 +24,13 @@ import laconic.cluster.protocol.Addresses;
 import laconic.cluster.protocol.Commands;
 import laconic.cluster.wire.AkkaSettings;
 import laconic.coding.DecodeException;
-import laconic.coding.Saved;
+import laconic.coding.SavedState;
 import laconic.experiment.FaultsConfig;
 import laconic.frame.FrameCodec;
-import laconic.node.Cut;
 import laconic.node.Durable;
+import laconic.node.GlobalSnapshot;
 import laconic.node.Node;
-import laconic.node.Processes;
+import laconic.node.NodeFactory;
 import laconic.node.Report;
 import laconic.node.Row;
 import laconic.store.Checkpoint;
@@ -51,18 +51,18 @@ public final class EmbeddedRun {
      * @param reports told everything that nodes report, in order, one at a time, {@link Report.Finished} last
      * @param past the rows of a run that goes on
      * @param checkpoint where the state is kept that the hub wants kept, and from whose newest cut the run goes on; null for none
-     * @param mishaps the faults that the experiment asks for; a process that dies is an actor that stops, and a new one comes
+     * @param injectedFaults the faults that the experiment asks for; a process that dies is an actor that stops, and a new one comes
      * @throws CheckpointException if the cut cannot be used
      * @throws IOException if the disk failed; what was kept before is still there
      * @throws RuntimeException what a node or {@code reports} threw, as it is; errors likewise
      */
     public static void run(
             int n,
-            Processes processes,
+            NodeFactory processes,
             List<Row> past,
             Consumer<Report> reports,
             Checkpoint checkpoint,
-            Mishaps mishaps)
+            InjectedFaults injectedFaults)
             throws InterruptedException, IOException {
         List<Node> nodes = new ArrayList<>();
         for (int i = 0; i <= n; i++) {
@@ -81,7 +81,7 @@ public final class EmbeddedRun {
             }
         };
         Behavior<Runnable> guardian = Behaviors.setup(context -> {
-            new Nodes(context, processes, keeping, mishaps, untilFinished, end).begin(nodes);
+            new Nodes(context, processes, keeping, injectedFaults, untilFinished, end).begin(nodes);
             return Behaviors.receiveMessage(due -> {
                 due.run();
                 return Behaviors.same();
@@ -93,7 +93,7 @@ public final class EmbeddedRun {
                         (done, e) -> end.completeExceptionally(new IllegalStateException("Akka stopped the run")));
         try {
             end.get();
-            if (mishaps.faults().crashes().isEmpty()) { // else a node may be away, or on its way back
+            if (injectedFaults.faults().crashes().isEmpty()) { // else a node may be away, or on its way back
                 keeping.keepEnd();
             }
         } catch (ExecutionException e) {
@@ -108,22 +108,27 @@ public final class EmbeddedRun {
     }
 
     /** The same of a run that begins. */
-    public static void run(int n, Processes processes, Consumer<Report> reports, Checkpoint checkpoint, Mishaps mishaps)
+    public static void run(
+            int n,
+            NodeFactory processes,
+            Consumer<Report> reports,
+            Checkpoint checkpoint,
+            InjectedFaults injectedFaults)
             throws InterruptedException, IOException {
-        run(n, processes, List.of(), reports, checkpoint, mishaps);
+        run(n, processes, List.of(), reports, checkpoint, injectedFaults);
     }
 
     /** The same without a checkpoint and without faults. */
-    public static void run(int n, Processes processes, Consumer<Report> reports) throws InterruptedException {
+    public static void run(int n, NodeFactory processes, Consumer<Report> reports) throws InterruptedException {
         try {
-            run(n, processes, reports, null, Mishaps.NONE);
+            run(n, processes, reports, null, InjectedFaults.NONE);
         } catch (IOException e) {
             throw new IllegalStateException("a run without a disk", e);
         }
     }
 
     /** Gives the nodes the states of a cut; its moment, 0 where there is none. */
-    private static long restore(List<Node> nodes, Optional<Cut> cut) throws CheckpointException {
+    private static long restore(List<Node> nodes, Optional<GlobalSnapshot> cut) throws CheckpointException {
         for (int i = 0; cut.isPresent() && i < nodes.size(); i++) {
             try {
                 nodes.get(i).restore(cut.get().states().get(i), List.of());
@@ -132,14 +137,14 @@ public final class EmbeddedRun {
                         "the checkpoint's state of node " + i + " cannot be used: " + e.getMessage());
             }
         }
-        return cut.map(Cut::nanos).orElse(0L);
+        return cut.map(GlobalSnapshot::nanos).orElse(0L);
     }
 
     /**
      * Keeps cuts. When the hub has its state kept, every other node gets word before anything that the hub sends afterwards, so
      * that the states together are of one moment.
      */
-    private static final class Keeping implements NodeActor.Keeper {
+    private static final class Keeping implements NodeActor.StateStore {
 
         private final Checkpoint checkpoint;
         private final long nanos;
@@ -183,16 +188,16 @@ public final class EmbeddedRun {
             if (checkpoint == null || !checkpoint.isUntilEnd() || !stopped || newest == null) {
                 return;
             }
-            List<CompletableFuture<Saved>> states = new ArrayList<>();
+            List<CompletableFuture<SavedState>> states = new ArrayList<>();
             actors.values().forEach(actor -> {
-                CompletableFuture<Saved> state = new CompletableFuture<>();
+                CompletableFuture<SavedState> state = new CompletableFuture<>();
                 states.add(state);
                 actor.tell(new NodeActor.Save(state::complete));
             });
             try {
                 CompletableFuture.allOf(states.toArray(CompletableFuture[]::new))
                         .get(1, TimeUnit.MINUTES);
-                checkpoint.keep(new Cut(
+                checkpoint.keep(new GlobalSnapshot(
                         newest.round(),
                         newest.nanos(),
                         states.stream().map(CompletableFuture::join).toList()));
@@ -208,9 +213,9 @@ public final class EmbeddedRun {
         private static final long DETECTION_NANOS = 1_000_000_000L;
 
         private final ActorContext<Runnable> context;
-        private final Processes processes;
+        private final NodeFactory processes;
         private final Keeping keeping;
-        private final Mishaps mishaps;
+        private final InjectedFaults injectedFaults;
         private final Consumer<Report> reports;
         private final CompletableFuture<Void> end;
         private final Map<Integer, ActorRef<Commands.Node>> actors = new ConcurrentSkipListMap<>();
@@ -221,15 +226,15 @@ public final class EmbeddedRun {
 
         Nodes(
                 ActorContext<Runnable> context,
-                Processes processes,
+                NodeFactory processes,
                 Keeping keeping,
-                Mishaps mishaps,
+                InjectedFaults injectedFaults,
                 Consumer<Report> reports,
                 CompletableFuture<Void> end) {
             this.context = context;
             this.processes = processes;
             this.keeping = keeping;
-            this.mishaps = mishaps;
+            this.injectedFaults = injectedFaults;
             this.reports = reports;
             this.end = end;
         }
@@ -246,21 +251,21 @@ public final class EmbeddedRun {
             began = System.nanoTime();
             actors.values().forEach(actor -> actor.tell(new NodeActor.Connect(actors)));
             actors.values().forEach(actor -> actor.tell(new NodeActor.Begin()));
-            mishaps.faults().crashes().forEach(this::schedule);
+            injectedFaults.faults().crashes().forEach(this::schedule);
         }
 
         private void spawn(int i, Node node, long process) {
-            FrameCodec codec = mishaps.faults().none() ? null : new FrameCodec(mishaps.seed(), hub);
+            FrameCodec codec = injectedFaults.faults().none() ? null : new FrameCodec(injectedFaults.seed(), hub);
             NodeActor.Hosting hosting = new NodeActor.Hosting(
                     i,
                     hub,
                     node,
-                    new Post(i, hub, codec, null),
+                    new Router(i, hub, codec, null),
                     keeping,
                     reports,
                     end::completeExceptionally,
                     null,
-                    mishaps.of(i, hub, process));
+                    injectedFaults.of(i, hub, process));
             DispatcherSelector dispatcher = i == hub ? AkkaSettings.HUB_DISPATCHER : AkkaSettings.WORKER_DISPATCHER;
             actors.put(i, context.spawn(NodeActor.create(hosting), "node-" + i + "-" + process, dispatcher));
             starts.put(i, process + 1);

@@ -13,15 +13,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import laconic.cluster.protocol.Commands;
-import laconic.cluster.wire.Carried;
+import laconic.cluster.wire.TransportMessage;
 import laconic.coding.DecodeException;
-import laconic.coding.Saved;
+import laconic.coding.SavedState;
 import laconic.frame.FrameCodec;
 import laconic.metrics.Traffic;
 import laconic.node.Durable;
 import laconic.node.Message;
-import laconic.node.News;
 import laconic.node.Node;
+import laconic.node.NodeFuture;
 import laconic.node.Odds;
 import laconic.node.Outbox;
 import laconic.node.Report;
@@ -54,7 +54,7 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
     private record Late(int to, Message message, boolean changed) implements Commands.Node {}
 
     /** An injected pause begins or ends; it lasts until this moment. */
-    private record GoOn(long untilNanos) implements Commands.Node {}
+    private record Resume(long untilNanos) implements Commands.Node {}
 
     /** A message from a node in this JVM. */
     record Deliver(int from, Message message) implements Commands.Node {}
@@ -63,19 +63,19 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
     record Wake(Timer timer) implements Commands.Node {}
 
     /** A report of another node in this JVM. The hub's actor passes all reports on in one order. */
-    record Told(Report report) implements Commands.Node {}
+    record Reported(Report report) implements Commands.Node {}
 
     /** The set of reachable nodes has changed. */
     public record Reachable(BitSet nodes) implements Commands.Node {}
 
     /** The hub writes a checkpoint: add the node's present state. */
-    record Save(Consumer<Saved> into) implements Commands.Node {}
+    record Save(Consumer<SavedState> into) implements Commands.Node {}
 
     /** Stores a node's state, and has the clock of a run that continues. */
-    public interface Keeper {
+    public interface StateStore {
 
         /** Stores nothing; the run begins at 0. */
-        Keeper NONE = (part, nanos, wireBytes) -> {};
+        StateStore NONE = (part, nanos, wireBytes) -> {};
 
         /**
          * Stores a snapshot or a log entry.
@@ -97,28 +97,28 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
      *
      * @param number the node's number
      * @param hub the hub's number
-     * @param post sends messages to the other nodes
+     * @param router sends messages to the other nodes
      * @param reports gets the reports of all nodes; used by the hub's actor only
      * @param failed gets the exception that stopped this actor
      * @param timer measures the node's steps; null for no measurement
-     * @param interceptor injects the experiment's faults; null for none
+     * @param injector injects the experiment's faults; null for none
      */
     public record Hosting(
             int number,
             int hub,
             Node node,
-            Post post,
-            Keeper keeper,
+            Router router,
+            StateStore keeper,
             Consumer<Report> reports,
             Consumer<Throwable> failed,
             StepTimer timer,
-            Interceptor interceptor) {}
+            FaultInjector injector) {}
 
     private final Hosting hosting;
     private final Node node;
-    private final Post post;
+    private final Router router;
     private final StepTimer timer;
-    private final Interceptor interceptor;
+    private final FaultInjector injector;
     private final List<Runnable> held = new ArrayList<>();
     private boolean paused;
     private boolean begun;
@@ -128,9 +128,9 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
         super(context);
         this.hosting = hosting;
         node = hosting.node();
-        post = hosting.post();
+        router = hosting.router();
         timer = hosting.timer();
-        interceptor = hosting.interceptor();
+        injector = hosting.injector();
         began = System.nanoTime() - hosting.keeper().nanos();
     }
 
@@ -142,15 +142,15 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
     public Receive<Commands.Node> createReceive() {
         return newReceiveBuilder()
                 .onMessage(Deliver.class, it -> step(() -> deliver(it.from, it.message)))
-                .onMessage(Carried.class, it -> step(() -> receive(it)))
+                .onMessage(TransportMessage.class, it -> step(() -> receive(it)))
                 .onMessage(Wake.class, it -> step(() -> node.onTimer(it.timer, this)))
-                .onMessage(Told.class, it -> step(() -> report(it.report)))
+                .onMessage(Reported.class, it -> step(() -> report(it.report)))
                 .onMessage(Reachable.class, it -> step(() -> node.onPeers(it.nodes, this)))
                 .onMessage(Save.class, it -> step(() -> it.into.accept(node.save())))
-                .onMessage(Connect.class, it -> step(() -> it.nodes.forEach(post::connect)))
+                .onMessage(Connect.class, it -> step(() -> it.nodes.forEach(router::connect)))
                 .onMessage(Begin.class, it -> step(() -> begin(it.elapsedNanos)))
                 .onMessage(Late.class, it -> step(() -> leave(it)))
-                .onMessage(GoOn.class, this::pause)
+                .onMessage(Resume.class, this::pause)
                 .build();
     }
 
@@ -182,14 +182,14 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
         }
         begun = true;
         began = System.nanoTime() - hosting.keeper().nanos() - elapsedNanos;
-        if (interceptor != null) {
-            interceptor.pauses().forEach(pause -> tellAfter(pause.atNanos() - nanos(), new GoOn(pause.backNanos())));
+        if (injector != null) {
+            injector.pauses().forEach(pause -> tellAfter(pause.atNanos() - nanos(), new Resume(pause.backNanos())));
         }
         node.onStart(this);
     }
 
     /** Pauses until a moment; after it, handles the events that have arrived meanwhile. */
-    private Behavior<Commands.Node> pause(GoOn when) {
+    private Behavior<Commands.Node> pause(Resume when) {
         long left = when.untilNanos - nanos();
         if (left > 0) {
             paused = true;
@@ -207,32 +207,32 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
     }
 
     private void deliver(int from, Message message) {
-        if (interceptor == null || !interceptor.loses(from, nanos())) {
+        if (injector == null || !injector.loses(from, nanos())) {
             node.onMessage(from, message, this);
         } else {
-            post.dropped(Traffic.Loss.INJECTED);
+            router.dropped(Traffic.Loss.INJECTED);
         }
     }
 
-    private void receive(Carried carried) {
+    private void receive(TransportMessage message) {
         try {
-            FrameCodec.Letter letter = post.receive(carried);
-            if (letter != null && letter.message() != null) {
-                deliver(letter.from(), letter.message());
-            } else if (letter != null) {
-                report(letter.report());
+            FrameCodec.Envelope envelope = router.receive(message);
+            if (envelope != null && envelope.message() != null) {
+                deliver(envelope.from(), envelope.message());
+            } else if (envelope != null) {
+                report(envelope.report());
             }
         } catch (DecodeException e) {
-            post.dropped(Traffic.Loss.UNDECODABLE);
+            router.dropped(Traffic.Loss.UNDECODABLE);
             report(new Report.Incident(Report.Incident.Kind.UNDECODABLE, hosting.number(), -1, e.getMessage()));
         }
     }
 
     @Override
     public void send(int to, Message message) {
-        Odds.Fate fate = interceptor == null ? Odds.Fate.FAIR : interceptor.fate(to, nanos());
+        Odds.Fate fate = injector == null ? Odds.Fate.FAIR : injector.fate(to, nanos());
         if (fate.lost()) {
-            post.dropped(Traffic.Loss.INJECTED);
+            router.dropped(Traffic.Loss.INJECTED);
             return;
         }
         sendAfter(fate.lateNanos(), to, message, fate.corrupted());
@@ -243,16 +243,16 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
 
     private void sendAfter(long nanos, int to, Message message, boolean changed) {
         if (nanos == 0) {
-            post.send(to, message, changed);
+            router.send(to, message, changed);
         } else {
-            interceptor.leaves(to);
+            injector.leaves(to);
             tellAfter(nanos, new Late(to, message, changed));
         }
     }
 
     private void leave(Late late) {
-        interceptor.arrives(late.to);
-        post.send(late.to, late.message, late.changed);
+        injector.arrives(late.to);
+        router.send(late.to, late.message, late.changed);
     }
 
     @Override
@@ -271,8 +271,8 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
 
     /** The callback may run on any thread, even after this actor has stopped. */
     @Override
-    public void wakeOnNews(News of, Timer timer) {
-        of.onNews(alarm(timer));
+    public void wakeWhenDone(NodeFuture of, Timer timer) {
+        of.whenDone(alarm(timer));
     }
 
     @Override
@@ -291,7 +291,7 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
         if (hosting.number() == hosting.hub()) {
             hosting.reports().accept(Report.Incident.at(nanos(), report));
         } else {
-            post.tell(report);
+            router.tell(report);
         }
     }
 
@@ -302,6 +302,6 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
 
     @Override
     public long wireBytes() {
-        return post.wireBytes();
+        return router.wireBytes();
     }
 }

@@ -8,7 +8,7 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import laconic.metrics.RunOutline;
 import laconic.node.Durable;
-import laconic.node.Processes;
+import laconic.node.NodeFactory;
 import laconic.node.Report;
 
 /**
@@ -19,7 +19,7 @@ import laconic.node.Report;
  * @param contract hashes of what all machines must agree on, by name (experiment, data, version, …)
  * @param processes what makes the nodes
  * @param outline what observers are told of it
- * @param mishaps the faults that the experiment asks for
+ * @param injectedFaults the faults that the experiment asks for
  * @param durability how its hub keeps its state; {@link Durable.Mode#NONE} where there is no disk
  * @param survives whether the run goes on when nodes are lost and others come in their place
  */
@@ -27,9 +27,9 @@ public record Program(
         int n,
         boolean gossip,
         SortedMap<String, String> contract,
-        Processes processes,
+        NodeFactory processes,
         RunOutline outline,
-        Mishaps mishaps,
+        InjectedFaults injectedFaults,
         Durable.Mode durability,
         boolean survives) {
 

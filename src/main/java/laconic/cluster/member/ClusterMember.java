@@ -11,8 +11,12 @@ import java.util.concurrent.TimeUnit;
 import laconic.cluster.host.Program;
 import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.protocol.Control;
-import laconic.cluster.tls.NamingTrust;
+import laconic.cluster.tls.LoggingTrustManager;
 import laconic.cluster.tls.TlsCredentials;
+import laconic.cluster.web.LivePage;
+import laconic.cluster.web.MemberPages;
+import laconic.cluster.web.RunsPages;
+import laconic.cluster.web.WebServer;
 import laconic.cluster.wire.ActorSystems;
 import laconic.cluster.wire.ReleaseChecker;
 import laconic.metrics.NodeMetrics;
@@ -52,7 +56,7 @@ public final class ClusterMember {
         this.assembler = assembler;
         metrics = new NodeMetrics(
                 config.role().configName(), version, config.metrics().limits());
-        metrics.tls(NamingTrust.REFUSED::sum, this::certifiedUntil);
+        metrics.tls(LoggingTrustManager.REFUSED::sum, this::certifiedUntil);
         page = new LivePage(config.role().configName(), version);
     }
 
@@ -128,7 +132,7 @@ public final class ClusterMember {
         if (port >= 0) {
             Path tls = config.certificates();
             try {
-                OwnRuns own = new OwnRuns(
+                LocalRuns own = new LocalRuns(
                         () -> membership.system(),
                         () -> membership.runner(),
                         assembler,

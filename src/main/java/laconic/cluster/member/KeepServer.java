@@ -32,10 +32,10 @@ import scala.concurrent.duration.FiniteDuration;
 public class KeepServer extends DowningProvider {
 
     /** How long a member that the failure detector calls unreachable may be so. */
-    static final String PATIENCE = "laconic.removal.patience";
+    static final String TIMEOUT = "laconic.removal.patience";
 
     /** Likewise for a server, where no other server is there. */
-    static final String PATIENCE_WITH_SERVER = "laconic.removal.patience-with-server";
+    static final String TIMEOUT_WITH_SERVER = "laconic.removal.patience-with-server";
 
     private static final Logger LOG = LoggerFactory.getLogger("laconic.cluster");
 
@@ -62,15 +62,15 @@ public class KeepServer extends DowningProvider {
      *
      * @param <M> a member
      */
-    static final class Silence<M> {
+    static final class Unreachability<M> {
 
-        private final long patience;
-        private final long patienceWithServer;
+        private final long timeout;
+        private final long timeoutWithServer;
         private Map<M, Long> since = Map.of();
 
-        Silence(Duration patience, Duration patienceWithServer) {
-            this.patience = patience.toNanos();
-            this.patienceWithServer = patienceWithServer.toNanos();
+        Unreachability(Duration timeout, Duration timeoutWithServer) {
+            this.timeout = timeout.toNanos();
+            this.timeoutWithServer = timeoutWithServer.toNanos();
         }
 
         /**
@@ -87,7 +87,7 @@ public class KeepServer extends DowningProvider {
             since = still;
             return silent.stream()
                     .filter(member -> now - still.get(member)
-                            >= (served || !servers.contains(member) ? patience : patienceWithServer))
+                            >= (served || !servers.contains(member) ? timeout : timeoutWithServer))
                     .toList();
         }
     }
@@ -97,12 +97,12 @@ public class KeepServer extends DowningProvider {
         private static final Duration EVERY = Duration.ofMillis(500);
 
         private final Cluster cluster = Cluster.get(getContext().getSystem());
-        private final Silence<UniqueAddress> silence;
+        private final Unreachability<UniqueAddress> unreachability;
         private List<UniqueAddress> told = List.of();
 
         Removing() {
             var config = getContext().getSystem().settings().config();
-            silence = new Silence<>(config.getDuration(PATIENCE), config.getDuration(PATIENCE_WITH_SERVER));
+            unreachability = new Unreachability<>(config.getDuration(TIMEOUT), config.getDuration(TIMEOUT_WITH_SERVER));
             getTimers().startTimerWithFixedDelay(EVERY, EVERY, EVERY);
         }
 
@@ -121,7 +121,7 @@ public class KeepServer extends DowningProvider {
                     .collect(Collectors.toSet());
             boolean served = StreamSupport.stream(state.getMembers().spliterator(), false)
                     .anyMatch(member -> isServer(member) && !servers.contains(member.uniqueAddress()));
-            List<UniqueAddress> overdue = silence.overdue(
+            List<UniqueAddress> overdue = unreachability.overdue(
                     System.nanoTime(),
                     silent.stream().map(Member::uniqueAddress).toList(),
                     servers,

@@ -26,7 +26,7 @@ import laconic.cluster.protocol.Addresses;
 import laconic.cluster.protocol.Commands;
 import laconic.cluster.protocol.ContactActor;
 import laconic.cluster.protocol.Control;
-import laconic.cluster.tls.Door;
+import laconic.cluster.tls.PortProbe;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,7 +42,7 @@ final class KnownMembers extends AbstractBehavior<Commands.Known> {
 
     private enum Time implements Commands.Known {
         /** To look who is there. */
-        LOOK,
+        POLL,
         /** Who has not answered, or let this server in, by now may be gone. */
         GONE
     }
@@ -57,7 +57,7 @@ final class KnownMembers extends AbstractBehavior<Commands.Known> {
      * So often members that listen and say nothing are given that time: they, or this process, have a busy machine. It is shorter than
      * workers that hold something wait for a server that does not find them ({@link ServerWatch#STRAY_AFTER}).
      */
-    private static final int PATIENCE = 4;
+    private static final int WAITS_MAX = 4;
 
     private final Path states;
     private final List<String> seeds;
@@ -102,7 +102,7 @@ final class KnownMembers extends AbstractBehavior<Commands.Known> {
      */
     static Behavior<Commands.Known> create(Path states, List<String> seeds, ActorRef<Commands.Contact> contact) {
         return Behaviors.withTimers(timers -> {
-            timers.startTimerWithFixedDelay(Time.LOOK, EVERY);
+            timers.startTimerWithFixedDelay(Time.POLL, EVERY);
             timers.startSingleTimer(Time.GONE, ANSWER);
             return Behaviors.setup(context -> new KnownMembers(context, timers, states, seeds, contact));
         });
@@ -112,13 +112,13 @@ final class KnownMembers extends AbstractBehavior<Commands.Known> {
     public Receive<Commands.Known> createReceive() {
         return newReceiveBuilder()
                 .onMessage(Control.Found.class, this::found)
-                .onMessageEquals(Time.LOOK, () -> {
+                .onMessageEquals(Time.POLL, () -> {
                     (joins ? List.of(contact) : asked).forEach(this::find);
                     return this;
                 })
                 .onMessageEquals(Time.GONE, this::gone)
                 .onMessage(Listening.class, it -> {
-                    if (it.there && !answered && ++waited < PATIENCE) {
+                    if (it.there && !answered && ++waited < WAITS_MAX) {
                         timers.startSingleTimer(Time.GONE, ANSWER);
                     } else {
                         join(List.of());
@@ -133,11 +133,11 @@ final class KnownMembers extends AbstractBehavior<Commands.Known> {
             join(List.of());
             return this;
         }
-        List<String> doors = asked.stream().map(Addresses::name).toList();
+        List<String> addresses = asked.stream().map(Addresses::name).toList();
         getContext()
                 .pipeToSelf(
                         CompletableFuture.supplyAsync(
-                                () -> doors.stream().map(Door::at).anyMatch(Door::listens),
+                                () -> addresses.stream().map(PortProbe::at).anyMatch(PortProbe::listens),
                                 getContext().getSystem().dispatchers().lookup(DispatcherSelector.blocking())),
                         (there, e) -> new Listening(there != null && there));
         return this;

@@ -23,14 +23,15 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import laconic.cluster.host.NodeActor;
-import laconic.cluster.host.Post;
 import laconic.cluster.host.Program;
+import laconic.cluster.host.Router;
 import laconic.cluster.host.StepTimer;
 import laconic.cluster.protocol.Commands;
 import laconic.cluster.protocol.Control;
 import laconic.cluster.rules.Hosting;
+import laconic.cluster.web.LivePage;
 import laconic.cluster.wire.AkkaSettings;
-import laconic.cluster.wire.BulkPort;
+import laconic.cluster.wire.DirectPort;
 import laconic.frame.FrameCodec;
 import laconic.frame.FrameVersions;
 import laconic.metrics.NodeMetrics;
@@ -42,7 +43,7 @@ import org.slf4j.LoggerFactory;
 
 /** A worker's or peer's side of the cluster: it hosts the slots that servers ask it to. */
 final class MemberActor extends AbstractBehavior<Commands.Member>
-        implements Hosting.Effects<ActorRef<Commands.Stage>, MemberActor.Hosted> {
+        implements Hosting.Effects<ActorRef<Commands.Deployment>, MemberActor.Hosted> {
 
     /** The nodes are made, or the reason why not. */
     private record Prepared(Control.Host host, Program program, Map<Integer, Made> nodes, String reason)
@@ -62,10 +63,10 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
     private record Failed(long session, int node, Throwable cause) implements Commands.Member {}
 
     /** The server's side of a session is gone. */
-    private record RunLost(long session, ActorRef<Commands.Stage> stage) implements Commands.Member {}
+    private record RunLost(long session, ActorRef<Commands.Deployment> deployment) implements Commands.Member {}
 
     /** A session whose server has been gone for long. */
-    private record Forget(long session, ActorRef<Commands.Stage> stage) implements Commands.Member {}
+    private record Forget(long session, ActorRef<Commands.Deployment> deployment) implements Commands.Member {}
 
     /** The nodes of one run that are hosted here. */
     static final class Hosted {
@@ -97,7 +98,7 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
     private final FrameVersions wires;
     private final Duration serverTimeout;
     private final WorkerFolders folders;
-    private final Hosting<ActorRef<Commands.Stage>, Hosted> hosting;
+    private final Hosting<ActorRef<Commands.Deployment>, Hosted> hosting;
     private final Set<ActorRef<Commands.Resolve>> resolving = new HashSet<>();
     /** Completes when the scripts of all released nodes have ended. */
     private CompletableFuture<Void> closed = CompletableFuture.completedFuture(null);
@@ -142,7 +143,7 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
                 .onMessage(Control.Host.class, this::prepare)
                 .onMessage(Prepared.class, this::host)
                 .onMessage(Control.Begin.class, this::begin)
-                .onMessage(Control.News.class, this::news)
+                .onMessage(Control.RunStatus.class, this::status)
                 .onMessage(Control.End.class, this::end)
                 .onMessage(Control.Dismiss.class, it -> {
                     getContext().getSystem().eventStream().tell(new EventStream.Publish<>(it));
@@ -153,11 +154,11 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
                 .onMessage(Answered.class, this::answer)
                 .onMessage(Control.Recall.class, this::recall)
                 .onMessage(RunLost.class, it -> {
-                    hosting.lost(it.session, it.stage);
+                    hosting.lost(it.session, it.deployment);
                     return this;
                 })
                 .onMessage(Forget.class, it -> {
-                    hosting.forget(it.session, it.stage);
+                    hosting.forget(it.session, it.deployment);
                     return this;
                 })
                 .onMessage(Failed.class, this::failed)
@@ -186,9 +187,9 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
                 closed, CompletableFuture.runAsync(hosted.program.processes()::close, blocking()));
     }
 
-    private Behavior<Commands.Member> news(Control.News news) {
-        if (hosting.news(news.session(), news.process(), news.stage())) {
-            page.news(news.run());
+    private Behavior<Commands.Member> status(Control.RunStatus status) {
+        if (hosting.acceptsStatus(status.session(), status.process(), status.stage())) {
+            page.status(status.run());
         }
         return this;
     }
@@ -283,7 +284,7 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
             int at = host.slots().indexOf(slot);
             return at < 0 ? 0 : host.keys().get(at);
         });
-        BulkPort bulk = BulkPort.of(getContext().getSystem());
+        DirectPort bulk = DirectPort.of(getContext().getSystem());
         Map<Integer, ActorRef<Commands.Node>> nodes = new HashMap<>();
         prepared.nodes.forEach((slot, made) -> {
             ActorRef<Commands.Member> self = getContext().getSelf();
@@ -291,12 +292,12 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
                     slot,
                     hub,
                     made.node,
-                    new Post(slot, hub, codec, metrics, made.timer).bulk(bulk),
-                    NodeActor.Keeper.NONE,
+                    new Router(slot, hub, codec, metrics, made.timer).bulk(bulk),
+                    NodeActor.StateStore.NONE,
                     report -> {},
                     e -> self.tell(new Failed(host.session(), slot, e)),
                     made.timer,
-                    prepared.program.mishaps().of(slot, hub, host.returning() ? host.process() : 0));
+                    prepared.program.injectedFaults().of(slot, hub, host.returning() ? host.process() : 0));
             String name = "node-" + slot + "-" + Long.toHexString(host.session()) + "-" + host.process();
             nodes.put(slot, getContext().spawn(NodeActor.create(hosting), name, AkkaSettings.WORKER_DISPATCHER));
         });
@@ -320,33 +321,33 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
     }
 
     private Behavior<Commands.Member> failed(Failed failed) {
-        ActorRef<Commands.Stage> stage = hosting.stage(failed.session);
-        if (stage != null) {
+        ActorRef<Commands.Deployment> deployment = hosting.deployment(failed.session);
+        if (deployment != null) {
             LOG.error("node {} failed", failed.node, failed.cause);
-            stage.tell(new Control.Broken(failed.node, failed.cause.toString()));
+            deployment.tell(new Control.Broken(failed.node, failed.cause.toString()));
             hosting.end(failed.session);
         }
         return this;
     }
 
     @Override
-    public void hosted(ActorRef<Commands.Stage> stage, long process, Hosted hosted) {
-        stage.tell(new Control.Hosted(getContext().getSelf(), process, hosted.nodes, wires));
+    public void hosted(ActorRef<Commands.Deployment> deployment, long process, Hosted hosted) {
+        deployment.tell(new Control.Hosted(getContext().getSelf(), process, hosted.nodes, wires));
     }
 
     @Override
-    public void declined(ActorRef<Commands.Stage> stage, long process, String reason) {
-        stage.tell(new Control.Declined(getContext().getSelf(), process, reason));
+    public void declined(ActorRef<Commands.Deployment> deployment, long process, String reason) {
+        deployment.tell(new Control.Declined(getContext().getSelf(), process, reason));
     }
 
     @Override
-    public void begun(ActorRef<Commands.Stage> stage, long table) {
-        stage.tell(new Control.Begun(getContext().getSelf(), table));
+    public void begun(ActorRef<Commands.Deployment> deployment, long table) {
+        deployment.tell(new Control.Begun(getContext().getSelf(), table));
     }
 
     @Override
-    public void released(ActorRef<Commands.Stage> stage, long process) {
-        stage.tell(new Control.Released(getContext().getSelf(), process));
+    public void released(ActorRef<Commands.Deployment> deployment, long process) {
+        deployment.tell(new Control.Released(getContext().getSelf(), process));
     }
 
     @Override
@@ -362,20 +363,20 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
     }
 
     @Override
-    public void watch(long session, ActorRef<Commands.Stage> before, ActorRef<Commands.Stage> stage) {
+    public void watch(long session, ActorRef<Commands.Deployment> before, ActorRef<Commands.Deployment> deployment) {
         if (before != null) {
             getContext().unwatch(before);
         }
-        if (stage != null) {
-            getContext().watchWith(stage, new RunLost(session, stage));
+        if (deployment != null) {
+            getContext().watchWith(deployment, new RunLost(session, deployment));
         }
     }
 
     @Override
-    public void hold(long session, ActorRef<Commands.Stage> stage, Hosted hosted) {
+    public void hold(long session, ActorRef<Commands.Deployment> deployment, Hosted hosted) {
         hosted.program.processes().rest();
         LOG.info("the server is unreachable; slots {} are kept for {} s", hosted.slots(), serverTimeout.toSeconds());
-        getContext().scheduleOnce(serverTimeout, getContext().getSelf(), new Forget(session, stage));
+        getContext().scheduleOnce(serverTimeout, getContext().getSelf(), new Forget(session, deployment));
     }
 
     @Override

@@ -12,7 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import laconic.cluster.tls.TlsEngines;
 import laconic.cluster.wire.AkkaSettings;
-import laconic.cluster.wire.BulkPort;
+import laconic.cluster.wire.DirectPort;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Key;
 import laconic.experiment.Kind;
@@ -307,7 +307,7 @@ public record MemberConfig(
                 : settings.get(PLAINTEXT) ? AkkaSettings.plaintext() : ConfigFactory.empty();
         akka = akka.withFallback(settings.get(AKKA).atKey("akka"));
         if (settings.get(BULK_PORT) != null) {
-            akka = akka.withFallback(ConfigFactory.parseMap(Map.of(BulkPort.PORT, settings.get(BULK_PORT))));
+            akka = akka.withFallback(ConfigFactory.parseMap(Map.of(DirectPort.PORT, settings.get(BULK_PORT))));
         }
         if (settings.get(READY) == Ready.TRAINING) {
             akka = akka.withFallback(ConfigFactory.parseMap(Map.of(AkkaSettings.READY_WHEN_TRAINING, true)));

@@ -35,9 +35,10 @@ import laconic.cluster.protocol.ContactActor;
 import laconic.cluster.protocol.Control;
 import laconic.cluster.protocol.Services;
 import laconic.cluster.rules.Claims;
+import laconic.cluster.web.LivePage;
 import laconic.cluster.wire.ActorSystems;
 import laconic.cluster.wire.AkkaSettings;
-import laconic.cluster.wire.BulkPort;
+import laconic.cluster.wire.DirectPort;
 import laconic.cluster.wire.Remoting;
 import laconic.frame.FrameVersions;
 import laconic.metrics.NodeMetrics;
@@ -86,7 +87,7 @@ final class Membership {
         this.page = page;
         String own = config.host() + ":" + config.port();
         seeds = config.seeds().stream()
-                .map(seed -> OtherNames.isThis(seed, own) ? own : seed)
+                .map(seed -> HostAliases.isThis(seed, own) ? own : seed)
                 .toList();
         system = ActorSystems.create(
                 guardian(),
@@ -115,11 +116,11 @@ final class Membership {
     /** Takes large messages, and looks for contact points where there are no seeds. */
     void open() throws ClusterException {
         try {
-            BulkPort.of(system);
+            DirectPort.of(system);
         } catch (UncheckedIOException e) {
             Config settings = system.settings().config();
             throw ActorSystems.cannotListen(
-                    "large messages", AkkaSettings.bindHost(settings), settings.getInt(BulkPort.PORT), e.getCause());
+                    "large messages", AkkaSettings.bindHost(settings), settings.getInt(DirectPort.PORT), e.getCause());
         }
         cluster.registerOnMemberUp(() -> {
             LOG.info(
@@ -145,7 +146,7 @@ final class Membership {
                 LOG.warn("Akka dropped a message: {}", it.reason());
                 return Behaviors.same();
             });
-            context.spawn(Departures.create(page), "departures");
+            context.spawn(MembershipListener.create(page), "departures");
             context.getSystem()
                     .eventStream()
                     .tell(new EventStream.Subscribe<>(Dropped.class, context.spawn(dropped, "dropped")));
@@ -164,8 +165,8 @@ final class Membership {
                 context.spawn(KnownMembers.create(states, seeds, contact), "known-members");
             }
             Adapter.actorOf(context, FastGossip.props(), "fast-gossip");
-            context.spawn(OtherNames.called(contact), "other-names");
-            context.spawn(OtherNames.calling(seeds, names::add), ClientSystem.ACTOR);
+            context.spawn(HostAliases.called(contact), "other-names");
+            context.spawn(HostAliases.calling(seeds, names::add), ClientSystem.ACTOR);
             if (config.role() != MemberConfig.Role.SERVER) {
                 Cluster here = Cluster.get(Adapter.toClassic(context.getSystem()));
                 context.spawn(
@@ -221,11 +222,11 @@ final class Membership {
             return List.of("this server looks for its former members before it begins a cluster");
         }
         Stream<String> found = isKnown()
-                ? Stream.of(Obstacles.unreachable(cluster.state()))
-                : rendezvous == null ? Obstacles.at(seeds, config.certificates()) : Stream.of(rendezvous.found());
+                ? Stream.of(JoinDiagnosis.unreachable(cluster.state()))
+                : rendezvous == null ? JoinDiagnosis.at(seeds, config.certificates()) : Stream.of(rendezvous.found());
         return Stream.concat(
                         found,
-                        names.isEmpty() ? Obstacles.load() : names.stream().map(Obstacles::otherName))
+                        names.isEmpty() ? JoinDiagnosis.load() : names.stream().map(JoinDiagnosis::otherName))
                 .toList();
     }
 

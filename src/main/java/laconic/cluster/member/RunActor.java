@@ -15,16 +15,17 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import laconic.cluster.host.NodeActor;
-import laconic.cluster.host.Post;
 import laconic.cluster.host.Program;
+import laconic.cluster.host.Router;
 import laconic.cluster.protocol.Addresses;
 import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.protocol.Commands;
 import laconic.cluster.protocol.Control;
 import laconic.cluster.rules.Claims;
+import laconic.cluster.web.LivePage;
 import laconic.cluster.wire.AkkaSettings;
-import laconic.cluster.wire.BulkPort;
-import laconic.cluster.wire.Carried;
+import laconic.cluster.wire.DirectPort;
+import laconic.cluster.wire.TransportMessage;
 import laconic.frame.FrameCodec;
 import laconic.frame.FrameVersions;
 import laconic.frame.NodeKeys;
@@ -102,21 +103,21 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
     private final Host host;
     private final LiveRun live;
     private final ActorRef<Commands.Server> server;
-    private final Followers followers = new Followers();
+    private final ReportSubscribers followers = new ReportSubscribers();
     private String name;
-    private KeptRun run;
+    private PersistentRun run;
     private String refusal;
     private Consumer<Report> watching;
-    private ActorRef<Commands.Stage> stage;
+    private ActorRef<Commands.Deployment> deployment;
     private Notice newest;
     private boolean reported;
     private boolean over;
-    private KeptRun.Rest rest = KeptRun.Rest.STATE;
+    private PersistentRun.Rest rest = PersistentRun.Rest.STATE;
 
     private RunActor(
             ActorContext<Commands.Run> context,
             String name,
-            Callable<KeptRun> opening,
+            Callable<PersistentRun> opening,
             Host host,
             LiveRun live,
             ActorRef<Commands.Server> server) {
@@ -132,7 +133,7 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
             this.name = run.name() + " (" + name + ")";
             if (run.ended()) {
                 over = true;
-                rest = KeptRun.Rest.REPORTS;
+                rest = PersistentRun.Rest.REPORTS;
                 run.takeReports().forEach(live::accept);
             }
         } catch (Exception e) {
@@ -156,7 +157,7 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
      * @param live told how the run goes
      */
     static Behavior<Commands.Run> create(
-            String name, Callable<KeptRun> opening, Host host, LiveRun live, ActorRef<Commands.Server> server) {
+            String name, Callable<PersistentRun> opening, Host host, LiveRun live, ActorRef<Commands.Server> server) {
         return Behaviors.setup(context -> new RunActor(context, name, opening, host, live, server));
     }
 
@@ -168,7 +169,7 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
     public Receive<Commands.Run> createReceive() {
         return newReceiveBuilder()
                 .onMessage(Reported.class, this::pass)
-                .onMessage(Carried.Credit.class, this::credit)
+                .onMessage(TransportMessage.Credit.class, this::credit)
                 .onMessage(Follow.class, this::follow)
                 .onMessage(Gone.class, this::gone)
                 .onMessage(Notice.class, this::notice)
@@ -200,7 +201,7 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
         Control.Started started = new Control.Started(
                 run.session(),
                 wires.newest(),
-                run.isKept(),
+                run.isPersistent(),
                 from,
                 run.experiment(),
                 getContext().getSelf());
@@ -223,7 +224,7 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
 
     private Behavior<Commands.Run> gone(Gone client) {
         followers.remove(client.client);
-        if (!over && run.isKept()) {
+        if (!over && run.isPersistent()) {
             LOG.info("a client of run {} disconnected; the run continues", name);
             return this;
         }
@@ -236,14 +237,14 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
         return Behaviors.stopped();
     }
 
-    private Behavior<Commands.Run> credit(Carried.Credit credit) {
+    private Behavior<Commands.Run> credit(TransportMessage.Credit credit) {
         followers.credit(credit);
         return rests();
     }
 
     /** Ends this actor when the run has ended, and everybody who wants to know that knows. */
     private Behavior<Commands.Run> rests() {
-        return over && stage == null && followers.idle() ? Behaviors.stopped() : this;
+        return over && deployment == null && followers.idle() ? Behaviors.stopped() : this;
     }
 
     private Behavior<Commands.Run> notice(Notice notice) {
@@ -285,9 +286,9 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
                 hub,
                 hub,
                 run.hub(),
-                new Post(hub, hub, codec, host.metrics())
+                new Router(hub, hub, codec, host.metrics())
                         .after(run.wireBytes())
-                        .bulk(BulkPort.of(getContext().getSystem())),
+                        .bulk(DirectPort.of(getContext().getSystem())),
                 run,
                 reports(self),
                 e -> {
@@ -298,18 +299,18 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
                     self.tell(new Ended(ClusterException.NOT_FINISHED, reason));
                 },
                 null,
-                program.mishaps().of(hub, hub, run.term()));
-        stage = getContext()
+                program.injectedFaults().of(hub, hub, run.term()));
+        deployment = getContext()
                 .spawn(
-                        StageActor.create(new StageActor.Play(
+                        DeploymentActor.create(new DeploymentActor.Play(
                                 run,
                                 NodeActor.create(hosting),
-                                new StageActor.Speech(codec, keys, host.wires()),
+                                new DeploymentActor.Speech(codec, keys, host.wires()),
                                 host,
                                 live,
                                 self)),
                         "stage");
-        getContext().watchWith(stage, Tell.CLEARED);
+        getContext().watchWith(deployment, Tell.CLEARED);
         return this;
     }
 
@@ -325,7 +326,7 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
     private Consumer<Report> reports(ActorRef<Commands.Run> self) {
         long[] told = {System.nanoTime()};
         boolean[] changed = {false};
-        KeptRun kept = run;
+        PersistentRun kept = run;
         Consumer<Report> watched = watching;
         return report -> {
             if (kept.wasReported(report)) {
@@ -358,9 +359,9 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
     private Behavior<Commands.Run> finish(Report.Finished end) {
         LOG.info("run {} ended: {}, {}", name, end.outcome(), end.reason());
         over = true;
-        rest = KeptRun.Rest.REPORTS;
-        if (stage != null) {
-            stage.tell(StageActor.Tell.OVER);
+        rest = PersistentRun.Rest.REPORTS;
+        if (deployment != null) {
+            deployment.tell(DeploymentActor.Tell.OVER);
         }
         return rests();
     }
@@ -398,14 +399,14 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
         watching.accept(failed);
         followers.tell(Long.MAX_VALUE, failed);
         over = true;
-        if (stage != null) {
-            getContext().stop(stage);
+        if (deployment != null) {
+            getContext().stop(deployment);
         }
         return rests();
     }
 
     private Behavior<Commands.Run> cleared() {
-        stage = null;
+        deployment = null;
         return over ? rests() : end(new Ended(ClusterException.NOT_FINISHED, "the server failed; its log says why"));
     }
 
@@ -417,9 +418,9 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
         followers.forEach(client -> client.tell(new Control.Rejected(exitCode, reason, never)));
         if (never && followers.none()) {
             run.report(failed(reason));
-            rest = KeptRun.Rest.REPORTS;
+            rest = PersistentRun.Rest.REPORTS;
         } else if (never) {
-            rest = KeptRun.Rest.NOTHING;
+            rest = PersistentRun.Rest.NOTHING;
         }
         return Behaviors.stopped();
     }

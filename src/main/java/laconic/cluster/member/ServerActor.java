@@ -28,7 +28,7 @@ import laconic.cluster.protocol.Commands;
 import laconic.cluster.protocol.Control;
 import laconic.cluster.protocol.Run;
 import laconic.cluster.protocol.Services;
-import laconic.cluster.tls.Pace;
+import laconic.cluster.tls.RateLimiter;
 import laconic.metrics.LiveRun;
 import laconic.metrics.Traffic;
 import laconic.store.RunLogs;
@@ -68,7 +68,7 @@ final class ServerActor extends AbstractBehavior<Commands.Server> {
     private static final int ENDED_MAX = 32;
 
     private final RunActor.Host host;
-    private final Pace pace = new Pace(SUBMISSIONS, SUBMISSIONS);
+    private final RateLimiter submissions = new RateLimiter(SUBMISSIONS, SUBMISSIONS);
     private final Map<Long, Known> runs = new LinkedHashMap<>();
     private final Deque<Known> waiting = new ArrayDeque<>();
     private Known placing;
@@ -77,7 +77,7 @@ final class ServerActor extends AbstractBehavior<Commands.Server> {
         super(context);
         this.host = host;
         kept(host.states())
-                .forEach((session, since) -> take(session, since, () -> KeptRun.open(session, host.states())));
+                .forEach((session, since) -> take(session, since, () -> PersistentRun.open(session, host.states())));
         next();
     }
 
@@ -102,7 +102,7 @@ final class ServerActor extends AbstractBehavior<Commands.Server> {
         return newReceiveBuilder()
                 .onMessage(Control.Submit.class, this::submit)
                 .onMessage(Control.Resume.class, this::resume)
-                .onMessage(Control.Look.class, it -> tell(it.client()))
+                .onMessage(Control.ListRuns.class, it -> tell(it.client()))
                 .onMessage(Control.Cancel.class, this::cancel)
                 .onMessage(Placed.class, it -> placing != null && placing.session == it.session ? next() : this)
                 .onMessage(Stop.class, it -> Behaviors.stopped(() -> it.stopped.complete(null)))
@@ -121,7 +121,7 @@ final class ServerActor extends AbstractBehavior<Commands.Server> {
                 .findFirst()
                 .orElse(null);
         if (known == null) {
-            if (!pace.admits(System.nanoTime()) || waiting.size() == WAITING_MAX) {
+            if (!submissions.admits(System.nanoTime()) || waiting.size() == WAITING_MAX) {
                 host.metrics().reached(Traffic.Bound.SUBMISSIONS);
                 String reason = "the server has too many submissions; try again later";
                 submit.client().tell(new Control.Rejected(ClusterException.NOT_FINISHED, reason, true));
@@ -129,9 +129,9 @@ final class ServerActor extends AbstractBehavior<Commands.Server> {
             }
             long session = new SecureRandom().nextLong();
             Path states = submit.tied() ? null : host.states();
-            known = take(
-                    session, Instant.now(), () -> KeptRun.create(session, submit.experiment(), submit.members(), states)
-                            .beginningAt(submit.first()));
+            known = take(session, Instant.now(), () -> PersistentRun.create(
+                            session, submit.experiment(), submit.members(), states)
+                    .beginningAt(submit.first()));
             known.submitter = submit.client();
         }
         known.run.tell(new RunActor.Follow(submit.client(), -1, submit.wires()));
@@ -147,13 +147,13 @@ final class ServerActor extends AbstractBehavior<Commands.Server> {
                 return this;
             }
             Instant since = known == null ? Instant.now() : known.since;
-            known = take(resume.session(), since, () -> KeptRun.open(resume.session(), host.states()));
+            known = take(resume.session(), since, () -> PersistentRun.open(resume.session(), host.states()));
         }
         known.run.tell(new RunActor.Follow(resume.client(), resume.round(), resume.wires()));
         return placing == null ? next() : this;
     }
 
-    private Known take(long session, Instant since, Callable<KeptRun> opening) {
+    private Known take(long session, Instant since, Callable<PersistentRun> opening) {
         Known known = new Known(session, since);
         String name = HexFormat.of().toHexDigits(session);
         known.run = getContext()

@@ -2,7 +2,7 @@ package laconic.cluster.member;
 
 import java.io.IOException;
 import laconic.coding.Chunks;
-import laconic.node.Keep;
+import laconic.node.ModelRetention;
 import laconic.node.Report;
 import laconic.node.Row;
 import laconic.store.StoredModels;
@@ -16,7 +16,7 @@ final class ServerModels {
     private static final long NONE = -1;
 
     private final StoredModels files;
-    private final Keep keep;
+    private final ModelRetention keep;
     private long newest = NONE;
     private Row best;
     /** The best one's round when the server's state was last stored: a successor may return to that state. */
@@ -24,7 +24,7 @@ final class ServerModels {
 
     private boolean pruned = true;
 
-    ServerModels(StoredModels files, Keep keep) {
+    ServerModels(StoredModels files, ModelRetention keep) {
         this.files = files;
         this.keep = keep;
     }

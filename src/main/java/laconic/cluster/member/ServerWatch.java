@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import laconic.cluster.protocol.Addresses;
-import laconic.cluster.tls.Door;
+import laconic.cluster.tls.PortProbe;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,25 +35,25 @@ import org.slf4j.LoggerFactory;
 final class ServerWatch extends AbstractBehavior<ServerWatch.Command> {
 
     /** What it is told. */
-    sealed interface Command permits Look, Knocked {}
+    sealed interface Command permits Tick, Probed {}
 
-    private enum Look implements Command {
+    private enum Tick implements Command {
         NOW
     }
 
     /** Whether anybody listens where a server should be. */
-    private record Knocked(boolean open) implements Command {}
+    private record Probed(boolean open) implements Command {}
 
     /** For how long somebody has listened where a server should be, while this member has none. */
     static final class Strangers {
 
         private static final int HOLDING = 3;
-        private final long patience;
+        private final long timeout;
         private boolean there;
         private long since;
 
-        Strangers(long patience) {
-            this.patience = patience;
+        Strangers(long timeout) {
+            this.timeout = timeout;
         }
 
         /**
@@ -63,7 +63,7 @@ final class ServerWatch extends AbstractBehavior<ServerWatch.Command> {
         boolean are(boolean now, long nanos, boolean holding) {
             since = there ? since : nanos;
             there = now;
-            return there && nanos - since >= (holding ? HOLDING : 1) * patience;
+            return there && nanos - since >= (holding ? HOLDING : 1) * timeout;
         }
     }
 
@@ -98,7 +98,7 @@ final class ServerWatch extends AbstractBehavior<ServerWatch.Command> {
      */
     static Behavior<Command> create(Collection<String> seeds, BooleanSupplier holding, Runnable strayed) {
         return Behaviors.withTimers(timers -> {
-            timers.startTimerWithFixedDelay(Look.NOW, EVERY);
+            timers.startTimerWithFixedDelay(Tick.NOW, EVERY);
             return Behaviors.setup(context -> new ServerWatch(context, seeds, holding, strayed));
         });
     }
@@ -106,8 +106,8 @@ final class ServerWatch extends AbstractBehavior<ServerWatch.Command> {
     @Override
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
-                .onMessage(Look.class, look -> look())
-                .onMessage(Knocked.class, this::knocked)
+                .onMessage(Tick.class, look -> look())
+                .onMessage(Probed.class, this::probed)
                 .build();
     }
 
@@ -142,26 +142,28 @@ final class ServerWatch extends AbstractBehavior<ServerWatch.Command> {
         if (!alone) {
             strangers.are(false, System.nanoTime(), false);
         } else {
-            List<String> doors = List.copyOf(servers);
+            List<String> addresses = List.copyOf(servers);
             List<String> members = there.stream().map(Addresses::hostPort).toList();
             getContext()
                     .pipeToSelf(
                             CompletableFuture.supplyAsync(
-                                    () -> stranger(doors, members),
+                                    () -> stranger(addresses, members),
                                     getContext().getSystem().dispatchers().lookup(DispatcherSelector.blocking())),
-                            (open, e) -> new Knocked(open != null && open));
+                            (open, e) -> new Probed(open != null && open));
         }
         return this;
     }
 
     /** Whether somebody listens at one of these doors who is none of the members, by whatever name. */
-    private static boolean stranger(List<String> doors, List<String> members) {
-        Set<InetSocketAddress> known = members.stream().map(Door::at).collect(Collectors.toSet());
-        return doors.stream().map(Door::at).anyMatch(door -> !known.contains(door) && Door.listens(door));
+    private static boolean stranger(List<String> addresses, List<String> members) {
+        Set<InetSocketAddress> known = members.stream().map(PortProbe::at).collect(Collectors.toSet());
+        return addresses.stream()
+                .map(PortProbe::at)
+                .anyMatch(address -> !known.contains(address) && PortProbe.listens(address));
     }
 
-    private Behavior<Command> knocked(Knocked knocked) {
-        if (strangers.are(alone && knocked.open, System.nanoTime(), holding.getAsBoolean())) {
+    private Behavior<Command> probed(Probed probed) {
+        if (strangers.are(alone && probed.open, System.nanoTime(), holding.getAsBoolean())) {
             strayed.run();
             return Behaviors.stopped();
         }

@@ -31,7 +31,7 @@ public final class Commands {
     public interface Server {}
 
     /** To what speaks for a run with the members that host its nodes. */
-    public interface Stage {}
+    public interface Deployment {}
 
     /** To a client that follows a run. */
     public interface Submit {}

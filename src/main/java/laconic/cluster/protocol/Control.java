@@ -27,7 +27,7 @@ import laconic.frame.FrameVersions;
     @JsonSubTypes.Type(value = Control.Found.class, name = "found"),
     @JsonSubTypes.Type(value = Control.Submit.class, name = "submit"),
     @JsonSubTypes.Type(value = Control.Resume.class, name = "resume"),
-    @JsonSubTypes.Type(value = Control.Look.class, name = "look"),
+    @JsonSubTypes.Type(value = Control.ListRuns.class, name = "look"),
     @JsonSubTypes.Type(value = Control.Cancel.class, name = "cancel"),
     @JsonSubTypes.Type(value = Control.Runs.class, name = "runs"),
     @JsonSubTypes.Type(value = Control.Started.class, name = "started"),
@@ -41,7 +41,7 @@ import laconic.frame.FrameVersions;
     @JsonSubTypes.Type(value = Control.Held.class, name = "held"),
     @JsonSubTypes.Type(value = Control.Begun.class, name = "begun"),
     @JsonSubTypes.Type(value = Control.Broken.class, name = "broken"),
-    @JsonSubTypes.Type(value = Control.News.class, name = "news"),
+    @JsonSubTypes.Type(value = Control.RunStatus.class, name = "news"),
     @JsonSubTypes.Type(value = Control.Released.class, name = "released"),
     @JsonSubTypes.Type(value = Control.End.class, name = "end"),
     @JsonSubTypes.Type(value = Control.Dismiss.class, name = "dismiss"),
@@ -103,7 +103,7 @@ public sealed interface Control {
             implements Control, Commands.Server {}
 
     /** Client to server: which runs are there? */
-    record Look(ActorRef<Commands.Runs> client) implements Control, Commands.Server {}
+    record ListRuns(ActorRef<Commands.Runs> client) implements Control, Commands.Server {}
 
     /** Client to server: end this run, and say which are there. */
     record Cancel(long session, ActorRef<Commands.Runs> client) implements Control, Commands.Server {}
@@ -153,7 +153,7 @@ public sealed interface Control {
             boolean kept,
             Map<String, String> contract,
             FrameVersions wires,
-            ActorRef<Commands.Stage> stage)
+            ActorRef<Commands.Deployment> stage)
             implements Control, Commands.Member {}
 
     /**
@@ -167,10 +167,11 @@ public sealed interface Control {
             long process,
             Map<Integer, ActorRef<Commands.Node>> nodes,
             FrameVersions wires)
-            implements Control, Commands.Stage {}
+            implements Control, Commands.Deployment {}
 
     /** Member to server: they cannot be hosted here. */
-    record Declined(ActorRef<Commands.Member> member, long process, String reason) implements Control, Commands.Stage {}
+    record Declined(ActorRef<Commands.Member> member, long process, String reason)
+            implements Control, Commands.Deployment {}
 
     /**
      * Server to member: where the nodes are that yours send to; begin, if you have not.
@@ -185,11 +186,11 @@ public sealed interface Control {
             long table,
             int wire,
             Map<Integer, ActorRef<Commands.Node>> nodes,
-            ActorRef<Commands.Stage> stage)
+            ActorRef<Commands.Deployment> stage)
             implements Control, Commands.Member {}
 
     /** Server to member: do you hold nodes of this run? Then hold them for this server. */
-    record Recall(long session, ActorRef<Commands.Stage> stage) implements Control, Commands.Member {}
+    record Recall(long session, ActorRef<Commands.Deployment> stage) implements Control, Commands.Member {}
 
     /**
      * Member to server: these, which may be none.
@@ -202,13 +203,13 @@ public sealed interface Control {
             long process,
             Map<Integer, ActorRef<Commands.Node>> nodes,
             FrameVersions wires)
-            implements Control, Commands.Stage {}
+            implements Control, Commands.Deployment {}
 
     /** Member to server: they know, and have begun. */
-    record Begun(ActorRef<Commands.Member> member, long table) implements Control, Commands.Stage {}
+    record Begun(ActorRef<Commands.Member> member, long table) implements Control, Commands.Deployment {}
 
     /** Member to server: a node failed, which fails the run. */
-    record Broken(int node, String reason) implements Control, Commands.Stage {}
+    record Broken(int node, String reason) implements Control, Commands.Deployment {}
 
     /**
      * Server to member: what the run looks like, for those who look at the member's page.
@@ -216,11 +217,11 @@ public sealed interface Control {
      *
      * @param run JSON of {@link laconic.metrics.LiveRun#view}, at most {@link #EXPERIMENT_MAX} characters
      */
-    record News(long session, long process, String run, ActorRef<Commands.Stage> stage)
+    record RunStatus(long session, long process, String run, ActorRef<Commands.Deployment> stage)
             implements Control, Commands.Member {}
 
     /** Member to server: nothing of this process is here any more. */
-    record Released(ActorRef<Commands.Member> member, long process) implements Control, Commands.Stage {}
+    record Released(ActorRef<Commands.Member> member, long process) implements Control, Commands.Deployment {}
 
     /**
      * Server to member: let go of this run's nodes.

@@ -18,16 +18,16 @@ public final class Hosting<S, N> {
     public interface Effects<S, N> {
 
         /** The nodes are hosted. */
-        void hosted(S stage, long process, N nodes);
+        void hosted(S deployment, long process, N nodes);
 
         /** They cannot be. */
-        void declined(S stage, long process, String reason);
+        void declined(S deployment, long process, String reason);
 
         /** The nodes know this state of things, and have begun. */
-        void begun(S stage, long table);
+        void begun(S deployment, long table);
 
         /** What is asked about is not here any more. */
-        void released(S stage, long process);
+        void released(S deployment, long process);
 
         /** A run was refused, for too many are here. */
         void full();
@@ -36,10 +36,10 @@ public final class Hosting<S, N> {
         void stop(N nodes);
 
         /** Calls {@link #lost} when this stage has ended, and not for the one before; either may be null. */
-        void watch(long session, S before, S stage);
+        void watch(long session, S before, S deployment);
 
         /** Asks for {@link #forget} when the server has been gone for long. */
-        void hold(long session, S stage, N nodes);
+        void hold(long session, S deployment, N nodes);
 
         /** What is hosted has changed. */
         void changed();
@@ -48,17 +48,17 @@ public final class Hosting<S, N> {
     private static final class Session<S, N> {
         private final long process;
         private final boolean kept;
-        private S stage;
+        private S deployment;
         /** Null while they are being made. */
         private N nodes;
 
         private long table = -1;
         private boolean waiting;
 
-        Session(long process, boolean kept, S stage) {
+        Session(long process, boolean kept, S deployment) {
             this.process = process;
             this.kept = kept;
-            this.stage = stage;
+            this.deployment = deployment;
         }
     }
 
@@ -91,18 +91,18 @@ public final class Hosting<S, N> {
      *
      * @param make begins to make them, and calls {@link #made} or {@link #notMade}
      */
-    public void host(long session, long process, boolean kept, S stage, Runnable make) {
+    public void host(long session, long process, boolean kept, S deployment, Runnable make) {
         Session<S, N> known = sessions.get(session);
         if (known != null && process < known.process) {
             return;
         }
         if (process <= ended.getOrDefault(session, -1L)) {
-            effects.released(stage, process);
+            effects.released(deployment, process);
             return;
         }
         if (known != null && process == known.process) {
             if (known.nodes != null) {
-                effects.hosted(stage, process, known.nodes);
+                effects.hosted(deployment, process, known.nodes);
             }
             return;
         }
@@ -115,12 +115,12 @@ public final class Hosting<S, N> {
         }
         if (known == null && sessions.size() >= SESSIONS_MAX) {
             effects.full();
-            effects.declined(stage, process, "it hosts nodes of " + SESSIONS_MAX + " runs already");
+            effects.declined(deployment, process, "it hosts nodes of " + SESSIONS_MAX + " runs already");
             return;
         }
         end(session);
-        sessions.put(session, new Session<>(process, kept, stage));
-        effects.watch(session, null, stage);
+        sessions.put(session, new Session<>(process, kept, deployment));
+        effects.watch(session, null, deployment);
         make.run();
     }
 
@@ -132,7 +132,7 @@ public final class Hosting<S, N> {
             return;
         }
         known.nodes = nodes;
-        effects.hosted(known.stage, process, nodes);
+        effects.hosted(known.deployment, process, nodes);
         effects.changed();
     }
 
@@ -141,8 +141,8 @@ public final class Hosting<S, N> {
         Session<S, N> known = sessions.get(session);
         if (known != null && known.process == process) {
             sessions.remove(session);
-            effects.watch(session, known.stage, null);
-            effects.declined(known.stage, process, reason);
+            effects.watch(session, known.deployment, null);
+            effects.declined(known.deployment, process, reason);
         }
     }
 
@@ -152,8 +152,8 @@ public final class Hosting<S, N> {
      * @param table the number of this state of things
      * @param tell the nodes, if they do not know
      */
-    public void begin(long session, long process, long table, S stage, Consumer<N> tell) {
-        if (!news(session, process, stage)) {
+    public void begin(long session, long process, long table, S deployment, Consumer<N> tell) {
+        if (!acceptsStatus(session, process, deployment)) {
             return;
         }
         Session<S, N> known = sessions.get(session);
@@ -161,7 +161,7 @@ public final class Hosting<S, N> {
             known.table = table;
             tell.accept(known.nodes);
         }
-        effects.begun(stage, table);
+        effects.begun(deployment, table);
     }
 
     /**
@@ -170,37 +170,37 @@ public final class Hosting<S, N> {
      *
      * @return whether they are here; if not, it is told
      */
-    public boolean news(long session, long process, S stage) {
+    public boolean acceptsStatus(long session, long process, S deployment) {
         Session<S, N> known = sessions.get(session);
         if (known == null || known.process != process || known.nodes == null) {
-            effects.released(stage, process);
+            effects.released(deployment, process);
             return false;
         }
         if (known.waiting) {
             known.waiting = false;
-            effects.watch(session, null, known.stage);
+            effects.watch(session, null, known.deployment);
         }
         return true;
     }
 
     /** A server that takes a run up asks what is here of it, and has it from now on; null for nothing. */
-    public N recall(long session, S stage) {
+    public N recall(long session, S deployment) {
         Session<S, N> known = sessions.get(session);
         if (known == null || known.nodes == null) {
             return null;
         }
-        if (!stage.equals(known.stage) || known.waiting) {
-            effects.watch(session, known.stage, stage);
+        if (!deployment.equals(known.deployment) || known.waiting) {
+            effects.watch(session, known.deployment, deployment);
         }
-        known.stage = stage;
+        known.deployment = deployment;
         known.waiting = false;
         return known.nodes;
     }
 
     /** A server is gone; what belongs to a run that is kept waits for the next one. */
-    public void lost(long session, S stage) {
+    public void lost(long session, S deployment) {
         Session<S, N> known = sessions.get(session);
-        if (known == null || !known.stage.equals(stage) || known.waiting) {
+        if (known == null || !known.deployment.equals(deployment) || known.waiting) {
             return;
         }
         if (!known.kept || !holds || known.nodes == null) {
@@ -208,13 +208,13 @@ public final class Hosting<S, N> {
             return;
         }
         known.waiting = true;
-        effects.hold(session, stage, known.nodes);
+        effects.hold(session, deployment, known.nodes);
     }
 
     /** The next server has not come in time. */
-    public void forget(long session, S stage) {
+    public void forget(long session, S deployment) {
         Session<S, N> known = sessions.get(session);
-        if (known != null && known.waiting && known.stage.equals(stage)) {
+        if (known != null && known.waiting && known.deployment.equals(deployment)) {
             end(session);
         }
     }
@@ -224,7 +224,7 @@ public final class Hosting<S, N> {
         Session<S, N> known = sessions.remove(session);
         if (known != null) {
             ended.put(session, known.process);
-            effects.watch(session, known.stage, null);
+            effects.watch(session, known.deployment, null);
             if (known.nodes != null) {
                 effects.stop(known.nodes);
                 effects.changed();
@@ -233,9 +233,9 @@ public final class Hosting<S, N> {
     }
 
     /** The stage that a run belongs to; null where nothing of it is here. */
-    public S stage(long session) {
+    public S deployment(long session) {
         Session<S, N> known = sessions.get(session);
-        return known == null ? null : known.stage;
+        return known == null ? null : known.deployment;
     }
 
     /** What is hosted, by run. */

@@ -135,7 +135,7 @@ public final class Placement<M, N> {
     private final Function<? super M, String> name;
     private final Effects<M, N> effects;
     private final Roster<M> roster;
-    private final Recalling<M> recalling = new Recalling<>();
+    private final RecallState<M> recalling = new RecallState<>();
     private final Map<M, Open> open = new LinkedHashMap<>();
     private final Map<M, Long> processes = new HashMap<>();
     private final Map<Integer, N> nodes = new HashMap<>();

@@ -11,14 +11,14 @@ import java.util.function.Function;
 
 /**
  * The bytes of a connection for small frames and credits. A message is a slot, flags, the receiver's name if the slot does not have it
- * yet, a length, and what {@link CarriedSerializer} writes. So an actor's name, which is longer than many frames, mostly goes once.
+ * yet, a length, and what {@link TransportSerializer} writes. So an actor's name, which is longer than many frames, mostly goes once.
  */
 final class SmallMessages {
 
     private static final int SLOTS = 256;
     private static final int NAMED = 1;
     private static final int CREDIT = 2;
-    private static final CarriedSerializer SERIALIZER = new CarriedSerializer(null);
+    private static final TransportSerializer SERIALIZER = new TransportSerializer(null);
 
     private SmallMessages() {}
 
@@ -32,17 +32,18 @@ final class SmallMessages {
             this.out = out;
         }
 
-        /** @param message a {@link Carried.Frame} or a {@link Carried.Credit} */
-        void write(String to, Carried message) throws IOException {
+        /** @param message a {@link TransportMessage.Frame} or a {@link TransportMessage.Credit} */
+        void write(String to, TransportMessage message) throws IOException {
             int slot = Math.floorMod(to.hashCode(), SLOTS);
             boolean named = !to.equals(names[slot]);
             names[slot] = to;
             out.write(slot);
-            out.write((named ? NAMED : 0) | (message instanceof Carried.Credit ? CREDIT : 0));
+            out.write((named ? NAMED : 0) | (message instanceof TransportMessage.Credit ? CREDIT : 0));
             if (named) {
                 out.writeUTF(to);
             }
-            byte[] bytes = message instanceof Carried.Frame frame ? frame.bytes() : SERIALIZER.toBinary(message);
+            byte[] bytes =
+                    message instanceof TransportMessage.Frame frame ? frame.bytes() : SERIALIZER.toBinary(message);
             out.writeInt(bytes.length);
             out.write(bytes);
         }
@@ -52,11 +53,11 @@ final class SmallMessages {
     static final class Reader {
 
         private final DataInputStream in;
-        private final Function<String, Consumer<Carried>> actors;
-        private final Map<Integer, Consumer<Carried>> receivers = new HashMap<>();
+        private final Function<String, Consumer<TransportMessage>> actors;
+        private final Map<Integer, Consumer<TransportMessage>> receivers = new HashMap<>();
 
         /** @param actors finds a receiver by its name */
-        Reader(DataInputStream in, Function<String, Consumer<Carried>> actors) {
+        Reader(DataInputStream in, Function<String, Consumer<TransportMessage>> actors) {
             this.in = in;
             this.actors = actors;
         }
@@ -68,17 +69,17 @@ final class SmallMessages {
             if ((flags & NAMED) != 0) {
                 receivers.put(slot, actors.apply(in.readUTF()));
             }
-            Consumer<Carried> receiver = receivers.get(slot);
+            Consumer<TransportMessage> receiver = receivers.get(slot);
             int length = in.readInt();
-            if (receiver == null || length < 0 || length > Lane.PIECE_BYTES) {
+            if (receiver == null || length < 0 || length > FrameSender.PIECE_BYTES) {
                 throw new IOException("a small message of " + length + " bytes for slot " + slot);
             }
             byte[] bytes = new byte[length];
             in.readFully(bytes);
             receiver.accept(
                     (flags & CREDIT) == 0
-                            ? new Carried.Frame(bytes)
-                            : CarriedSerializer.credit(ByteBuffer.wrap(bytes)));
+                            ? new TransportMessage.Frame(bytes)
+                            : TransportSerializer.credit(ByteBuffer.wrap(bytes)));
         }
     }
 }

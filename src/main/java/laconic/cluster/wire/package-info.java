@@ -1,2 +1,2 @@
-/** How bytes get from one machine to another. Begin with {@link laconic.cluster.wire.Lane}. */
+/** How bytes get from one machine to another. Begin with {@link laconic.cluster.wire.FrameSender}. */
 package laconic.cluster.wire;

@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import laconic.cluster.client.ClusterSubmission;
 import laconic.cluster.protocol.ClusterException;
-import laconic.experiment.Trial;
 import laconic.node.Report;
+import laconic.trial.Trial;
 
 /** A cluster on this machine for a measurement: a server and workers, each a process of its own, which end with this object. */
 final class BenchCluster implements AutoCloseable {

@@ -10,8 +10,8 @@ import java.util.stream.Collectors;
 import laconic.cluster.host.EmbeddedRun;
 import laconic.cluster.protocol.ClusterException;
 import laconic.experiment.Experiment;
-import laconic.experiment.Trial;
 import laconic.node.Report;
+import laconic.trial.Trial;
 
 /**
  * The measurement behind {@code bench large}: what a round of two workers costs where vectors are large, in one JVM and on a cluster

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import laconic.cluster.protocol.ClusterException;
 import laconic.experiment.BadInputException;
-import laconic.experiment.Trial;
+import laconic.trial.Trial;
 
 /**
  * The measurement behind {@code bench peers}: rounds of two workers on a cluster of three processes beside two processes that do the

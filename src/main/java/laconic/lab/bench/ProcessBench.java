@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletionException;
 import laconic.experiment.BadInputException;
-import laconic.process.ModelLooks;
 import laconic.process.ModelProcess;
 import laconic.process.ModelProcesses;
 import laconic.process.Script;
+import laconic.process.ScriptEvaluator;
+import laconic.process.ScriptSetup;
 import laconic.process.Scripts;
-import laconic.process.Setup;
 import laconic.process.WorkerModel;
 
 /**
@@ -43,11 +43,11 @@ public final class ProcessBench {
         try {
             for (int d : dimensions) {
                 Files.writeString(file, String.format(Locale.ROOT, SCRIPT, d));
-                Setup setup = new Setup(1, 1, Setup.Split.CONTIGUOUS, false);
+                ScriptSetup setup = new ScriptSetup(1, 1, ScriptSetup.Split.CONTIGUOUS, false);
                 Script script = Scripts.beside(directory).script("nothing.py", List.of());
-                try (ModelProcesses processes = new ModelProcesses(script, setup, 1, ModelProcess.PATIENCE)) {
+                try (ModelProcesses processes = new ModelProcesses(script, setup, 1, ModelProcess.TIMEOUT)) {
                     WorkerModel worker =
-                            new WorkerModel(processes, new ModelLooks(processes, 1, false, false), 0, 0, 0);
+                            new WorkerModel(processes, new ScriptEvaluator(processes, 1, false, false), 0, 0, 0);
                     double[] x = new double[d];
                     double[] into = new double[d];
                     double asked = median(k -> {

@@ -6,10 +6,10 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import laconic.batch.Course;
+import laconic.batch.RunHistory;
 import laconic.cluster.host.EmbeddedRun;
 import laconic.experiment.Experiment;
-import laconic.experiment.Trial;
+import laconic.trial.Trial;
 
 /**
  * The measurement behind {@code bench rounds}: rounds per second of the actors in one JVM beside the same nodes
@@ -148,7 +148,7 @@ public final class RoundsBench {
     /** Rounds per second of the plain loop. */
     private static double loop(Trial trial) {
         long started = System.nanoTime();
-        Course.loop(trial, report -> {});
+        RunHistory.loop(trial, report -> {});
 
         return trial.experiment().stop().rounds() * NANOS / (System.nanoTime() - started);
     }

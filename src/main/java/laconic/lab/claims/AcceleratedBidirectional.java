@@ -2,10 +2,10 @@ package laconic.lab.claims;
 
 import java.util.ArrayList;
 import java.util.List;
-import laconic.batch.Course;
+import laconic.batch.RunHistory;
 import laconic.lab.claims.Finding.Measured;
 import laconic.node.Row;
-import laconic.report.Plot;
+import laconic.report.page.Plot;
 
 /** 2Direction: Tyurin and Richtárik 2023, arXiv:2305.12379: acceleration with compression both ways. */
 final class AcceleratedBidirectional {
@@ -60,18 +60,18 @@ final class AcceleratedBidirectional {
     }
 
     /** Coordinates per worker, infinite where the target was not reached. */
-    private static double coordinates(Course course, boolean down) {
-        Row row = course.last();
+    private static double coordinates(RunHistory history, boolean down) {
+        Row row = history.last();
         long bits = row.upBits() + (down ? row.downBits() : 0);
-        boolean reached = course.finished().reason().contains("gap") && !course.diverged();
-        return reached ? bits / 64.0 / course.experiment().workers() : Double.POSITIVE_INFINITY;
+        boolean reached = history.finished().reason().contains("gap") && !history.diverged();
+        return reached ? bits / 64.0 / history.experiment().workers() : Double.POSITIVE_INFINITY;
     }
 
     /** The least of several tunings of one method, and its curve. */
-    private static int best(List<Course> courses, int from, int to, boolean down) {
+    private static int best(List<RunHistory> histories, int from, int to, boolean down) {
         int best = from;
         for (int i = from; i < to; i++) {
-            best = coordinates(courses.get(i), down) < coordinates(courses.get(best), down) ? i : best;
+            best = coordinates(histories.get(i), down) < coordinates(histories.get(best), down) ? i : best;
         }
         return best;
     }
@@ -79,18 +79,18 @@ final class AcceleratedBidirectional {
     private static Finding inside(Laboratory laboratory) throws InterruptedException {
         int n = 80;
         Race race = Race.of(laboratory, n, 40, 1e-4);
-        List<Course> courses = laboratory.run(List.of(
+        List<RunHistory> histories = laboratory.run(List.of(
                 race.text("type = agd", n, 100_000),
                 race.text(race.twoDirection(1, "type = identity", 0.5), n, 40_000),
                 race.text(race.twoDirection(1, "type = identity", 1), n, 40_000),
                 race.text(race.twoDirection(1, "type = identity", 2), n, 40_000),
                 race.text(race.diana(1, 1.2), n, 80_000),
                 race.text(race.diana(1, 1.4), n, 80_000)));
-        int ours = best(courses, 1, 4, false);
-        int diana = best(courses, 4, 6, false);
-        double own = coordinates(courses.get(ours), false);
-        double agd = coordinates(courses.get(0), false);
-        double other = coordinates(courses.get(diana), false);
+        int ours = best(histories, 1, 4, false);
+        int diana = best(histories, 4, 6, false);
+        double own = coordinates(histories.get(ours), false);
+        double agd = coordinates(histories.get(0), false);
+        double other = coordinates(histories.get(diana), false);
         List<Measured> measured = List.of(
                 Measured.about("2direction", 10_700, own, "%.0f"),
                 Measured.about("agd", 26_040, agd, "%.0f"),
@@ -100,7 +100,7 @@ final class AcceleratedBidirectional {
                 "uplink coordinates per worker to a relative gap of 1e-6 (kappa 1e4, d = 40, n = 80, k = 1)",
                 Finding.REFERENCE,
                 measured,
-                plot(List.of(courses.get(0), courses.get(ours), courses.get(diana)), n));
+                plot(List.of(histories.get(0), histories.get(ours), histories.get(diana)), n));
     }
 
     private static Finding outside(Laboratory laboratory) throws InterruptedException {
@@ -118,14 +118,14 @@ final class AcceleratedBidirectional {
         for (double times : new double[] {4, 8, 16}) {
             texts.add(both.text(both.twoDirection(20, "type = top-k, k = 20", times), wide, 25_000));
         }
-        List<Course> courses = laboratory.run(texts);
-        int ours = best(courses, 1, 3, false);
-        int rival = best(courses, 3, 5, false);
-        double own = coordinates(courses.get(ours), false);
-        double diana = coordinates(courses.get(rival), false);
-        double accelerated = coordinates(courses.get(0), false);
-        double agd = coordinates(courses.get(5), true);
-        double total = coordinates(courses.get(best(courses, 6, 9, true)), true);
+        List<RunHistory> histories = laboratory.run(texts);
+        int ours = best(histories, 1, 3, false);
+        int rival = best(histories, 3, 5, false);
+        double own = coordinates(histories.get(ours), false);
+        double diana = coordinates(histories.get(rival), false);
+        double accelerated = coordinates(histories.get(0), false);
+        double agd = coordinates(histories.get(5), true);
+        double total = coordinates(histories.get(best(histories, 6, 9, true)), true);
         List<Measured> measured = List.of(
                 Measured.about("up (d = 40, n = 80, k = 1): 2direction", 3_800, own, "%.0f"),
                 Measured.about("agd", 7_360, accelerated, "%.0f"),
@@ -138,13 +138,13 @@ final class AcceleratedBidirectional {
                 "coordinates per worker to a relative gap of 1e-6, kappa 1e3",
                 Finding.REFERENCE,
                 measured,
-                plot(List.of(courses.get(0), courses.get(ours), courses.get(rival)), n));
+                plot(List.of(histories.get(0), histories.get(ours), histories.get(rival)), n));
     }
 
-    private static Plot plot(List<Course> courses, int n) {
-        List<Plot.Curve> curves = courses.stream()
-                .map(course -> Laboratory.curve(
-                        course.experiment().methodName(), course, row -> row.upBits() / 64.0 / n, Row::gap))
+    private static Plot plot(List<RunHistory> histories, int n) {
+        List<Plot.Curve> curves = histories.stream()
+                .map(history -> Laboratory.curve(
+                        history.experiment().methodName(), history, row -> row.upBits() / 64.0 / n, Row::gap))
                 .toList();
         return Laboratory.semilog("Gap against uplink coordinates", "uplink coordinates per worker", "gap", curves);
     }

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.ToDoubleBiFunction;
-import laconic.batch.Course;
+import laconic.batch.RunHistory;
 import laconic.compress.Compressor;
 import laconic.compress.RandK;
 import laconic.compress.Size;
@@ -101,13 +101,14 @@ final class BiasedCompression {
             problem { type = logistic, l2 = 1e-2, data { type = synthetic, rows = 2000, features = 100 } }
             method { type = dcgd, step = theory,
             """;
-        List<Course> courses = laboratory.run(List.of(
+        List<RunHistory> histories = laboratory.run(List.of(
                 problem + "up { type = top-k, k = 10, then { type = natural-dithering, levels = 8 } } }",
                 problem + "up { type = top-k, k = 10 } }",
                 problem + "up { type = rand-k, k = 10 } }"));
         List<String> names = List.of("top-10, natural dithering", "top-10", "rand-10");
-        double[] gaps =
-                courses.stream().mapToDouble(course -> gapAt(course, 20_000)).toArray();
+        double[] gaps = histories.stream()
+                .mapToDouble(history -> gapAt(history, 20_000))
+                .toArray();
         List<Measured> measured = List.of(
                 Measured.beside("top-10", gaps[1], "%.2g"),
                 Measured.beside("rand-10", gaps[2], "%.2g"),
@@ -120,14 +121,14 @@ final class BiasedCompression {
                         "Gap against uplink bits",
                         "uplink bits",
                         "gap",
-                        Laboratory.curves(names, courses, Row::upBits, Row::gap)));
+                        Laboratory.curves(names, histories, Row::upBits, Row::gap)));
     }
 
-    private static double gapAt(Course course, long bits) {
-        return course.rows().stream()
+    private static double gapAt(RunHistory history, long bits) {
+        return history.rows().stream()
                 .filter(row -> row.upBits() >= bits)
                 .findFirst()
-                .orElse(course.last())
+                .orElse(history.last())
                 .gap();
     }
 }

@@ -4,10 +4,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import laconic.batch.Course;
+import laconic.batch.RunHistory;
 import laconic.lab.claims.Finding.Measured;
 import laconic.node.Row;
-import laconic.report.Plot;
+import laconic.report.page.Plot;
 import laconic.topology.Graph;
 import laconic.topology.MixingMatrix;
 
@@ -67,8 +67,8 @@ final class CompressedGossip {
                 + ", consensus-step = " + step + " }";
     }
 
-    private static double share(Course course, Row row) {
-        return row.consensusDistance() / course.rows().get(0).consensusDistance();
+    private static double share(RunHistory history, Row row) {
+        return row.consensusDistance() / history.rows().get(0).consensusDistance();
     }
 
     private static Finding theory(Laboratory laboratory) throws InterruptedException {
@@ -83,7 +83,7 @@ final class CompressedGossip {
                 texts.add(gossip(graph, order, "theory", 1));
             }
         }
-        List<Course> courses = laboratory.run(texts);
+        List<RunHistory> histories = laboratory.run(texts);
         List<Measured> measured = new ArrayList<>();
         List<Plot.Curve> curves = new ArrayList<>();
         double moved = 0;
@@ -94,14 +94,14 @@ final class CompressedGossip {
             double factor = 1 - rho * rho * ALPHA / 82;
             double worst = 0;
             for (int order = 0; order < 2; order++, c += 2) {
-                Course course = courses.get(c);
-                for (Row row : course.rows().subList(1, course.rows().size())) {
-                    worst = Math.max(worst, share(course, row) / Math.pow(factor, row.round()));
+                RunHistory history = histories.get(c);
+                for (Row row : history.rows().subList(1, history.rows().size())) {
+                    worst = Math.max(worst, share(history, row) / Math.pow(factor, row.round()));
                 }
-                moved = Math.max(moved, distance(course, courses.get(c + 1)));
+                moved = Math.max(moved, distance(history, histories.get(c + 1)));
             }
             measured.add(Measured.atMost(name, 1, worst));
-            Course first = courses.get(c - 4);
+            RunHistory first = histories.get(c - 4);
             curves.add(Laboratory.curve(name, first, Row::round, row -> share(first, row)));
             curves.add(Laboratory.curve(name + ", bound", first, Row::round, row -> Math.pow(factor, row.round())));
         }
@@ -114,7 +114,7 @@ final class CompressedGossip {
     }
 
     /** The largest difference between the mean models of two runs at their ends. */
-    private static double distance(Course one, Course other) {
+    private static double distance(RunHistory one, RunHistory other) {
         double most = 0;
         for (int j = 0; j < one.finished().model().length; j++) {
             most = Math.max(
@@ -129,24 +129,25 @@ final class CompressedGossip {
         for (String step : steps) {
             texts.add(gossip("ring", "mix-first", step, 2000));
         }
-        List<Course> courses = laboratory.run(texts);
+        List<RunHistory> histories = laboratory.run(texts);
         List<Plot.Curve> curves = new ArrayList<>();
         for (int s = 0; s < steps.size(); s++) {
-            Course course = courses.get(s);
+            RunHistory history = histories.get(s);
             curves.add(Plot.curve(
                     steps.get(s),
-                    course.rows().stream()
-                            .takeWhile(row -> share(course, row) < 1e3)
+                    history.rows().stream()
+                            .takeWhile(row -> share(history, row) < 1e3)
                             .toList(),
                     Row::round,
-                    row -> share(course, row)));
+                    row -> share(history, row)));
         }
-        Row[] thousand = courses.stream().map(course -> course.rows().get(20)).toArray(Row[]::new);
+        Row[] thousand =
+                histories.stream().map(history -> history.rows().get(20)).toArray(Row[]::new);
         List<Measured> measured = List.of(
-                Measured.atLeast("theory", 0.1, share(courses.get(0), thousand[0])),
-                Measured.atMost("0.1", 1e-12, share(courses.get(3), thousand[3])),
-                Measured.atMost("0.2", 1e-25, share(courses.get(4), thousand[4])),
-                Measured.atLeast("0.5", 1e3, share(courses.get(5), thousand[5])));
+                Measured.atLeast("theory", 0.1, share(histories.get(0), thousand[0])),
+                Measured.atMost("0.1", 1e-12, share(histories.get(3), thousand[3])),
+                Measured.atMost("0.2", 1e-25, share(histories.get(4), thousand[4])),
+                Measured.atLeast("0.5", 1e3, share(histories.get(5), thousand[5])));
         return Finding.of(
                 "squared distance after 1000 ticks, of that at the start, by consensus step",
                 Finding.BOUNDS,
@@ -187,11 +188,11 @@ final class CompressedGossip {
         for (Racer each : sorted) {
             texts.add(a9a(laboratory, "by-label", "ring", each.method) + "evaluate.every = 603, stop.rounds = 36180");
         }
-        List<Course> courses = laboratory.run(texts);
-        double[] loss = courses.stream()
-                .mapToDouble(course -> course.diverged()
+        List<RunHistory> histories = laboratory.run(texts);
+        double[] loss = histories.stream()
+                .mapToDouble(history -> history.diverged()
                         ? Double.POSITIVE_INFINITY
-                        : course.last().loss())
+                        : history.last().loss())
                 .toArray();
         List<Measured> measured = List.of(
                 Measured.near("random split, 2 epochs: d-psgd", 0.3266, loss[0], 0.001, "%.4f"),
@@ -205,10 +206,10 @@ final class CompressedGossip {
                 Measured.atLeast("ecd rand-5", 1, loss[8]));
         List<Plot.Curve> curves = new ArrayList<>();
         for (int s = 0; s < sorted.size(); s++) {
-            Course course = courses.get(random.size() + s);
+            RunHistory history = histories.get(random.size() + s);
             curves.add(Plot.curve(
                     sorted.get(s).name,
-                    course.rows().stream().takeWhile(row -> row.loss() < 1).toList(),
+                    history.rows().stream().takeWhile(row -> row.loss() < 1).toList(),
                     Row::round,
                     Row::loss));
         }
@@ -228,14 +229,14 @@ final class CompressedGossip {
                 a9a(laboratory, "shuffled", "ring", "d-psgd"),
                 a9a(laboratory, "shuffled", "ring", choco(5, 0.16).method),
                 a9a(laboratory, "shuffled", "ring", choco(1, 0.04).method));
-        List<Course> courses = laboratory.run(texts.stream()
+        List<RunHistory> histories = laboratory.run(texts.stream()
                 .map(text -> text.replace("optimum = none", "optimum = " + A9A_OPTIMUM) + end)
                 .toList());
-        double[] sent = new double[courses.size()];
+        double[] sent = new double[histories.size()];
         List<Measured> measured = new ArrayList<>();
         List<Plot.Curve> curves = new ArrayList<>();
         for (int c = 0; c < sent.length; c++) {
-            Row row = Laboratory.reached(courses.get(c), gap);
+            Row row = Laboratory.reached(histories.get(c), gap);
             boolean counted = c == 0;
             sent[c] = row == null ? Double.POSITIVE_INFINITY : counted ? row.theoryBits() : row.gossipBits();
             double least = Math.min(sent[0], sent[1]);
@@ -244,7 +245,7 @@ final class CompressedGossip {
                             ? Measured.beside(names.get(c), sent[c] / 1e6, "%.3g")
                             : Measured.atMost(names.get(c), least / 1e6 / (c == 2 ? 10 : 30), sent[c] / 1e6));
             curves.add(Laboratory.curve(
-                    names.get(c), courses.get(c), counted ? Row::theoryBits : Row::gossipBits, Row::gap));
+                    names.get(c), histories.get(c), counted ? Row::theoryBits : Row::gossipBits, Row::gap));
         }
         return Finding.of(
                 "Mbit until the gap is " + gap

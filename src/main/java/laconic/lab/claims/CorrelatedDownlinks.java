@@ -4,10 +4,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import laconic.batch.Course;
+import laconic.batch.RunHistory;
 import laconic.lab.claims.Finding.Measured;
 import laconic.node.Row;
-import laconic.report.Plot;
+import laconic.report.page.Plot;
 
 /** MARINA-P and M3: Gruntkowska, Tyurin, Richtárik 2024, arXiv:2402.06412: what the server sends falls with n. */
 final class CorrelatedDownlinks {
@@ -57,11 +57,11 @@ final class CorrelatedDownlinks {
                         + methods.get(k) + " }");
             }
         }
-        List<Course> courses = laboratory.run(texts);
+        List<RunHistory> histories = laboratory.run(texts);
         double[] means = new double[ns.length];
-        for (int i = 0; i < courses.size(); i++) {
-            Row row = courses.get(i).last();
-            boolean reached = courses.get(i).finished().reason().contains("gap");
+        for (int i = 0; i < histories.size(); i++) {
+            Row row = histories.get(i).last();
+            boolean reached = histories.get(i).finished().reason().contains("gap");
             double bits = up ? row.theoryBits() : row.downBits();
             means[i / seeds] += (reached ? bits : Double.NaN) / 64 / ns[i / seeds] / seeds;
         }

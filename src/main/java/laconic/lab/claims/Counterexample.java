@@ -2,10 +2,10 @@ package laconic.lab.claims;
 
 import java.util.ArrayList;
 import java.util.List;
-import laconic.batch.Course;
+import laconic.batch.RunHistory;
 import laconic.lab.claims.Finding.Measured;
 import laconic.node.Row;
-import laconic.report.Plot;
+import laconic.report.page.Plot;
 
 /** Beznosikov et al. 2020, arXiv:2002.12410, example 1: three workers on which naive Top-1 compression diverges. */
 final class Counterexample {
@@ -41,11 +41,11 @@ final class Counterexample {
             texts.add(PROBLEM + "method { type = dcgd, step = " + step
                     + ", up { type = top-k, k = 1 } }, stop.rounds = 100");
         }
-        List<Course> courses = laboratory.run(texts);
+        List<RunHistory> histories = laboratory.run(texts);
         List<Measured> measured = new ArrayList<>();
         List<Plot.Curve> curves = new ArrayList<>();
         for (int s = 0; s < steps.length; s++) {
-            List<Row> rows = courses.get(s).rows();
+            List<Row> rows = histories.get(s).rows();
             double factor = 1 + 11 * steps[s] / 6;
             double error = 0;
             for (int t = 1; t < rows.size(); t++) {
@@ -56,7 +56,7 @@ final class Counterexample {
             double f = Math.pow(rows.get(rows.size() - 1).loss() / rows.get(0).loss(), 1.0 / (rows.size() - 1));
             measured.add(Measured.near(label + ": f times", factor * factor, f, 1e-6, "%.6f"));
             measured.add(Measured.atMost("its root off in any step by", 1e-12, error));
-            curves.add(Laboratory.curve(label, courses.get(s), Row::round, Row::loss));
+            curves.add(Laboratory.curve(label, histories.get(s), Row::round, Row::loss));
         }
         return Finding.of(
                 "what f is multiplied by in a step",
@@ -65,27 +65,27 @@ final class Counterexample {
                 Laboratory.semilog("Naive Top-1", "round", "f", curves));
     }
 
-    private static double log(Course course) {
-        return Math.log10(course.last().loss());
+    private static double log(RunHistory history) {
+        return Math.log10(history.last().loss());
     }
 
     /** The theory's step of ef-sgd is 1/(14 · 2δL) with δ = 3, L = 103/6. */
     private static Finding repaired(Laboratory laboratory) throws InterruptedException {
         String end = ", up { type = top-k, k = 1 } }, stop.rounds = 6000, evaluate.every = 10";
-        List<Course> courses = laboratory.run(List.of(
+        List<RunHistory> histories = laboratory.run(List.of(
                 PROBLEM + "method { type = ef-sgd, step = 0.01" + end,
                 PROBLEM + "method { type = ef-sgd, step = 6.9348e-4" + end,
                 PROBLEM + "method { type = ef21, step = theory" + end));
-        double early = courses.get(0).rows().get(100).loss();
+        double early = histories.get(0).rows().get(100).loss();
         List<Measured> measured = List.of(
                 Measured.near("ef-sgd, 0.01, round 1000", -10.03, Math.log10(early), 0.1, "%.2f"),
-                Measured.near("round 6000", -61.6, log(courses.get(0)), 0.3, "%.1f"),
-                Measured.near("ef-sgd, theory, round 6000", -4, log(courses.get(1)), 0.1, "%.2f"),
-                Measured.atMost("ef21, theory, round 6000", -31.4, log(courses.get(2))));
+                Measured.near("round 6000", -61.6, log(histories.get(0)), 0.3, "%.1f"),
+                Measured.near("ef-sgd, theory, round 6000", -4, log(histories.get(1)), 0.1, "%.2f"),
+                Measured.atMost("ef21, theory, round 6000", -31.4, log(histories.get(2))));
         List<Plot.Curve> curves = List.of(
-                Laboratory.curve("ef-sgd, 0.01", courses.get(0), Row::round, Row::loss),
-                Laboratory.curve("ef-sgd, theory", courses.get(1), Row::round, Row::loss),
-                Laboratory.curve("ef21, theory", courses.get(2), Row::round, Row::loss));
+                Laboratory.curve("ef-sgd, 0.01", histories.get(0), Row::round, Row::loss),
+                Laboratory.curve("ef-sgd, theory", histories.get(1), Row::round, Row::loss),
+                Laboratory.curve("ef21, theory", histories.get(2), Row::round, Row::loss));
         return Finding.of(
                 "log10 f",
                 Finding.REFERENCE,

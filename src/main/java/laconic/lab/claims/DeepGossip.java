@@ -3,10 +3,10 @@ package laconic.lab.claims;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
-import laconic.batch.Course;
+import laconic.batch.RunHistory;
 import laconic.lab.claims.Finding.Measured;
 import laconic.node.Row;
-import laconic.report.Plot;
+import laconic.report.page.Plot;
 
 /**
  * CHOCO-SGD in deep learning: Koloskova, Lin, Stich and Jaggi 2020, arXiv:1907.09356, over user devices. Smaller networks and data take
@@ -82,7 +82,11 @@ final class DeepGossip {
      * @param early exact gossip after as many bits as CHOCO's
      */
     private record Trained(
-            Scenario scenario, List<Course> choco, List<Course> exact, List<Course> early, List<Course> centralised) {
+            Scenario scenario,
+            List<RunHistory> choco,
+            List<RunHistory> exact,
+            List<RunHistory> early,
+            List<RunHistory> centralised) {
 
         static Trained of(Scenario scenario, Laboratory laboratory) throws InterruptedException {
             String data = laboratory.file(scenario.data);
@@ -94,14 +98,14 @@ final class DeepGossip {
             String whole = common + "stop.rounds = " + scenario.ticks + ", evaluate.every = " + scenario.ticks / 2;
             int few = scenario.ticksOfEqualBits();
             String exact = "\nmethod { type = d-psgd, step = " + scenario.exact + " }";
-            List<List<Course>> courses = laboratory.runInTurn(List.of(
+            List<List<RunHistory>> histories = laboratory.runInTurn(List.of(
                     davis + whole
                             + "\nmethod { type = choco-sgd, order = compress-first, gossip.type = scaled-sign, step = "
                             + scenario.choco + ", consensus-step = " + scenario.consensus + " }",
                     davis + whole + exact,
                     davis + common + "stop.rounds = " + few + ", evaluate.every = " + few / 3 + exact,
                     whole + "\nmethod { type = sgd, step = " + scenario.centralised + " }"));
-            return new Trained(scenario, courses.get(0), courses.get(1), courses.get(2), courses.get(3));
+            return new Trained(scenario, histories.get(0), histories.get(1), histories.get(2), histories.get(3));
         }
 
         Finding images() {
@@ -124,8 +128,8 @@ final class DeepGossip {
                     Measured.beside("centralised", Laboratory.mean(centralised, Trained::loss), "%.3f"));
         }
 
-        private static double loss(Course course) {
-            Row last = course.last();
+        private static double loss(RunHistory history) {
+            Row last = history.last();
             return last.get(Double.isNaN(last.get("peers_loss")) ? "test_loss" : "peers_loss");
         }
 
@@ -164,14 +168,14 @@ final class DeepGossip {
             return Plot.curve(label, rows, Row::totalBits, Trained::accuracy);
         }
 
-        private static double bitsOfATick(List<Course> courses) {
-            ToDoubleFunction<Course> bits = course ->
-                    (double) course.last().gossipBits() / course.last().round();
-            return Laboratory.mean(courses, bits);
+        private static double bitsOfATick(List<RunHistory> histories) {
+            ToDoubleFunction<RunHistory> bits = history ->
+                    (double) history.last().gossipBits() / history.last().round();
+            return Laboratory.mean(histories, bits);
         }
 
-        private static double accuracy(List<Course> courses) {
-            return Laboratory.mean(courses, course -> accuracy(course.last()));
+        private static double accuracy(List<RunHistory> histories) {
+            return Laboratory.mean(histories, history -> accuracy(history.last()));
         }
 
         /** In per cent; before the first gradient all peers have the mean model. */

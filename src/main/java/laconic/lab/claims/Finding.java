@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import laconic.experiment.Decimal;
-import laconic.report.Plot;
+import laconic.report.page.Plot;
 
 /**
  * What an experiment found.

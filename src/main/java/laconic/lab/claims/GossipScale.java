@@ -2,11 +2,11 @@ package laconic.lab.claims;
 
 import java.util.ArrayList;
 import java.util.List;
-import laconic.batch.Course;
+import laconic.batch.RunHistory;
 import laconic.lab.claims.Finding.Measured;
 import laconic.node.Column;
 import laconic.node.Row;
-import laconic.report.Plot;
+import laconic.report.page.Plot;
 
 /** CHOCO-SGD on more peers, a social graph and a slow network: arXiv:1902.00340 and arXiv:1907.09356. */
 final class GossipScale {
@@ -63,17 +63,17 @@ final class GossipScale {
                                 n, n / 4, laboratory.file("a9a.txt.gz"), step, CompressedGossip.A9A_OPTIMUM, gap));
             }
         }
-        List<Course> courses = laboratory.run(texts);
+        List<RunHistory> histories = laboratory.run(texts);
         double[] ticks = new double[peers.length];
         List<Plot.Curve> curves = new ArrayList<>();
         for (int p = 0; p < peers.length; p++) {
-            Course best = null;
+            RunHistory best = null;
             ticks[p] = Double.POSITIVE_INFINITY;
-            for (Course course : courses.subList(p * steps.length, (p + 1) * steps.length)) {
-                Row row = Laboratory.reached(course, gap);
+            for (RunHistory history : histories.subList(p * steps.length, (p + 1) * steps.length)) {
+                Row row = Laboratory.reached(history, gap);
                 if (row != null && row.round() < ticks[p]) {
                     ticks[p] = row.round();
-                    best = course;
+                    best = history;
                 }
             }
             if (best != null) {
@@ -100,14 +100,14 @@ final class GossipScale {
             method { step { type = decreasing, a = 300, b = 1000 }, type =
             """.formatted(CompressedGossip.A9A_OPTIMUM, laboratory.file("a9a.txt.gz"));
         List<String> names = List.of("d-psgd", "choco top-20 %", "choco qsgd, 16 levels");
-        List<Course> courses = laboratory.run(List.of(
+        List<RunHistory> histories = laboratory.run(List.of(
                 problem + "d-psgd }",
                 problem + "choco-sgd, consensus-step = 0.5, gossip { type = top-k, ratio = 0.2 } }",
                 problem + "choco-sgd, consensus-step = 0.6, gossip { type = qsgd, levels = 16 } }"));
         List<Measured> measured = new ArrayList<>();
-        Row plain = courses.get(0).last();
+        Row plain = histories.get(0).last();
         for (int c = 0; c < names.size(); c++) {
-            Row last = courses.get(c).last();
+            Row last = histories.get(c).last();
             if (c == 0) {
                 measured.add(Measured.beside(names.get(c), last.loss(), "%.4f"));
             } else {
@@ -124,7 +124,7 @@ final class GossipScale {
                         "Davis graph, sorted by label",
                         "bits of all peers",
                         "gap",
-                        Laboratory.curves(names, courses, Row::gossipBits, Row::gap)));
+                        Laboratory.curves(names, histories, Row::gossipBits, Row::gap)));
     }
 
     private static Finding slowNetwork(Laboratory laboratory) throws InterruptedException {
@@ -136,7 +136,7 @@ final class GossipScale {
             topology { weights = uniform, type =\
             """.formatted(n, laboratory.file("t10k-images-idx3-ubyte.gz"));
         List<String> names = List.of("all-reduce", "d-psgd, ring", "choco top-1 %, ring");
-        List<Course> courses = laboratory.simulate(List.of(
+        List<RunHistory> histories = laboratory.simulate(List.of(
                 problem + " complete }, method { type = all-reduce, step = 0.2 }",
                 problem + " ring }, method { type = d-psgd, step = 0.2 }",
                 problem + " ring }, method { type = choco-sgd, step = 0.2, consensus-step = 0.1, gossip { type = top-k,"
@@ -144,13 +144,13 @@ final class GossipScale {
         double target = 0.3;
         double[] seconds = new double[names.size()];
         for (int c = 0; c < names.size(); c++) {
-            seconds[c] = courses.get(c).rows().stream()
+            seconds[c] = histories.get(c).rows().stream()
                     .filter(row -> row.loss() <= target)
                     .mapToDouble(row -> row.get(Column.TIME_S))
                     .findFirst()
                     .orElse(Double.POSITIVE_INFINITY);
         }
-        Row whole = courses.get(0).last();
+        Row whole = histories.get(0).last();
         double vector = whole.theoryBits() / whole.round() / (2.0 * (n - 1));
         double tick = COMPUTE + 2 * LATENCY + 2.0 * (n - 1) / n * vector / RATE;
         double least = seconds[0] * whole.round() / whole.get(Column.TIME_S) * tick;
@@ -168,6 +168,6 @@ final class GossipScale {
                         "A network of 9 peers, MLP 784-64-10",
                         "simulated seconds",
                         "loss",
-                        Laboratory.curves(names, courses, row -> row.get(Column.TIME_S), Row::loss)));
+                        Laboratory.curves(names, histories, row -> row.get(Column.TIME_S), Row::loss)));
     }
 }

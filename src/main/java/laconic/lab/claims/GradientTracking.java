@@ -4,7 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import laconic.node.Row;
-import laconic.report.Plot;
+import laconic.report.page.Plot;
 
 /** BEER, arXiv:2201.13320, and MoTEF, arXiv:2405.20114: gossip whose peers track the mean gradient. */
 final class GradientTracking {

@@ -14,15 +14,15 @@ import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 import laconic.batch.Cores;
-import laconic.batch.Course;
-import laconic.batch.Seeds;
+import laconic.batch.RunHistory;
+import laconic.batch.SeedRange;
 import laconic.experiment.Experiment;
-import laconic.experiment.Trial;
 import laconic.lab.claims.Finding.Measured;
 import laconic.node.Row;
 import laconic.process.Scripts;
-import laconic.report.Plot;
+import laconic.report.page.Plot;
 import laconic.sim.Simulation;
+import laconic.trial.Trial;
 
 /**
  * Where claims are checked: it runs experiments over all cores, and knows where data lie.
@@ -31,7 +31,7 @@ import laconic.sim.Simulation;
  * @param seeds over which a mean is where a run takes minutes
  * @param files the directory where experiments are written instead of being run to their ends; null to run them
  */
-public record Laboratory(Path data, Seeds seeds, Path files) {
+public record Laboratory(Path data, SeedRange seeds, Path files) {
 
     /** How many seeds a mean is over where chance matters. */
     static final int SEEDS = 3;
@@ -125,14 +125,14 @@ public record Laboratory(Path data, Seeds seeds, Path files) {
         return Trial.of(experiment(text));
     }
 
-    private static Course run(String text) {
+    private static RunHistory run(String text) {
         try (Trial trial = trial(text)) {
-            return Course.of(trial);
+            return RunHistory.of(trial);
         }
     }
 
     /** Where experiments are only written, a single round brings the claim to its next ones, which depend on no result. */
-    private Course runOrBegin(String text) {
+    private RunHistory runOrBegin(String text) {
         return run(files == null ? text : text + "\noptimum = none, stop = null, stop { rounds = 1 }\n");
     }
 
@@ -143,23 +143,23 @@ public record Laboratory(Path data, Seeds seeds, Path files) {
     }
 
     /** Runs a trial in virtual time, on its network and with its faults. */
-    static Course simulated(Trial trial) {
-        return Course.of(trial, (same, reports) -> Simulation.of(same).run(same, reports));
+    static RunHistory simulated(Trial trial) {
+        return RunHistory.of(trial, (same, reports) -> Simulation.of(same).run(same, reports));
     }
 
     /** Runs experiments in virtual time, on their networks and with their faults. */
-    List<Course> simulate(List<String> texts) throws InterruptedException {
+    List<RunHistory> simulate(List<String> texts) throws InterruptedException {
         return files == null ? each(texts, Laboratory::simulated) : run(texts);
     }
 
     /** Runs experiments, given as the texts of their files. */
-    List<Course> run(List<String> texts) throws InterruptedException {
+    List<RunHistory> run(List<String> texts) throws InterruptedException {
         write(texts);
         return Cores.map(texts, this::runOrBegin);
     }
 
     /** Runs every experiment with the seeds 1, 2, … in its turn; the courses of one follow each other. */
-    List<List<Course>> run(List<String> texts, int seeds) throws InterruptedException {
+    List<List<RunHistory>> run(List<String> texts, int seeds) throws InterruptedException {
         List<String> each = new ArrayList<>();
         for (String text : texts) {
             for (int seed = 1; seed <= seeds; seed++) {
@@ -167,31 +167,31 @@ public record Laboratory(Path data, Seeds seeds, Path files) {
             }
         }
         write(texts);
-        List<Course> courses = Cores.map(each, this::runOrBegin);
+        List<RunHistory> histories = Cores.map(each, this::runOrBegin);
         return IntStream.range(0, texts.size())
-                .mapToObj(t -> courses.subList(t * seeds, (t + 1) * seeds))
+                .mapToObj(t -> histories.subList(t * seeds, (t + 1) * seeds))
                 .toList();
     }
 
     /** As that, but one after the other: for experiments of which each keeps all cores busy. */
-    List<List<Course>> runInTurn(List<String> texts) throws InterruptedException {
+    List<List<RunHistory>> runInTurn(List<String> texts) throws InterruptedException {
         write(texts);
         endWhereWritten();
-        List<List<Course>> courses = new ArrayList<>();
+        List<List<RunHistory>> histories = new ArrayList<>();
         for (String text : texts) {
-            List<Course> ofText = new ArrayList<>();
+            List<RunHistory> ofText = new ArrayList<>();
             for (long seed = seeds.first(); seed <= seeds.last(); seed++) {
                 ofText.add(run(text + "\nseed = " + seed + "\n"));
             }
-            courses.add(ofText);
+            histories.add(ofText);
         }
-        return courses;
+        return histories;
     }
 
     /** The mean of a number of several courses; infinite where one diverges. */
-    static double mean(List<Course> courses, ToDoubleFunction<Course> number) {
-        return courses.stream()
-                .mapToDouble(course -> course.diverged() ? Double.POSITIVE_INFINITY : number.applyAsDouble(course))
+    static double mean(List<RunHistory> histories, ToDoubleFunction<RunHistory> number) {
+        return histories.stream()
+                .mapToDouble(history -> history.diverged() ? Double.POSITIVE_INFINITY : number.applyAsDouble(history))
                 .average()
                 .orElse(Double.NaN);
     }
@@ -209,14 +209,14 @@ public record Laboratory(Path data, Seeds seeds, Path files) {
 
     /** What gradient descent sees on a problem: {@code text} is an experiment without method. */
     Start start(String text) {
-        Course course = run(text + "\nmethod { type = gd }\nevaluate.every = 1\nstop { rounds = 1 }\n");
-        double smoothness = 1 / Trial.of(course.experiment()).step().getAsDouble();
-        return new Start(smoothness, course.optimum(), course.rows().get(0).gap());
+        RunHistory history = run(text + "\nmethod { type = gd }\nevaluate.every = 1\nstop { rounds = 1 }\n");
+        double smoothness = 1 / Trial.of(history.experiment()).step().getAsDouble();
+        return new Start(smoothness, history.optimum(), history.rows().get(0).gap());
     }
 
     /** The mean of a number over the last third of the evaluated rounds. */
-    static double settled(Course course, ToDoubleFunction<Row> number) {
-        List<Row> rows = course.rows();
+    static double settled(RunHistory history, ToDoubleFunction<Row> number) {
+        List<Row> rows = history.rows();
         return rows.subList(rows.size() - rows.size() / 3, rows.size()).stream()
                 .mapToDouble(number)
                 .average()
@@ -238,26 +238,26 @@ public record Laboratory(Path data, Seeds seeds, Path files) {
             Plot.Axis x,
             ToDoubleFunction<Row> against)
             throws InterruptedException {
-        List<List<Course>> courses = run(List.copyOf(texts.values()), SEEDS);
+        List<List<RunHistory>> histories = run(List.copyOf(texts.values()), SEEDS);
         List<Measured> measured = new ArrayList<>();
         List<Plot.Curve> curves = new ArrayList<>();
         for (String name : texts.keySet()) {
             int m = curves.size();
-            double gap = mean(courses.get(m), course -> settled(course, Row::gap));
+            double gap = mean(histories.get(m), history -> settled(history, Row::gap));
             measured.add(Measured.about(name, expected[m], gap, "%.2g"));
-            curves.add(curve(name, courses.get(m).get(0), against, Row::gap));
+            curves.add(curve(name, histories.get(m).get(0), against, Row::gap));
         }
         return Finding.of(what, Finding.REFERENCE, measured, new Plot(title, x, new Plot.Axis("f - f*", true), curves));
     }
 
     /** log₁₀ of the mean gap over the last third of the evaluated rounds. */
-    static double settledGap(Course course) {
-        return Math.log10(settled(course, Row::gap));
+    static double settledGap(RunHistory history) {
+        return Math.log10(settled(history, Row::gap));
     }
 
     /** The first evaluated round whose gap is at most a target; null where there is none. */
-    static Row reached(Course course, double gap) {
-        return course.rows().stream()
+    static Row reached(RunHistory history, double gap) {
+        return history.rows().stream()
                 .filter(row -> row.gap() <= gap)
                 .findFirst()
                 .orElse(null);
@@ -265,9 +265,9 @@ public record Laboratory(Path data, Seeds seeds, Path files) {
 
     /** A curve for each of these names; the courses are in their order. */
     static List<Plot.Curve> curves(
-            List<String> names, List<Course> courses, ToDoubleFunction<Row> x, ToDoubleFunction<Row> y) {
+            List<String> names, List<RunHistory> histories, ToDoubleFunction<Row> x, ToDoubleFunction<Row> y) {
         return IntStream.range(0, names.size())
-                .mapToObj(c -> curve(names.get(c), courses.get(c), x, y))
+                .mapToObj(c -> curve(names.get(c), histories.get(c), x, y))
                 .toList();
     }
 
@@ -281,7 +281,7 @@ public record Laboratory(Path data, Seeds seeds, Path files) {
         return new Plot(title, new Plot.Axis(x, true), new Plot.Axis(y, true), curves);
     }
 
-    static Plot.Curve curve(String label, Course course, ToDoubleFunction<Row> x, ToDoubleFunction<Row> y) {
-        return Plot.curve(label, course.rows(), x, y);
+    static Plot.Curve curve(String label, RunHistory history, ToDoubleFunction<Row> x, ToDoubleFunction<Row> y) {
+        return Plot.curve(label, history.rows(), x, y);
     }
 }

@@ -4,10 +4,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import laconic.batch.Course;
+import laconic.batch.RunHistory;
 import laconic.lab.claims.Finding.Measured;
 import laconic.node.Row;
-import laconic.report.Plot;
+import laconic.report.page.Plot;
 
 /** Local steps: FedAvg, DiLoCo and SparseLoCo, and SCAFFOLD and Scaffnew, which correct them. */
 final class LocalTraining {
@@ -70,15 +70,15 @@ final class LocalTraining {
         for (String method : METHODS.values()) {
             STEPS.forEach(step -> texts.add(problem + method.formatted(step)));
         }
-        List<List<Course>> courses = laboratory.run(texts, SEEDS);
+        List<List<RunHistory>> histories = laboratory.run(texts, SEEDS);
         List<Measured> measured = new ArrayList<>();
         List<Plot.Curve> curves = new ArrayList<>();
         int m = 0;
         for (String name : METHODS.keySet()) {
             double best = Double.POSITIVE_INFINITY;
-            Course shown = null;
-            for (List<Course> each : courses.subList(m * STEPS.size(), (m + 1) * STEPS.size())) {
-                double gap = Laboratory.mean(each, course -> course.last().gap());
+            RunHistory shown = null;
+            for (List<RunHistory> each : histories.subList(m * STEPS.size(), (m + 1) * STEPS.size())) {
+                double gap = Laboratory.mean(each, history -> history.last().gap());
                 if (gap < best) {
                     best = gap;
                     shown = each.get(0);
@@ -121,7 +121,7 @@ final class LocalTraining {
                             + " }, stop { rounds = 20000, gap = " + 1e-8 * start.gap() + " }");
                 }
                 rounds[k] = Laboratory.mean(
-                        laboratory.run(texts), course -> course.last().round());
+                        laboratory.run(texts), history -> history.last().round());
                 measured.add(Measured.about(
                         method.getKey() + ", mu " + convexities.get(k),
                         method.getValue().get(k),

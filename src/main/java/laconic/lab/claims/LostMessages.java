@@ -8,13 +8,13 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
-import laconic.batch.Course;
+import laconic.batch.RunHistory;
 import laconic.lab.claims.Finding.Measured;
 import laconic.lab.claims.Unprotected.Faults;
 import laconic.lab.claims.Unprotected.Point;
 import laconic.math.Vectors;
 import laconic.node.Row;
-import laconic.report.Plot;
+import laconic.report.page.Plot;
 
 /**
  * What lost and repeated messages and restarted processes do to methods whose state several nodes hold: as their boxes
@@ -167,17 +167,17 @@ final class LostMessages {
         for (Faults fault : faults.values()) {
             LongStream.rangeClosed(1, SEEDS).forEach(seed -> texts.add(each.text(seed, fault, each.rounds)));
         }
-        List<Course> courses = laboratory.simulate(texts);
+        List<RunHistory> histories = laboratory.simulate(texts);
         List<String> starts = LongStream.rangeClosed(1, SEEDS)
                 .mapToObj(seed -> each.text(seed, Faults.NONE, each.gossips() ? 1 : each.rounds))
                 .toList();
-        List<Course> begun = each.gossips() ? laboratory.run(starts) : courses.subList(0, SEEDS);
+        List<RunHistory> begun = each.gossips() ? laboratory.run(starts) : histories.subList(0, SEEDS);
         Map<String, Outcome> safe = new LinkedHashMap<>();
         int from = 0;
         for (String name : faults.keySet()) {
             List<Outcome> outcomes = new ArrayList<>();
             for (int s = 0; s < SEEDS; s++) {
-                outcomes.add(outcome(courses.get(from + s), begun.get(s)));
+                outcomes.add(outcome(histories.get(from + s), begun.get(s)));
             }
             from += SEEDS;
             safe.put(name, median(outcomes));
@@ -212,17 +212,17 @@ final class LostMessages {
     }
 
     /** The errors of a protected run: squared gradients, or how far averaging has moved the mean. */
-    private static Outcome outcome(Course course, Course begun) {
-        Row first = course.rows().get(0);
-        Row last = course.last();
+    private static Outcome outcome(RunHistory history, RunHistory begun) {
+        Row first = history.rows().get(0);
+        Row last = history.last();
         double repair = (double) last.resyncBits() / last.totalBits();
         if (first.gradNormSq() == 0) {
             double moved = Vectors.squaredDistance(
-                    course.finished().model(), begun.finished().model());
+                    history.finished().model(), begun.finished().model());
             return new Outcome(List.of(new Point(last.round(), moved / first.consensusDistance())), repair);
         }
         return new Outcome(
-                course.rows().stream()
+                history.rows().stream()
                         .map(row -> new Point(row.round(), row.gradNormSq() / first.gradNormSq()))
                         .toList(),
                 repair);

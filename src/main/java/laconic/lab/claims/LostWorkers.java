@@ -3,13 +3,13 @@ package laconic.lab.claims;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import laconic.batch.Course;
-import laconic.experiment.Trial;
+import laconic.batch.RunHistory;
 import laconic.lab.claims.Finding.Measured;
 import laconic.node.Row;
 import laconic.objective.Problem;
 import laconic.objective.ReferenceOptimum;
-import laconic.report.Plot;
+import laconic.report.page.Plot;
+import laconic.trial.Trial;
 
 /**
  * Where runs end that lose workers for good whose data are of another kind than the others': with what the server remembers of the
@@ -48,10 +48,10 @@ final class LostWorkers {
     }
 
     /** @param others f − f* at the end, over the data of those that are left */
-    private record End(Course course, double others) {
+    private record End(RunHistory history, double others) {
 
         double gap() {
-            return course.last().gap();
+            return history.last().gap();
         }
     }
 
@@ -105,16 +105,16 @@ final class LostWorkers {
     }
 
     private static Plot.Curve curve(String label, End end) {
-        return Laboratory.curve(label, end.course, Row::round, Row::gap);
+        return Laboratory.curve(label, end.history, Row::round, Row::gap);
     }
 
     /** Runs a trial, and looks at its model with the data of the first {@code left} workers alone. */
     private static End end(Trial trial, int left) {
-        Course course = Laboratory.simulated(trial);
+        RunHistory history = Laboratory.simulated(trial);
         Problem all = trial.problem();
         Problem others = Problem.of(
                 all.type(), IntStream.range(0, left).mapToObj(all::local).toList(), all.start());
-        double reached = others.value(course.finished().model());
-        return new End(course, reached - ReferenceOptimum.of(others).value());
+        double reached = others.value(history.finished().model());
+        return new End(history, reached - ReferenceOptimum.of(others).value());
     }
 }

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.DoubleUnaryOperator;
 import java.util.stream.Collectors;
-import laconic.batch.Course;
+import laconic.batch.RunHistory;
 import laconic.lab.claims.Finding.Measured;
 import laconic.node.Row;
-import laconic.report.Plot;
+import laconic.report.page.Plot;
 
 /** MCM: Philippenko and Dieuleveut 2021, arXiv:2102.12528: compressing the downlink need not degrade the model. */
 final class ModelPreservation {
@@ -98,17 +98,17 @@ final class ModelPreservation {
             methods.forEach((name, keys) -> texts.add(text + "optimum = " + start.optimum() + "\nmethod { type = "
                     + name + ", step = " + step.applyAsDouble(start.smoothness()) + keys + " }"));
         }
-        List<Course> courses = laboratory.run(texts);
+        List<RunHistory> histories = laboratory.run(texts);
         List<String> names = List.copyOf(methods.keySet());
         List<Measured> measured = new ArrayList<>();
         for (int m = 0; m < names.size(); m++) {
             double sum = 0;
             for (int s = 0; s < seeds; s++) {
-                sum += Laboratory.settledGap(courses.get(s * names.size() + m));
+                sum += Laboratory.settledGap(histories.get(s * names.size() + m));
             }
             measured.add(Measured.near(names.get(m), expected.get(m), sum / seeds, SPREAD, "%.3f"));
         }
-        List<Plot.Curve> curves = Laboratory.curves(names, courses, Row::totalBits, Row::gap);
+        List<Plot.Curve> curves = Laboratory.curves(names, histories, Row::totalBits, Row::gap);
         return Finding.of(
                 "log10 of the excess loss",
                 Finding.REFERENCE,
@@ -125,38 +125,38 @@ final class ModelPreservation {
     private static Finding heterogeneous(Laboratory laboratory) throws InterruptedException {
         List<String> names = List.of("diana", "mcm", "rand-mcm", "artemis", "bi-qsgd");
         Map<String, String> methods = methods(Math.sqrt(20));
-        List<Course> courses = laboratory.run(names.stream()
+        List<RunHistory> histories = laboratory.run(names.stream()
                 .map(name -> HETEROGENEOUS + "method { type = " + name + ", step = 0.016" + methods.get(name) + " }")
                 .collect(Collectors.toList()));
         List<Measured> measured = new ArrayList<>();
         for (int m = 0; m < names.size(); m++) {
-            double norm = courses.get(m).last().gradNormSq();
+            double norm = histories.get(m).last().gradNormSq();
             measured.add(
                     names.get(m).equals("bi-qsgd")
                             ? Measured.atLeast(names.get(m), 1e-5, norm)
                             : Measured.atMost(names.get(m), 1e-25, norm));
         }
-        return Finding.of("|grad f|^2 after 6000 rounds", Finding.BOUNDS, measured, gradients(names, courses));
+        return Finding.of("|grad f|^2 after 6000 rounds", Finding.BOUNDS, measured, gradients(names, histories));
     }
 
     private static Finding partial(Laboratory laboratory) throws InterruptedException {
         String half = HETEROGENEOUS + "participation { fraction = 0.5 }, method { step = 0.016, up " + QSGD + ", down "
                 + QSGD + ", type = ";
         List<String> names = List.of("artemis, correction = pp1", "artemis, correction = pp2", "rand-mcm");
-        List<Course> courses =
+        List<RunHistory> histories =
                 laboratory.run(names.stream().map(name -> half + name + " }").collect(Collectors.toList()));
         List<Measured> measured = List.of(
-                Measured.atLeast("pp1", 1e-5, courses.get(0).last().gradNormSq()),
-                Measured.atMost("pp2", 1e-25, courses.get(1).last().gradNormSq()),
-                Measured.atMost("rand-mcm", 1e-25, courses.get(2).last().gradNormSq()));
-        return Finding.of("|grad f|^2 after 6000 rounds", Finding.BOUNDS, measured, gradients(names, courses));
+                Measured.atLeast("pp1", 1e-5, histories.get(0).last().gradNormSq()),
+                Measured.atMost("pp2", 1e-25, histories.get(1).last().gradNormSq()),
+                Measured.atMost("rand-mcm", 1e-25, histories.get(2).last().gradNormSq()));
+        return Finding.of("|grad f|^2 after 6000 rounds", Finding.BOUNDS, measured, gradients(names, histories));
     }
 
-    private static Plot gradients(List<String> names, List<Course> courses) {
+    private static Plot gradients(List<String> names, List<RunHistory> histories) {
         return Laboratory.semilog(
                 "Squared norm of the gradient",
                 "round",
                 "|grad f|^2",
-                Laboratory.curves(names, courses, Row::round, Row::gradNormSq));
+                Laboratory.curves(names, histories, Row::round, Row::gradNormSq));
     }
 }

@@ -3,10 +3,10 @@ package laconic.lab.claims;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import laconic.batch.Course;
+import laconic.batch.RunHistory;
 import laconic.lab.claims.Finding.Measured;
 import laconic.node.Row;
-import laconic.report.Plot;
+import laconic.report.page.Plot;
 
 /** EF21-SGDM, arXiv:2305.15155, and EF21-Muon, arXiv:2510.00643: momentum under error feedback. */
 final class MomentumFeedback {
@@ -66,15 +66,15 @@ final class MomentumFeedback {
         String top = "{ type = top-k, ratio = 0.05, blocks = layers }";
         String method =
                 "method { type = ef21-muon, step { type = cosine, size = 0.03, rounds = %d }%s }, stop.rounds = %d";
-        List<List<Course>> courses = laboratory.run(
+        List<List<RunHistory>> histories = laboratory.run(
                 List.of(
                         problem + method.formatted(300, "", 300),
                         problem + method.formatted(300, ", up " + top + ", down " + top, 300),
                         problem + method.formatted(20, "", 20)),
                 Laboratory.SEEDS);
-        double[] loss = courses.stream()
+        double[] loss = histories.stream()
                 .mapToDouble(
-                        each -> Laboratory.mean(each, course -> course.last().loss()))
+                        each -> Laboratory.mean(each, history -> history.last().loss()))
                 .toArray();
         return Finding.of(
                 "loss of a 784-32-10 network on MNIST images by label, 4 workers, after 300 rounds",
@@ -88,9 +88,9 @@ final class MomentumFeedback {
                         "bits in all directions",
                         "loss",
                         List.of(
-                                Laboratory.curve("muon", courses.get(0).get(0), Row::totalBits, Row::loss),
-                                Laboratory.curve("ef21-muon", courses.get(1).get(0), Row::totalBits, Row::loss),
+                                Laboratory.curve("muon", histories.get(0).get(0), Row::totalBits, Row::loss),
+                                Laboratory.curve("ef21-muon", histories.get(1).get(0), Row::totalBits, Row::loss),
                                 Laboratory.curve(
-                                        "muon, 20 rounds", courses.get(2).get(0), Row::totalBits, Row::loss))));
+                                        "muon, 20 rounds", histories.get(2).get(0), Row::totalBits, Row::loss))));
     }
 }

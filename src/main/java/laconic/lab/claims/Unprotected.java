@@ -8,7 +8,6 @@ import java.util.stream.IntStream;
 import laconic.coding.DecodeException;
 import laconic.compress.Identity;
 import laconic.compress.Wire;
-import laconic.experiment.Trial;
 import laconic.math.SeededRandomness;
 import laconic.math.Vectors;
 import laconic.method.GossipMethod;
@@ -22,6 +21,7 @@ import laconic.replica.Increment;
 import laconic.replica.Outlet;
 import laconic.replica.Proposal;
 import laconic.replica.Replica;
+import laconic.trial.Trial;
 
 /**
  * A method run as its paper's box reads, on a network with faults and without any protocol: whoever writes an increment
@@ -49,14 +49,14 @@ final class Unprotected {
     final Trial trial;
     final Plan plan;
     private final Faults faults;
-    private final SplittableRandom chance;
+    private final SplittableRandom random;
     final Gradients[] data;
 
     private Unprotected(Trial trial, Faults faults, long seed) {
         this.trial = trial;
         this.faults = faults;
         plan = new Plan(trial.n(), new SeededRandomness(trial.experiment().seed(), trial.n()), Wire.FLOAT64, 0);
-        chance = new SplittableRandom(seed);
+        random = new SplittableRandom(seed);
         data = IntStream.range(0, trial.n()).mapToObj(trial::data).toArray(Gradients[]::new);
     }
 
@@ -78,12 +78,12 @@ final class Unprotected {
 
     /** Whether a process loses its memory before a step. */
     boolean restarts() {
-        return chance.nextDouble() < faults.restart;
+        return random.nextDouble() < faults.restart;
     }
 
     /** How often a message arrives. */
     int arrivals() {
-        return chance.nextDouble() < faults.loss ? 0 : chance.nextDouble() < faults.duplicate ? 2 : 1;
+        return random.nextDouble() < faults.loss ? 0 : random.nextDouble() < faults.duplicate ? 2 : 1;
     }
 
     static void fold(Replica copy, List<Increment> increments, int times) throws DecodeException {

@@ -4,16 +4,16 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import laconic.coding.DecodeException;
-import laconic.coding.Saved;
+import laconic.coding.SavedState;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 import laconic.method.GossipMethod;
+import laconic.node.AdaptiveTimeout;
 import laconic.node.Column;
 import laconic.node.Epoch;
 import laconic.node.Hub;
 import laconic.node.Message;
 import laconic.node.Outbox;
-import laconic.node.Patience;
 import laconic.node.Plan;
 import laconic.node.Report;
 import laconic.node.Row;
@@ -36,7 +36,7 @@ public final class AsynchronousCoordinatorNode extends Coordinator {
     private static final long ASKED_MAX = 1L << Integer.SIZE;
 
     private final Message.Progress[] told;
-    private final Patience[] patience;
+    private final AdaptiveTimeout[] timeout;
     /** The epoch in which each peer's process began. */
     private final long[] began;
 
@@ -60,14 +60,14 @@ public final class AsynchronousCoordinatorNode extends Coordinator {
         super(plan, schedule, method, mixing, starts);
         began = new long[plan.n()];
         told = new Message.Progress[plan.n()];
-        patience = new Patience[plan.n()];
+        timeout = new AdaptiveTimeout[plan.n()];
         for (int i = 0; i < plan.n(); i++) {
-            patience[i] = new Patience(plan.retry());
-            told[i] = new Message.Progress(standings[i], 0, false, 0, new long[mixing.neighbours(i).length]);
+            timeout[i] = new AdaptiveTimeout(plan.retry());
+            told[i] = new Message.Progress(statuses[i], 0, false, 0, new long[mixing.neighbours(i).length]);
         }
     }
 
-    private Saved state() {
+    private SavedState state() {
         StateWriter out = new StateWriter().count(looked).count(asked);
         epoch.save(out);
         save(out.numbers(began));
@@ -75,12 +75,12 @@ public final class AsynchronousCoordinatorNode extends Coordinator {
     }
 
     @Override
-    public Saved save() {
+    public SavedState save() {
         return state();
     }
 
     @Override
-    public void restore(Saved snapshot, List<Saved> entries) throws DecodeException {
+    public void restore(SavedState snapshot, List<SavedState> entries) throws DecodeException {
         StateReader in = new StateReader(snapshot);
         looked = in.count();
         asked = in.count() + ASKED_MAX;
@@ -97,10 +97,11 @@ public final class AsynchronousCoordinatorNode extends Coordinator {
     public void onStart(Outbox out) {
         Row counts = counts(present(), out);
         if (!restored) {
-            hub.lookBeside(0, counts, witnesses(), out);
+            hub.evaluateConcurrently(0, counts, witnesses(), out);
         }
-        if (restored || hub.looks() || hub.goesOn(0, counts, witnesses(), out)) {
-            hub.keepStretch(looked, this::state, out); // A successor must not ask in numbers that peers have heard.
+        if (restored || hub.isEvaluating() || hub.continues(0, counts, witnesses(), out)) {
+            hub.checkpointIfStrict(
+                    looked, this::state, out); // A successor must not ask in numbers that peers have heard.
             grantAll(out);
             out.wakeAfter(plan.retryNanos(), new Timer(Timer.Cause.RETRY, 0));
         }
@@ -109,7 +110,7 @@ public final class AsynchronousCoordinatorNode extends Coordinator {
     /** Steps that it has heard of. */
     private long steps() {
         long steps = 0;
-        for (Message.Standing each : standings) {
+        for (Message.PeerStatus each : statuses) {
             steps += each.tick();
         }
         return steps;
@@ -133,7 +134,7 @@ public final class AsynchronousCoordinatorNode extends Coordinator {
 
     /** A peer has looked at the model, or cannot. */
     private void seen(int peer, Message answer, Outbox out) {
-        boolean met = hub.hears(peer, answer, witnesses(), out);
+        boolean met = hub.onAnswer(peer, answer, witnesses(), out);
         if (resting) {
             settle(out);
         } else if (met) {
@@ -147,9 +148,9 @@ public final class AsynchronousCoordinatorNode extends Coordinator {
             return;
         }
         told[peer] = progress;
-        standings[peer] = progress.standing();
+        statuses[peer] = progress.status();
         unheard.clear(peer);
-        patience[peer].keptPace(out.nanos());
+        timeout[peer].answeredInTime(out.nanos());
         if (lost.get(peer)) {
             lost.clear(peer);
             out.report(new Report.Incident(Report.Incident.Kind.PEER_RETURNED, peer, looked, "it has reported"));
@@ -168,11 +169,11 @@ public final class AsynchronousCoordinatorNode extends Coordinator {
     /** Looks at the run if its next look is due. */
     private void look(Outbox out) {
         long rounds = steps() / plan.n();
-        long due = hub.nextLook(looked);
+        long due = hub.nextEvaluation(looked);
         if (due > rounds || unheard.intersects(live())) {
             return;
         }
-        for (long next = hub.nextLook(due); next > due && next <= rounds; next = hub.nextLook(due)) {
+        for (long next = hub.nextEvaluation(due); next > due && next <= rounds; next = hub.nextEvaluation(due)) {
             due = next;
         }
         looked = due;
@@ -181,11 +182,11 @@ public final class AsynchronousCoordinatorNode extends Coordinator {
         Row counts = counts(out);
         out.report(new Report.RoundClosed(looked - 1, plan.n(), live().stream().toArray(), 0, 0, gossipBits()));
         boolean met = hub.seemsMet(looked, counts, out);
-        hub.keepStretch(looked, this::state, out);
-        if (met || hub.keepsAt(looked) && lost.isEmpty()) {
+        hub.checkpointIfStrict(looked, this::state, out);
+        if (met || hub.isCheckpointDue(looked) && lost.isEmpty()) {
             rest(out);
         } else {
-            hub.lookBeside(looked, counts, witnesses(), out);
+            hub.evaluateConcurrently(looked, counts, witnesses(), out);
         }
     }
 
@@ -203,12 +204,12 @@ public final class AsynchronousCoordinatorNode extends Coordinator {
     private void settle(Outbox out) {
         BitSet live = live();
         boolean rests = !live.isEmpty() && live.stream().allMatch(i -> rests(i, live));
-        if (hub.looks() || hub.finished() || !rests && !hub.ends()) {
+        if (hub.isEvaluating() || hub.finished() || !rests && !hub.ends()) {
             return;
         }
-        if (hub.goesOn(looked, counts(out), witnesses(), out)) {
+        if (hub.continues(looked, counts(out), witnesses(), out)) {
             if (lost.isEmpty()) {
-                hub.keepNowAndThen(looked, this::state, out);
+                hub.checkpointPeriodically(looked, this::state, out);
             }
             resting = false;
             grantAll(out);
@@ -237,7 +238,7 @@ public final class AsynchronousCoordinatorNode extends Coordinator {
             }
         }
         hub.onPeers(witnesses(), out);
-        hub.keepStretch(looked, this::state, out);
+        hub.checkpointIfStrict(looked, this::state, out);
         grantAll(out);
         if (resting) {
             settle(out);
@@ -257,7 +258,7 @@ public final class AsynchronousCoordinatorNode extends Coordinator {
     }
 
     private void grant(int peer, Outbox out) {
-        patience[peer].ask(out.nanos());
+        timeout[peer].ask(out.nanos());
         ask(peer, out);
     }
 
@@ -266,8 +267,8 @@ public final class AsynchronousCoordinatorNode extends Coordinator {
      * was lost; or to rest.
      */
     private void ask(int peer, Outbox out) {
-        long done = standings[peer].tick();
-        double left = (double) hub.nextLook(looked) * plan.n() - steps();
+        long done = statuses[peer].tick();
+        double left = (double) hub.nextEvaluation(looked) * plan.n() - steps();
         double pace = Math.min((double) done / Math.max(1, steps()), 2.0 / plan.n());
         long share = lost.get(peer) ? 0 : (long) Math.max(1, left * pace);
         Epoch own = began[peer] == 0
@@ -280,9 +281,9 @@ public final class AsynchronousCoordinatorNode extends Coordinator {
     @Override
     void askAgain(Timer timer, Outbox out) {
         long now = out.nanos();
-        if (reachable.stream().anyMatch(i -> patience[i].isOver(now))) { // Peers answer with their models.
+        if (reachable.stream().anyMatch(i -> timeout[i].isOver(now))) { // Peers answer with their models.
             reachable.stream().forEach(i -> {
-                patience[i].askAgain(now);
+                timeout[i].askAgain(now);
                 ask(i, out);
             });
         }

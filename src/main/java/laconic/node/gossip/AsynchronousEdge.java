@@ -158,7 +158,7 @@ final class AsynchronousEdge extends Edge {
         given = new Message.Meeting(epoch, taken, own.since(shown), own.digest());
         shown = own.version();
         Vectors.copy(own.now(), mine);
-        patience.ask(nanos);
+        timeout.ask(nanos);
         return given;
     }
 
@@ -224,7 +224,7 @@ final class AsynchronousEdge extends Edge {
 
     /** The halves that the neighbour may lack, oldest first. */
     List<Message.Meeting> again(long nanos) {
-        patience.askAgain(nanos);
+        timeout.askAgain(nanos);
         List<Message.Meeting> halves = new ArrayList<>();
         for (Message.Meeting half : new Message.Meeting[] {before, given}) {
             if (half != null) {

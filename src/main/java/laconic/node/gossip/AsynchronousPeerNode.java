@@ -3,7 +3,7 @@ package laconic.node.gossip;
 import java.util.Arrays;
 import java.util.List;
 import laconic.coding.DecodeException;
-import laconic.coding.Saved;
+import laconic.coding.SavedState;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 import laconic.method.GossipMethod;
@@ -66,7 +66,7 @@ public final class AsynchronousPeerNode extends Peer<AsynchronousEdge> {
 
     /** The state of a peer that rests, when no exchange is open. */
     @Override
-    public Saved save() {
+    public SavedState save() {
         if (!rests()) {
             throw new IllegalStateException("peer " + peer + " does not rest");
         }
@@ -81,7 +81,7 @@ public final class AsynchronousPeerNode extends Peer<AsynchronousEdge> {
     }
 
     @Override
-    public void restore(Saved snapshot, List<Saved> entries) throws DecodeException {
+    public void restore(SavedState snapshot, List<SavedState> entries) throws DecodeException {
         StateReader in = new StateReader(snapshot);
         tick = in.count();
         heard = in.count();
@@ -216,7 +216,7 @@ public final class AsynchronousPeerNode extends Peer<AsynchronousEdge> {
     private void take(AsynchronousEdge edge, Message.Meeting meeting, Outbox out) {
         try {
             boolean asks = edge.take(meeting);
-            if (asks && !edge.patience.isFresh(out.nanos())) {
+            if (asks && !edge.timeout.isFresh(out.nanos())) {
                 again(edge, out); // Repeats that answer repeats would multiply.
             }
         } catch (DecodeException e) {
@@ -307,15 +307,15 @@ public final class AsynchronousPeerNode extends Peer<AsynchronousEdge> {
     }
 
     private boolean flow(AsynchronousEdge edge, Outbox out) {
-        boolean stands = resting && edge.suspended(); // What a lost peer still says changes no state that is looked at.
-        if (broken != null || stands || steps.waits() || !edge.meets(tick)) {
+        boolean paused = resting && edge.suspended(); // What a lost peer still says changes no state that is looked at.
+        if (broken != null || paused || steps.waits() || !edge.meets(tick)) {
             return false;
         }
         if (!edge.agrees()) {
             stopAsCopyDiffers(edge, out);
             return false;
         }
-        edge.patience.keptPace(out.nanos());
+        edge.timeout.answeredInTime(out.nanos());
         half.absorb(edge.weight(), edge.mine(), edge.theirs.now());
         if (edge.kept() instanceof Message.Meeting early) {
             take(edge, early, out);
@@ -336,7 +336,7 @@ public final class AsynchronousPeerNode extends Peer<AsynchronousEdge> {
             reportAt = NOT_ASKED;
             long[] exchanges =
                     Arrays.stream(edges).mapToLong(AsynchronousEdge::taken).toArray();
-            out.send(plan.hub(), new Message.Progress(standing(out), heard, rests(), lagSeen, exchanges));
+            out.send(plan.hub(), new Message.Progress(status(out), heard, rests(), lagSeen, exchanges));
         }
     }
 
@@ -367,7 +367,7 @@ public final class AsynchronousPeerNode extends Peer<AsynchronousEdge> {
         }
         for (AsynchronousEdge edge : edges) {
             if (edge.waits() && !edge.suspended()) {
-                if (edge.patience.isOver(out.nanos())) {
+                if (edge.timeout.isOver(out.nanos())) {
                     String what = "exchange " + edge.taken() + " with peer " + edge.neighbour + " is not complete";
                     incident(Report.Incident.Kind.ASKED_AGAIN, what, out);
                     again(edge, out);

@@ -33,7 +33,7 @@ abstract class Coordinator implements Node {
     final Mixing mixing;
     final Hub hub;
     /** What each peer's process has told last. */
-    final Message.Standing[] standings;
+    final Message.PeerStatus[] statuses;
 
     /** The newest process of each peer. */
     final long[] newest;
@@ -51,7 +51,7 @@ abstract class Coordinator implements Node {
 
     final double[] mean;
     Epoch epoch;
-    private final Message.Standing[] before;
+    private final Message.PeerStatus[] before;
 
     /**
      * @param mixing of the whole graph
@@ -62,11 +62,11 @@ abstract class Coordinator implements Node {
         this.method = method;
         this.mixing = mixing;
         hub = new Hub(plan, schedule, this::meanModel, this::absent);
-        standings = new Message.Standing[plan.n()];
-        before = new Message.Standing[plan.n()];
+        statuses = new Message.PeerStatus[plan.n()];
+        before = new Message.PeerStatus[plan.n()];
         for (int i = 0; i < plan.n(); i++) {
-            standings[i] = new Message.Standing(0, starts[i], 0, 0, 0, 0, 0, 0);
-            before[i] = standings[i];
+            statuses[i] = new Message.PeerStatus(0, starts[i], 0, 0, 0, 0, 0, 0);
+            before[i] = statuses[i];
         }
         newest = new long[plan.n()];
         mean = new double[starts[0].length];
@@ -111,7 +111,7 @@ abstract class Coordinator implements Node {
         BitSet present = present();
         return IntStream.range(0, plan.n())
                 .filter(i -> !present.get(i))
-                .mapToObj(i -> new Report.Absent(i, standings[i].tick()))
+                .mapToObj(i -> new Report.Absent(i, statuses[i].tick()))
                 .toList();
     }
 
@@ -119,9 +119,9 @@ abstract class Coordinator implements Node {
     final void save(StateWriter out) {
         out.numbers(newest);
         for (int i = 0; i < plan.n(); i++) {
-            Message.Standing earlier = epoch.has(i) ? before[i] : sum(before[i], standings[i]);
+            Message.PeerStatus earlier = epoch.has(i) ? before[i] : sum(before[i], statuses[i]);
             PeerCounts.of(earlier).save(out);
-            out.number(earlier.wireBytes()).count(standings[i].tick());
+            out.number(earlier.wireBytes()).count(statuses[i].tick());
         }
         hub.save(out);
     }
@@ -136,8 +136,8 @@ abstract class Coordinator implements Node {
         for (int i = 0; i < before.length; i++) {
             PeerCounts counts = new PeerCounts();
             counts.load(in);
-            before[i] = counts.standing(0, before[i].model(), in.number());
-            standings[i] = new PeerCounts().standing(in.isBefore(3) ? rounds : in.count(), standings[i].model(), 0);
+            before[i] = counts.status(0, before[i].model(), in.number());
+            statuses[i] = new PeerCounts().status(in.isBefore(3) ? rounds : in.count(), statuses[i].model(), 0);
         }
         hub.load(in, rounds);
     }
@@ -150,11 +150,11 @@ abstract class Coordinator implements Node {
     /** Takes the mean of the live peers' models; what all have sent so far. */
     final Row counts(BitSet live, Outbox out) {
         Vectors.zero(mean);
-        live.stream().forEach(i -> Vectors.add(standings[i].model(), mean));
+        live.stream().forEach(i -> Vectors.add(statuses[i].model(), mean));
         Vectors.divide(mean, live.cardinality());
         double distance = 0;
         for (int i = live.nextSetBit(0); i >= 0; i = live.nextSetBit(i + 1)) {
-            distance += Vectors.squaredDistance(standings[i].model(), mean);
+            distance += Vectors.squaredDistance(statuses[i].model(), mean);
         }
         Row row = new Row()
                 .set(Column.PARTICIPANTS, plan.n())
@@ -168,7 +168,7 @@ abstract class Coordinator implements Node {
                 .set(Column.EPOCH, epoch.number());
         for (int i = 0; i < plan.n(); i++) {
             PeerCounts.add(before[i], row);
-            PeerCounts.add(standings[i], row);
+            PeerCounts.add(statuses[i], row);
         }
         return row;
     }
@@ -187,7 +187,7 @@ abstract class Coordinator implements Node {
     final long gossipBits() {
         long bits = 0;
         for (int i = 0; i < plan.n(); i++) {
-            bits += before[i].gossipBits() + standings[i].gossipBits();
+            bits += before[i].gossipBits() + statuses[i].gossipBits();
         }
         return bits;
     }
@@ -204,7 +204,7 @@ abstract class Coordinator implements Node {
                 hub.finish(broken.outcome(), broken.reason(), out);
             }
         } else if (message instanceof Message.Working working) {
-            hub.works(from, working, out);
+            hub.onHeartbeat(from, working, out);
         } else if (message instanceof Message.Join join) {
             hub.onJoin(from, witnesses(), out);
             if (!hub.ends()) {
@@ -245,7 +245,7 @@ abstract class Coordinator implements Node {
         } else if (stuck == null) {
             stuck = "peer " + peer + " has" + Report.Finished.LEFT + why
                     + " (this method needs all peers; choco-sgd and d-psgd do not)";
-            out.wakeAfter(plan.patienceNanos(), new Timer(Timer.Cause.DEADLINE, 0));
+            out.wakeAfter(plan.timeoutNanos(), new Timer(Timer.Cause.DEADLINE, 0));
         }
     }
 
@@ -255,7 +255,7 @@ abstract class Coordinator implements Node {
             return;
         }
         switch (timer.cause()) {
-            case LOOK -> hub.onTimer(timer, witnesses(), out);
+            case EVALUATION -> hub.onTimer(timer, witnesses(), out);
             case DEADLINE -> {
                 if (!hub.ends()) {
                     hub.finish(Report.Outcome.STOPPED, stuck, out);
@@ -278,9 +278,10 @@ abstract class Coordinator implements Node {
             return;
         }
         newest[peer] = process;
-        Message.Standing last = standings[peer];
+        Message.PeerStatus last = statuses[peer];
         before[peer] = sum(before[peer], last);
-        standings[peer] = new Message.Standing(last.tick(), last.model(), 0, 0, 0, last.wireBytes() < 0 ? -1 : 0, 0, 0);
+        statuses[peer] =
+                new Message.PeerStatus(last.tick(), last.model(), 0, 0, 0, last.wireBytes() < 0 ? -1 : 0, 0, 0);
         if (!method.survives()) {
             String reason = "peer " + peer + " has lost its model, which no neighbour can give back with this method;"
                     + " choco-sgd and d-psgd can, with a copy for each neighbour";
@@ -317,8 +318,8 @@ abstract class Coordinator implements Node {
         }
     }
 
-    private static Message.Standing sum(Message.Standing a, Message.Standing b) {
-        return new Message.Standing(
+    private static Message.PeerStatus sum(Message.PeerStatus a, Message.PeerStatus b) {
+        return new Message.PeerStatus(
                 b.tick(),
                 b.model(),
                 a.gossipBits() + b.gossipBits(),

@@ -4,15 +4,15 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import laconic.coding.DecodeException;
-import laconic.coding.Saved;
+import laconic.coding.SavedState;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 import laconic.method.GossipMethod;
+import laconic.node.AdaptiveTimeout;
 import laconic.node.Epoch;
 import laconic.node.Hub;
 import laconic.node.Message;
 import laconic.node.Outbox;
-import laconic.node.Patience;
 import laconic.node.Plan;
 import laconic.node.Report;
 import laconic.node.Schedule;
@@ -38,17 +38,17 @@ public final class CoordinatorNode extends Coordinator {
     }
 
     /** Ticks after which peers stand in any case, so that no change waits longer. */
-    private static final long STRETCH_MAX = 256;
+    private static final long GRANT_TICKS_MAX = 256;
 
     private static final int GAP_PEERS_MAX = 300;
 
     private final Divided divided;
-    private final BitSet stood = new BitSet();
+    private final BitSet paused = new BitSet();
     private Mixing weights;
     private long granted;
-    private Patience patience;
+    private AdaptiveTimeout timeout;
     private boolean restored;
-    private boolean restoredStanding;
+    private boolean restoredPaused;
 
     /**
      * @param mixing of the whole graph
@@ -66,27 +66,27 @@ public final class CoordinatorNode extends Coordinator {
         return epoch;
     }
 
-    /** @param stand whether the live peers stand at the granted tick, or are to be granted it */
-    private Saved state(boolean stand) {
-        StateWriter out = new StateWriter().count(granted).flag(stand);
+    /** @param allPaused whether the live peers stand at the granted tick, or are to be granted it */
+    private SavedState state(boolean allPaused) {
+        StateWriter out = new StateWriter().count(granted).flag(allPaused);
         epoch.save(out);
         save(out);
         return out.saved();
     }
 
     @Override
-    public Saved save() {
+    public SavedState save() {
         return state(true);
     }
 
     @Override
-    public void restore(Saved snapshot, List<Saved> entries) throws DecodeException {
+    public void restore(SavedState snapshot, List<SavedState> entries) throws DecodeException {
         if (!entries.isEmpty()) {
             throw new DecodeException("a coordinator keeps whole states, and no entries");
         }
         StateReader in = new StateReader(snapshot);
         granted = in.count();
-        restoredStanding = in.flag();
+        restoredPaused = in.flag();
         Epoch kept = Epoch.load(in, plan.n());
         epoch = hub.losesRounds() ? kept.anew() : kept;
         weights = epoch.of(mixing);
@@ -97,8 +97,8 @@ public final class CoordinatorNode extends Coordinator {
 
     @Override
     public void onStart(Outbox out) {
-        if (restored && restoredStanding) {
-            nextStretch(out);
+        if (restored && restoredPaused) {
+            nextGrant(out);
         } else if (restored) {
             begin(out);
         } else {
@@ -110,25 +110,26 @@ public final class CoordinatorNode extends Coordinator {
     private void look(Outbox out) {
         BitSet present = present();
         last = present;
-        if (hub.goesOn(granted, counts(present, out), witnesses(), out)) {
+        if (hub.continues(granted, counts(present, out), witnesses(), out)) {
             if (present.cardinality() == plan.n()) {
-                hub.keepNowAndThen(granted, () -> state(true), out); // While a peer is away its state cannot be had.
+                hub.checkpointPeriodically(
+                        granted, () -> state(true), out); // While a peer is away its state cannot be had.
             }
             renew(out);
-            hub.keepStretch(granted, () -> state(true), out);
-            nextStretch(out);
+            hub.checkpointIfStrict(granted, () -> state(true), out);
+            nextGrant(out);
         }
     }
 
-    private void nextStretch(Outbox out) {
-        granted = Math.min(hub.nextLook(granted), granted + STRETCH_MAX);
+    private void nextGrant(Outbox out) {
+        granted = Math.min(hub.nextEvaluation(granted), granted + GRANT_TICKS_MAX);
         begin(out);
     }
 
     private void begin(Outbox out) {
-        stood.clear();
-        patience = new Patience(plan.retry().soon());
-        patience.ask(out.nanos());
+        paused.clear();
+        timeout = new AdaptiveTimeout(plan.retry().soon());
+        timeout.ask(out.nanos());
         grant(out);
         out.wakeAfter(plan.retryNanos(), new Timer(Timer.Cause.RETRY, granted));
     }
@@ -136,7 +137,7 @@ public final class CoordinatorNode extends Coordinator {
     private void grant(Outbox out) {
         Message.Grant grant = new Message.Grant(granted, epoch, (BitSet) lost.clone());
         BitSet live = live();
-        live.andNot(stood);
+        live.andNot(paused);
         live.stream().forEach(i -> out.send(i, grant));
     }
 
@@ -184,10 +185,10 @@ public final class CoordinatorNode extends Coordinator {
 
     @Override
     void hears(int from, Message message, Outbox out) {
-        if (message instanceof Message.Standing standing) {
-            stands(from, standing, out);
+        if (message instanceof Message.PeerStatus status) {
+            onStatus(from, status, out);
         } else if (Hub.isAnswer(message)) {
-            if (hub.hears(from, message, witnesses(), out)) {
+            if (hub.onAnswer(from, message, witnesses(), out)) {
                 look(out);
             }
         } else {
@@ -195,21 +196,21 @@ public final class CoordinatorNode extends Coordinator {
         }
     }
 
-    private void stands(int peer, Message.Standing standing, Outbox out) {
-        boolean leaves = standing.tick() < granted && standing.tick() > standings[peer].tick();
-        if (standing.tick() != granted && !leaves || stood.get(peer) || !live().get(peer)) {
+    private void onStatus(int peer, Message.PeerStatus status, Outbox out) {
+        boolean leaves = status.tick() < granted && status.tick() > statuses[peer].tick();
+        if (status.tick() != granted && !leaves || paused.get(peer) || !live().get(peer)) {
             return;
         }
-        standings[peer] = standing;
+        statuses[peer] = status;
         if (!leaves) {
-            stood.set(peer);
+            paused.set(peer);
             closeIfComplete(out);
         }
     }
 
     private void closeIfComplete(Outbox out) {
         BitSet live = live();
-        if (hub.looks() || live.isEmpty() || !live.equals(stood)) {
+        if (hub.isEvaluating() || live.isEmpty() || !live.equals(paused)) {
             return;
         }
         out.report(new Report.RoundClosed(granted - 1, plan.n(), live.stream().toArray(), 0, 0, gossipBits()));
@@ -219,12 +220,12 @@ public final class CoordinatorNode extends Coordinator {
     /** Those that are left need not wait for the lost; where nobody is left, a new epoch begins as soon as someone is there. */
     @Override
     void goOn(Outbox out) {
-        stood.andNot(lost);
+        paused.andNot(lost);
         hub.onPeers(witnesses(), out);
         if (live().isEmpty()) {
             renew(out);
             if (!live().isEmpty()) {
-                hub.keepStretch(granted, () -> state(false), out);
+                hub.checkpointIfStrict(granted, () -> state(false), out);
                 begin(out);
             }
         } else {
@@ -235,8 +236,8 @@ public final class CoordinatorNode extends Coordinator {
 
     @Override
     void end(Outbox out) {
-        for (Message.Standing each : standings) {
-            granted = each == standings[0] ? each.tick() : Math.max(granted, each.tick());
+        for (Message.PeerStatus each : statuses) {
+            granted = each == statuses[0] ? each.tick() : Math.max(granted, each.tick());
         }
         look(out);
     }
@@ -244,8 +245,8 @@ public final class CoordinatorNode extends Coordinator {
     @Override
     void askAgain(Timer timer, Outbox out) {
         if (timer.number() == granted) {
-            if (patience.isOver(out.nanos())) { // Whoever stands answers with its model.
-                patience.askAgain(out.nanos());
+            if (timeout.isOver(out.nanos())) { // Whoever stands answers with its model.
+                timeout.askAgain(out.nanos());
                 grant(out);
             }
             out.wakeAfter(plan.retryNanos(), new Timer(Timer.Cause.RETRY, granted));

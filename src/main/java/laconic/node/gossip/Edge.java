@@ -1,8 +1,8 @@
 package laconic.node.gossip;
 
 import laconic.method.GossipMethod;
+import laconic.node.AdaptiveTimeout;
 import laconic.node.Message;
-import laconic.node.Patience;
 import laconic.node.Plan;
 import laconic.replica.Replica;
 
@@ -13,7 +13,7 @@ abstract class Edge {
     /** The copy of the neighbour's vector. */
     final Replica theirs;
 
-    final Patience patience;
+    final AdaptiveTimeout timeout;
     /** The epoch that both ends are in, or in which the later of their processes began. */
     int epoch;
 
@@ -27,7 +27,7 @@ abstract class Edge {
         this.neighbour = neighbour;
         int address = method.stream().address(neighbour, plan.n());
         theirs = new Replica(method.copy(), address, plan.randomness());
-        patience = new Patience(plan.retry());
+        timeout = new AdaptiveTimeout(plan.retry());
     }
 
     final boolean suspended() {

@@ -34,7 +34,7 @@ public abstract class Peer<E extends Edge> implements Node {
     final Outlet own;
     final GossipMethod.PeerHalf half;
     final PeerCounts counts = new PeerCounts();
-    private final OwnRecall recall;
+    private final PeerRecovery recall;
 
     /** Whether it has no model yet, because an earlier process has lost it. */
     boolean blank;
@@ -57,7 +57,7 @@ public abstract class Peer<E extends Edge> implements Node {
         steps = new PeerSteps(method, plan, peer, keepsAtLeast, data);
         own = steps.own;
         half = steps.half;
-        recall = new OwnRecall(edges, own, half);
+        recall = new PeerRecovery(edges, own, half);
         blank = process != Epoch.FIRST;
     }
 
@@ -170,15 +170,15 @@ public abstract class Peer<E extends Edge> implements Node {
         out.report(new Report.Incident(kind, peer, tick, what));
     }
 
-    final Message.Standing standing(Outbox out) {
-        return counts.standing(tick, half.model(), out.wireBytes());
+    final Message.PeerStatus status(Outbox out) {
+        return counts.status(tick, half.model(), out.wireBytes());
     }
 
     /** A neighbour has a long step to take. */
     final void works(int from, Message.Working working, Outbox out) {
         E edge = edge(from);
         if (edge != null) {
-            edge.patience.works(working.againNanos(), out.nanos());
+            edge.timeout.works(working.againNanos(), out.nanos());
         }
     }
 

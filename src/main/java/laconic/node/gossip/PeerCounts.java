@@ -52,29 +52,29 @@ final class PeerCounts {
     }
 
     /** Those that a peer has told. */
-    static PeerCounts of(Message.Standing standing) {
+    static PeerCounts of(Message.PeerStatus status) {
         PeerCounts counts = new PeerCounts();
-        counts.gossipBits = standing.gossipBits();
-        counts.repeatedBits = standing.repeatedBits();
-        counts.repairs = standing.repairs();
-        counts.abandoned = standing.abandoned();
-        counts.theoryBits = standing.theoryBits();
+        counts.gossipBits = status.gossipBits();
+        counts.repeatedBits = status.repeatedBits();
+        counts.repairs = status.repairs();
+        counts.abandoned = status.abandoned();
+        counts.theoryBits = status.theoryBits();
         return counts;
     }
 
     /** Adds what a peer has told to the row of its run. */
-    static void add(Message.Standing standing, Row row) {
-        row.add(Column.GOSSIP_BITS, standing.gossipBits())
-                .add(Column.RESYNC_BITS, standing.repeatedBits())
-                .add(Column.THEORY_BITS, standing.theoryBits())
-                .add(Column.WIRE_BYTES, standing.wireBytes())
-                .add(Column.RESYNCS, standing.repairs())
-                .add(Column.ABANDONED_FLOWS, standing.abandoned());
+    static void add(Message.PeerStatus status, Row row) {
+        row.add(Column.GOSSIP_BITS, status.gossipBits())
+                .add(Column.RESYNC_BITS, status.repeatedBits())
+                .add(Column.THEORY_BITS, status.theoryBits())
+                .add(Column.WIRE_BYTES, status.wireBytes())
+                .add(Column.RESYNCS, status.repairs())
+                .add(Column.ABANDONED_FLOWS, status.abandoned());
     }
 
     /** All of it, after {@code tick} ticks. */
-    Message.Standing standing(long tick, double[] model, long wireBytes) {
-        return new Message.Standing(
+    Message.PeerStatus status(long tick, double[] model, long wireBytes) {
+        return new Message.PeerStatus(
                 tick, model.clone(), gossipBits, repeatedBits, theoryBits, wireBytes, repairs, abandoned);
     }
 }

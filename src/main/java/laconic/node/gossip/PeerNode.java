@@ -3,7 +3,7 @@ package laconic.node.gossip;
 import java.util.Arrays;
 import java.util.List;
 import laconic.coding.DecodeException;
-import laconic.coding.Saved;
+import laconic.coding.SavedState;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 import laconic.method.GossipMethod;
@@ -73,7 +73,7 @@ public final class PeerNode extends Peer<TickingEdge> {
 
     /** The state of a peer that stands, when nothing of an earlier tick is under way. */
     @Override
-    public Saved save() {
+    public SavedState save() {
         if (phase != Phase.READY) {
             throw new IllegalStateException("peer " + peer + " does not stand");
         }
@@ -92,7 +92,7 @@ public final class PeerNode extends Peer<TickingEdge> {
     }
 
     @Override
-    public void restore(Saved snapshot, List<Saved> entries) throws DecodeException {
+    public void restore(SavedState snapshot, List<SavedState> entries) throws DecodeException {
         StateReader in = new StateReader(snapshot);
         if (in.isBefore(3) && sum != null) {
             restoreSum(in);
@@ -126,7 +126,7 @@ public final class PeerNode extends Peer<TickingEdge> {
         in.vector(sum);
         in.end();
         for (TickingEdge edge : edges) {
-            edge.stand(tick);
+            edge.pauseAt(tick);
         }
     }
 
@@ -222,9 +222,9 @@ public final class PeerNode extends Peer<TickingEdge> {
         if (gossip instanceof Message.Exchange exchange) {
             boolean asks = edge.take(exchange);
             if (!edge.awaited(tick)) {
-                edge.patience.keptPace(out.nanos());
+                edge.timeout.answeredInTime(out.nanos());
             }
-            if (asks && !edge.patience.isFresh(out.nanos())) {
+            if (asks && !edge.timeout.isFresh(out.nanos())) {
                 send(edge, true, out); // Repeats that answer repeats would multiply.
             }
         } else {
@@ -320,7 +320,7 @@ public final class PeerNode extends Peer<TickingEdge> {
 
     private boolean isLate(Outbox out) {
         for (TickingEdge edge : edges) {
-            if (edge.awaited(tick) && edge.patience.isOver(out.nanos())) {
+            if (edge.awaited(tick) && edge.timeout.isOver(out.nanos())) {
                 return true;
             }
         }
@@ -378,7 +378,7 @@ public final class PeerNode extends Peer<TickingEdge> {
 
     @Override
     void report(Outbox out) {
-        out.send(plan.hub(), standing(out));
+        out.send(plan.hub(), status(out));
     }
 
     @Override

@@ -98,7 +98,7 @@ final class TickingEdge extends Edge {
     }
 
     /** All that was sent has come, in both directions, and the neighbour's vector itself is not held here. */
-    void stand(long tick) {
+    void pauseAt(long tick) {
         theirs.renumber(tick);
         received = tick;
         sent = tick;
@@ -203,9 +203,9 @@ final class TickingEdge extends Edge {
         used = true;
         sent = own.version();
         if (again) {
-            patience.askAgain(nanos);
+            timeout.askAgain(nanos);
         } else {
-            patience.ask(nanos);
+            timeout.ask(nanos);
         }
         if (!changes() || !own.stream().fold().replaces()) {
             return List.of(new Message.Exchange(epoch, own.replay(from), received, own.digest()));

@@ -9,7 +9,7 @@ import laconic.method.ServerMethod;
  * Everybody who was asked is waited for: a round is over when all who are reachable have answered, or at the deadline with a quorum;
  * below it the round is asked again. What comes later is dropped.
  */
-public record Barrier(Participation participation, int n) implements Closing {
+public record Barrier(Participation participation, int n) implements RoundPolicy {
 
     @Override
     public int[] next(long round, int[] answered, ServerMethod.ServerHalf half) {
@@ -19,7 +19,7 @@ public record Barrier(Participation participation, int n) implements Closing {
     }
 
     @Override
-    public boolean outlasts() {
+    public boolean isAsynchronous() {
         return false;
     }
 

@@ -16,7 +16,7 @@ public record Participation(Sampling sampling, double quorum, Deadline deadline)
     }
 
     /** The least number of uplinks with which a round of {@code asked} workers may close. */
-    int quorumOf(int asked) {
+    public int quorumOf(int asked) {
         return Math.max(1, (int) Math.ceil(quorum * asked));
     }
 

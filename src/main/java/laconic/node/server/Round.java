@@ -29,7 +29,7 @@ public final class Round {
     }
 
     /** As in the paper's box. */
-    long number() {
+    public long number() {
         return number;
     }
 
@@ -101,7 +101,7 @@ public final class Round {
     }
 
     /** Those whose answers are to come. */
-    BitSet waiting() {
+    public BitSet waiting() {
         return waiting;
     }
 
@@ -174,7 +174,7 @@ public final class Round {
     }
 
     /** Those who can be reached, and perhaps the hub. */
-    BitSet reachable() {
+    public BitSet reachable() {
         return reachable;
     }
 

@@ -5,7 +5,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.stream.IntStream;
 import laconic.coding.DecodeException;
-import laconic.coding.Saved;
+import laconic.coding.SavedState;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 import laconic.compress.NonFiniteException;
@@ -26,7 +26,7 @@ import laconic.replica.Replica;
 
 /**
  * The server of a {@link ServerMethod}. It opens a round, sends a downlink to each sampled worker, collects their uplinks, and closes
- * the round when its {@link Closing} says so.
+ * the round when its {@link RoundPolicy} says so.
  *
  * <p>Once a round is open, its messages never change: a retry sends the same bytes. When the round closes, all uplinks are applied in
  * the order of workers. A worker that lost its state sends a {@link Message.Join} and gets the state with its next downlink.
@@ -34,7 +34,7 @@ import laconic.replica.Replica;
 public final class ServerNode implements Node {
 
     private final Plan plan;
-    private final Closing closing;
+    private final RoundPolicy closing;
     private final ServerStreams ends;
     private final ServerMethod.ServerHalf half;
     private final Uplinks uplinks;
@@ -42,7 +42,7 @@ public final class ServerNode implements Node {
     private final Round round;
     private final boolean alone;
 
-    private final Exchanges exchanges;
+    private final RoundHistory exchanges;
     private final boolean ranged;
 
     private int[] asked = {};
@@ -61,7 +61,7 @@ public final class ServerNode implements Node {
      * @param closing the rule by which rounds close
      * @param term the server's term, higher than that of any server of this run before it
      */
-    public ServerNode(ServerMethod method, Plan plan, Closing closing, Schedule schedule, int term) {
+    public ServerNode(ServerMethod method, Plan plan, RoundPolicy closing, Schedule schedule, int term) {
         this.plan = plan;
         this.closing = closing;
         ends = new ServerStreams(plan, method.streams());
@@ -72,7 +72,7 @@ public final class ServerNode implements Node {
 
         round = new Round(plan.n(), method.firstRound() - 1);
         alone = term > 0;
-        exchanges = new Exchanges(plan.n(), round.number());
+        exchanges = new RoundHistory(plan.n(), round.number());
         hub = new Hub(plan, schedule, new SharedModel(method, half, closing, round, uplinks), this::absent);
     }
 
@@ -92,29 +92,29 @@ public final class ServerNode implements Node {
     }
 
     /** The same without copying it together. */
-    Ranges ranges() {
+    public Ranges ranges() {
         return half.ranges();
     }
 
     /** How many rounds have closed. */
-    long rounds() {
+    public long rounds() {
         return done;
     }
 
     /** The round that is open, or that opens next. */
-    long nextRound() {
+    public long nextRound() {
         return round.number() + (round.isOpen() ? 0 : 1);
     }
 
     /** Replaces a lost server, before {@link #onStart}: continues in a round with a worker's replicas. */
-    void takeOver(long next, List<Replica> replicas) {
+    public void takeOver(long next, List<Replica> replicas) {
         ends.adopt(replicas);
         IntStream.range(0, plan.n()).forEach(i -> uplinks.link(i).assumeCurrent());
         round.restore(Math.max(round.number(), next - 1), new BitSet());
     }
 
     /** The workers whose answers the open round lacks. */
-    IntStream awaited() {
+    public IntStream awaited() {
         return round.waiting().stream().filter(round.reachable()::get);
     }
 
@@ -124,7 +124,7 @@ public final class ServerNode implements Node {
     }
 
     /** The state between two rounds. */
-    private Saved state() {
+    private SavedState state() {
         StateWriter out = new StateWriter().borrowing(ranged).number(round.number());
         exchanges.save(out);
         hub.save(out);
@@ -134,12 +134,12 @@ public final class ServerNode implements Node {
     }
 
     @Override
-    public Saved save() {
+    public SavedState save() {
         return state();
     }
 
     @Override
-    public void restore(Saved snapshot, List<Saved> entries) throws DecodeException {
+    public void restore(SavedState snapshot, List<SavedState> entries) throws DecodeException {
         StateReader in = new StateReader(snapshot);
         long last;
         if (in.isBefore(3)) {
@@ -153,9 +153,9 @@ public final class ServerNode implements Node {
         ends.load(in);
         in.end();
         BitSet since = new BitSet();
-        since.set(0, closing.outlasts() ? plan.n() : 0);
+        since.set(0, closing.isAsynchronous() ? plan.n() : 0);
         round.restore(last, since);
-        for (Saved entry : entries) {
+        for (SavedState entry : entries) {
             restore(new StateReader(entry));
         }
         if (alone && hub.losesRounds()) {
@@ -175,8 +175,8 @@ public final class ServerNode implements Node {
      * @return the number of the last round
      */
     private long loadFirst(StateReader in) throws DecodeException {
-        long last = in.number() - (closing.outlasts() ? 1 : 0);
-        exchanges.loadFirst(in, last, closing.outlasts());
+        long last = in.number() - (closing.isAsynchronous() ? 1 : 0);
+        exchanges.loadFirst(in, last, closing.isAsynchronous());
         uplinks.attendance().closes(last, IntStream.range(0, plan.n()).toArray(), new int[0]);
         return last;
     }
@@ -185,8 +185,8 @@ public final class ServerNode implements Node {
     private void restore(StateReader entry) throws DecodeException {
         long expected = entry.number();
         boolean first = entry.isBefore(3);
-        double median = first && closing.outlasts() ? 0 : entry.real();
-        int[] declined = first && closing.outlasts() ? entry.workers(plan.n()) : new int[0];
+        double median = first && closing.isAsynchronous() ? 0 : entry.real();
+        int[] declined = first && closing.isAsynchronous() ? entry.workers(plan.n()) : new int[0];
         int[] lost = first ? new int[0] : entry.workers(plan.n());
         boolean result = !entry.isBefore(4) && entry.flag();
         begin();
@@ -216,7 +216,7 @@ public final class ServerNode implements Node {
     }
 
     /** The log entry of the round that has closed: its uplinks, or what the method has made of them if that is less. */
-    private Saved entry() {
+    private SavedState entry() {
         StateWriter out =
                 new StateWriter().borrowing(ranged).number(round.number()).real(exchanges.medianNanos());
         boolean result = ends.resultBytes() < uplinks.bytes(exchanges.answered());
@@ -239,17 +239,17 @@ public final class ServerNode implements Node {
 
     /** Opens the next round, unless the run is over or an evaluation comes first. */
     private void goOn(Outbox out) {
-        if (!hub.goesOn(done, counts(out), round.witnesses(), out)) {
+        if (!hub.continues(done, counts(out), round.witnesses(), out)) {
             return;
         }
         if (starting) {
             starting = false;
-            hub.keepFirst(done, this::state, out);
+            hub.checkpointAtStart(done, this::state, out);
             open(out);
             // Workers that were asked in an earlier round must learn of this server, too.
             askAll(round.waiting().stream().filter(i -> exchanges.askedAt(i) < round.number()), true, out);
         } else {
-            hub.keepNowAndThen(done, this::state, out);
+            hub.checkpointPeriodically(done, this::state, out);
             open(out);
         }
     }
@@ -301,7 +301,7 @@ public final class ServerNode implements Node {
     /** Starts the timer of the round's deadline. Without a deadline, one timer for all rounds triggers retries. */
     private void wake(Outbox out) {
         long deadline = closing.deadline(round, exchanges.medianNanos());
-        if (deadline != Closing.NEVER) {
+        if (deadline != RoundPolicy.NEVER) {
             out.wakeAfter(deadline, new Timer(Timer.Cause.DEADLINE, round.number()));
         } else if (!retryArmed) {
             retryArmed = true;
@@ -314,22 +314,22 @@ public final class ServerNode implements Node {
         if (hub.finished()) {
             return;
         }
-        if (timer.cause() == Timer.Cause.LOOK) {
+        if (timer.cause() == Timer.Cause.EVALUATION) {
             hub.onTimer(timer, round.witnesses(), out);
             return;
         }
         boolean retry = timer.cause() == Timer.Cause.RETRY;
         retryArmed &= !retry;
-        if (hub.looks()) {
+        if (hub.isEvaluating()) {
             return;
         }
-        if (timer.number() != round.number() && !closing.outlasts()) {
-            if (retry && closing.deadline(round, exchanges.medianNanos()) == Closing.NEVER) {
+        if (timer.number() != round.number() && !closing.isAsynchronous()) {
+            if (retry && closing.deadline(round, exchanges.medianNanos()) == RoundPolicy.NEVER) {
                 wake(out);
             }
             return;
         }
-        if (!retry && closing.verdict(round, true) == Closing.Verdict.CLOSE) {
+        if (!retry && closing.verdict(round, true) == RoundPolicy.Verdict.CLOSE) {
             close(out);
             return;
         }
@@ -369,12 +369,12 @@ public final class ServerNode implements Node {
         if (message instanceof Message.Uplink uplink) {
             answer(from, uplink, out);
         } else if (message instanceof Message.Updated updated) {
-            if (uplinks.link(from).updated(updated) && round.waiting().get(from) && !hub.looks()) {
+            if (uplinks.link(from).updated(updated) && round.waiting().get(from) && !hub.isEvaluating()) {
                 ask(from, out);
             }
         } else if (message instanceof Message.Working working) {
             uplinks.link(from).works(working, out.nanos());
-            hub.works(from, working, out);
+            hub.onHeartbeat(from, working, out);
         } else if (message instanceof Message.Broken said) {
             if (said.outcome() == Report.Outcome.STOPPED) {
                 leaves(from, said.reason(), out);
@@ -384,7 +384,7 @@ public final class ServerNode implements Node {
         } else if (message instanceof Message.Join join) {
             join(from, join, out);
         } else if (Hub.isAnswer(message)) {
-            if (hub.hears(from, message, round.witnesses(), out)) {
+            if (hub.onAnswer(from, message, round.witnesses(), out)) {
                 goOn(out);
                 closeIfOver(out);
             }
@@ -395,7 +395,7 @@ public final class ServerNode implements Node {
 
     /** A worker leaves the run. The message is ignored if that worker was not asked: another process has replaced the sender. */
     private void leaves(int worker, String why, Outbox out) {
-        if (!round.waiting().get(worker) && !hub.looks()) {
+        if (!round.waiting().get(worker) && !hub.isEvaluating()) {
             return;
         }
         round.leaves(worker, why);
@@ -410,7 +410,7 @@ public final class ServerNode implements Node {
         if (!hub.ends() && !hub.finished() && uplinks.attendance().onlyStragglers(round.remaining(), left)) {
             String who = round.isDeserted() ? "all" : left.cardinality() + " of " + plan.n();
             hub.end(who + " workers have" + Report.Finished.LEFT + round.whyLeft());
-            if (!hub.looks()) {
+            if (!hub.isEvaluating()) {
                 goOn(out);
             }
         }
@@ -447,8 +447,8 @@ public final class ServerNode implements Node {
     }
 
     /** Closes the round if its rule allows it. During an evaluation answers are kept, and no round closes. */
-    void closeIfOver(Outbox out) {
-        if (!round.isOpen() || hub.looks() || hub.finished()) {
+    public void closeIfOver(Outbox out) {
+        if (!round.isOpen() || hub.isEvaluating() || hub.finished()) {
             return;
         }
         switch (closing.verdict(round, false)) {
@@ -476,7 +476,7 @@ public final class ServerNode implements Node {
         BitSet came = (BitSet) round.open().clone();
         came.andNot(round.waiting());
         int[] answered = came.stream().toArray();
-        int[] workers = Arrays.stream(closing.outlasts() ? answered : asked)
+        int[] workers = Arrays.stream(closing.isAsynchronous() ? answered : asked)
                 .filter(uplinks::counts)
                 .toArray();
         Attendance attendance = uplinks.attendance();
@@ -484,7 +484,7 @@ public final class ServerNode implements Node {
         Responders weighed = closing.weigh(
                 workers, attendance.members(), i -> uplinks.link(i).responseRate());
         int participants = answered.length;
-        if (!closing.outlasts()) {
+        if (!closing.isAsynchronous()) {
             participants = round.open().cardinality();
             round.open().stream().filter(i -> !attendance.isLost(i)).forEach(i -> uplinks.link(i)
                     .responded(uplinks.counts(i)));
@@ -514,10 +514,10 @@ public final class ServerNode implements Node {
         }
         uplinks.attendance().report(round.number(), round::whyAway, out);
         done = Math.max(0, round.number() + 1);
-        hub.keepRound(done, this::entry, this::state, out);
+        hub.logRound(done, this::entry, this::state, out);
         reportClosed(out);
         if (round.number() < 0) {
-            hub.keepNowAndThen(done, this::state, out);
+            hub.checkpointPeriodically(done, this::state, out);
             open(out);
         } else {
             goOn(out);
@@ -536,8 +536,8 @@ public final class ServerNode implements Node {
     }
 
     /** The run's counts at this moment. */
-    Row counts(Outbox out) {
-        int atWork = closing.outlasts() ? round.open().cardinality() : exchanges.participants();
+    public Row counts(Outbox out) {
+        int atWork = closing.isAsynchronous() ? round.open().cardinality() : exchanges.participants();
         int responders = (int) Arrays.stream(exchanges.responders()).distinct().count();
         return uplinks.counts(atWork, responders, exchanges.stalenessMax(), out);
     }

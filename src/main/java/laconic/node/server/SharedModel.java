@@ -15,7 +15,7 @@ import laconic.node.Outbox;
 final class SharedModel implements HubModel {
 
     private final ServerMethod.ServerHalf half;
-    private final Closing closing;
+    private final RoundPolicy closing;
     private final Round round;
     private final Uplinks uplinks;
     /** Without a barrier workers are in the midst of their steps. */
@@ -23,12 +23,12 @@ final class SharedModel implements HubModel {
 
     private final BitSet holders = new BitSet();
 
-    SharedModel(ServerMethod method, ServerMethod.ServerHalf half, Closing closing, Round round, Uplinks uplinks) {
+    SharedModel(ServerMethod method, ServerMethod.ServerHalf half, RoundPolicy closing, Round round, Uplinks uplinks) {
         this.half = half;
         this.closing = closing;
         this.round = round;
         this.uplinks = uplinks;
-        possible = !method.modelStreams().isEmpty() && !closing.outlasts();
+        possible = !method.modelStreams().isEmpty() && !closing.isAsynchronous();
     }
 
     @Override

@@ -9,7 +9,7 @@ import laconic.coding.DecodeException;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 import laconic.compress.Payload;
-import laconic.math.Pieces;
+import laconic.math.ParallelPasses;
 import laconic.node.Column;
 import laconic.node.Message;
 import laconic.node.Outbox;
@@ -37,7 +37,7 @@ final class Uplinks {
     private int term;
     private final ServerStreams ends;
     private final WorkerLink[] links;
-    private final Tally tally;
+    private final BitCounter tally;
     private final Attendance attendance;
     private final Message.Uplink[] kept;
     /** What the kept uplinks hold, until it counts. */
@@ -51,7 +51,7 @@ final class Uplinks {
     Uplinks(Plan plan, ServerStreams ends, int term) {
         this.term = term;
         this.ends = ends;
-        tally = new Tally(plan.wire());
+        tally = new BitCounter(plan.wire());
         attendance = new Attendance(plan);
         links = new WorkerLink[plan.n()];
         kept = new Message.Uplink[plan.n()];
@@ -254,7 +254,7 @@ final class Uplinks {
 
     private boolean isLong(int[] workers) {
         return workers.length > 1
-                && payloads.get(workers[0]).stream().anyMatch(payload -> Pieces.shares(payload.dimension()));
+                && payloads.get(workers[0]).stream().anyMatch(payload -> ParallelPasses.shares(payload.dimension()));
     }
 
     void forget(int worker) {

@@ -7,9 +7,9 @@ import laconic.coding.DecodeException;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 import laconic.compress.Payload;
+import laconic.node.AdaptiveTimeout;
 import laconic.node.Message;
-import laconic.node.Patience;
-import laconic.node.Retry;
+import laconic.node.RetryBounds;
 import laconic.replica.CatchUp;
 import laconic.replica.Outlet;
 import laconic.replica.Replica;
@@ -29,7 +29,7 @@ final class WorkerLink {
     private final ServerStreams ends;
     private final long[] acknowledged;
     private final long[] sent;
-    private final Patience patience;
+    private final AdaptiveTimeout timeout;
     private final List<Long> nonces = new ArrayList<>();
     private int incarnation;
     private boolean fresh;
@@ -51,13 +51,13 @@ final class WorkerLink {
     private long lostBefore;
     private long repeatedBefore;
 
-    WorkerLink(int worker, ServerStreams ends, Retry retry) {
+    WorkerLink(int worker, ServerStreams ends, RetryBounds retry) {
         this.worker = worker;
         this.ends = ends;
         acknowledged = new long[ends.streams().size()];
         sent = new long[acknowledged.length];
         updateVersions = new long[acknowledged.length];
-        patience = new Patience(retry);
+        timeout = new AdaptiveTimeout(retry);
     }
 
     void save(StateWriter out) {
@@ -66,7 +66,7 @@ final class WorkerLink {
         out.count(incarnation).flag(fresh).number(askedRound);
         out.number(applied).number(answers).count(asks);
         out.count(lostBits).count(repeatedBits).count(lostBefore).count(repeatedBefore);
-        patience.save(out);
+        timeout.save(out);
     }
 
     void load(StateReader in) throws DecodeException {
@@ -88,7 +88,7 @@ final class WorkerLink {
         lostBefore = in.count();
         repeatedBefore = in.count();
         if (!in.isBefore(3)) {
-            patience.load(in);
+            timeout.load(in);
         }
     }
 
@@ -180,7 +180,7 @@ final class WorkerLink {
         fresh = false;
         if (owes && uplink.round() >= askedRound) {
             owes = false;
-            patience.answered(now);
+            timeout.answered(now);
         }
         for (int s = 0; s < acknowledged.length; s++) {
             acknowledged[s] = Math.max(acknowledged[s], uplink.versions()[s]);
@@ -192,7 +192,7 @@ final class WorkerLink {
     /** It has heard what it was asked, and is at work on it. */
     void works(Message.Working working, long now) {
         if (owes && working.round() == askedRound) {
-            patience.works(working.againNanos(), now);
+            timeout.works(working.againNanos(), now);
         }
     }
 
@@ -202,7 +202,7 @@ final class WorkerLink {
 
     /** Whether it was asked and has not answered, and is not overdue: it may be at work. */
     boolean owes(long now) {
-        return (owes || updating) && !patience.isOver(now);
+        return (owes || updating) && !timeout.isOver(now);
     }
 
     /** The newest round that it was asked in. */
@@ -216,7 +216,7 @@ final class WorkerLink {
      * @param lost whether it was lost, and has not counted since
      * @param now by the host's clock
      */
-    Message.Downlink downlink(int term, long round, int coins, Tally tally, boolean lost, long now) {
+    Message.Downlink downlink(int term, long round, int coins, BitCounter tally, boolean lost, long now) {
         List<CatchUp> offers = new ArrayList<>(sent.length);
         long digest = 0;
         long bits = 0;
@@ -241,9 +241,9 @@ final class WorkerLink {
             digest = Message.Downlink.digest(digest, replica.digest());
         }
         if (owes) {
-            patience.askAgain(now);
+            timeout.askAgain(now);
         } else {
-            patience.ask(now, bits);
+            timeout.ask(now, bits);
         }
         owes = true;
         updating = false;
@@ -277,9 +277,9 @@ final class WorkerLink {
         Message.Update update =
                 new Message.Update(new Message.Downlink(term, incarnation, round, 0, applied, offers, digest));
         if (updateRound == round) {
-            patience.askAgain(now);
+            timeout.askAgain(now);
         } else {
-            patience.ask(now, update.payloadBits());
+            timeout.ask(now, update.payloadBits());
         }
         updateRound = round;
         updated = false;

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import laconic.coding.DecodeException;
-import laconic.coding.Saved;
+import laconic.coding.SavedState;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 import laconic.compress.NonFiniteException;
@@ -62,8 +62,8 @@ public final class WorkerNode implements Node {
 
     private long lostBits;
     private long repeatedBits;
-    private long lostBitsTold;
-    private long repeatedBitsTold;
+    private long lostBitsReported;
+    private long repeatedBitsReported;
 
     /**
      * @param worker its number, 0 … n-1
@@ -90,7 +90,7 @@ public final class WorkerNode implements Node {
     }
 
     @Override
-    public Saved save() {
+    public SavedState save() {
         StateWriter out = new StateWriter().borrowing(method instanceof RangedMethod);
         out.count(term).count(incarnation).number(sent == null ? Message.Downlink.NONE : round);
         out.count(streams.coins());
@@ -107,7 +107,7 @@ public final class WorkerNode implements Node {
     }
 
     @Override
-    public void restore(Saved snapshot, List<Saved> entries) throws DecodeException {
+    public void restore(SavedState snapshot, List<SavedState> entries) throws DecodeException {
         reset();
         StateReader in = new StateReader(snapshot);
         term = in.size();
@@ -119,8 +119,8 @@ public final class WorkerNode implements Node {
         joining = in.flag();
         lostBits = in.count();
         repeatedBits = in.count();
-        lostBitsTold = lostBits;
-        repeatedBitsTold = repeatedBits;
+        lostBitsReported = lostBits;
+        repeatedBitsReported = repeatedBits;
         for (Replica end : streams.ends()) {
             end.load(in);
         }
@@ -152,17 +152,17 @@ public final class WorkerNode implements Node {
     }
 
     /** All of them. When it joins again it leaves these as they are, and makes new ones. */
-    List<Replica> replicas() {
+    public List<Replica> replicas() {
         return streams.ends();
     }
 
     /** The newest round whose downlink or update the replicas have; {@link Message.Downlink#NONE} for none. */
-    long caughtUp() {
+    public long caughtUp() {
         return caughtUp;
     }
 
     /** Its server is lost. The next one has taken over these replicas, or another worker's. */
-    void changeServer(List<Replica> replicas) {
+    public void changeServer(List<Replica> replicas) {
         endStep(false);
         streams.adopt(replicas);
         term = 0;
@@ -173,17 +173,17 @@ public final class WorkerNode implements Node {
         unverified = true;
         lostBits = 0;
         repeatedBits = 0;
-        lostBitsTold = 0;
-        repeatedBitsTold = 0;
+        lostBitsReported = 0;
+        repeatedBitsReported = 0;
     }
 
     /** Whether its step waits for the gradient. */
-    boolean waits() {
+    public boolean waits() {
         return gradients.waits();
     }
 
     /** The gradient of this round will not come: answers with nothing. */
-    void skip(Outbox out) {
+    public void skip(Outbox out) {
         gradients.settle(false);
         answer(List.of(), out);
     }
@@ -218,10 +218,10 @@ public final class WorkerNode implements Node {
         endStep(false);
         unverified = false;
         // Bits that an earlier uplink has reported are counted already.
-        lostBits -= lostBitsTold;
-        repeatedBits -= repeatedBitsTold;
-        lostBitsTold = 0;
-        repeatedBitsTold = 0;
+        lostBits -= lostBitsReported;
+        repeatedBits -= repeatedBitsReported;
+        lostBitsReported = 0;
+        repeatedBitsReported = 0;
         reset();
         joining = true;
         joins++;
@@ -236,7 +236,7 @@ public final class WorkerNode implements Node {
 
     @Override
     public void onTimer(Timer timer, Outbox out) {
-        if (timer.cause() == Timer.Cause.NEWS) {
+        if (timer.cause() == Timer.Cause.FUTURE_DONE) {
             if (gradients.arrived(timer)) {
                 step(out);
             }
@@ -436,8 +436,8 @@ public final class WorkerNode implements Node {
             versions[s] = streams.ends().get(s).version();
         }
         sent = new Message.Uplink(incarnation, round, versions, increments, lostBits, repeatedBits);
-        lostBitsTold = lostBits;
-        repeatedBitsTold = repeatedBits;
+        lostBitsReported = lostBits;
+        repeatedBitsReported = repeatedBits;
         if (farewell == null) {
             out.send(plan.hub(), sent);
         }

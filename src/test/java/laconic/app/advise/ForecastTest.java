@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import laconic.Laconic;
 import laconic.experiment.Experiment;
-import laconic.experiment.Trial;
+import laconic.trial.Trial;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

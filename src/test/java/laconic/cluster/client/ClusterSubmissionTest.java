@@ -15,8 +15,8 @@ import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.protocol.Commands;
 import laconic.cluster.protocol.Control;
 import laconic.cluster.wire.AkkaSettings;
-import laconic.cluster.wire.Carried;
-import laconic.cluster.wire.Lane;
+import laconic.cluster.wire.FrameSender;
+import laconic.cluster.wire.TransportMessage;
 import laconic.frame.FrameCodec;
 import laconic.frame.FrameVersions;
 import laconic.node.Report;
@@ -39,7 +39,7 @@ class ClusterSubmissionTest {
 
     @BeforeEach
     void submit() {
-        Inquiry inquiry = new Inquiry(notices::add);
+        BlockingClient inquiry = new BlockingClient(notices::add);
         KIT.spawn(inquiry.actor(List.of(contact.getRef())));
         begun = CompletableFuture.supplyAsync(() -> {
             try {
@@ -84,14 +84,14 @@ class ClusterSubmissionTest {
         ActorRef<Commands.Submit> client =
                 server.expectMessageClass(Control.Submit.class, LIMIT).client();
         Report.Finished end = new Report.Finished(Report.Outcome.STOPPED, "rounds", new double[] {1});
-        Lane lane = new Lane(0, true, 10, carried -> client.tell((Carried.Piece) carried));
+        FrameSender lane = new FrameSender(0, true, 10, message -> client.tell((TransportMessage.Piece) message));
         lane.send(new FrameCodec(SESSION, 0).encode(0, end), 0);
         client.tell(new Control.Notice("it waits for its turn"));
         client.tell(started());
         List<Report> reports = new ArrayList<>();
         begun.join().follow(reports::add);
         assertThat(reports).singleElement().extracting("reason").isEqualTo("rounds");
-        assertThat(run.expectMessageClass(Carried.Credit.class, LIMIT).received())
+        assertThat(run.expectMessageClass(TransportMessage.Credit.class, LIMIT).received())
                 .isEqualTo(1);
         assertThat(notices).containsExactly("it waits for its turn");
     }

@@ -9,8 +9,8 @@ import laconic.node.Column;
 import laconic.node.Gradients;
 import laconic.node.Message;
 import laconic.node.Node;
+import laconic.node.NodeFactory;
 import laconic.node.Outbox;
-import laconic.node.Processes;
 import laconic.node.Report;
 import laconic.node.Row;
 import laconic.node.Timer;
@@ -27,7 +27,7 @@ public class EmbeddedRunTest {
 
     @Test
     void serverRunEndsAtTheModelOfThePlainLoop() throws Exception {
-        Processes mcm = Programs.mcm(problem, 5, 300, 50, Participation.full(7));
+        NodeFactory mcm = Programs.mcm(problem, 5, 300, 50, Participation.full(7));
         assertThat(inActors(7, mcm))
                 .containsExactlyElementsOf(Programs.inLoop(7, mcm).stream()
                         .map(EmbeddedRunTest::timeless)
@@ -36,7 +36,7 @@ public class EmbeddedRunTest {
 
     @Test
     void gossipRunEndsAtTheModelOfThePlainLoop() throws Exception {
-        Processes choco = Programs.choco(problem, 300, 50);
+        NodeFactory choco = Programs.choco(problem, 300, 50);
         assertThat(inActors(7, choco))
                 .containsExactlyElementsOf(Programs.inLoop(7, choco).stream()
                         .map(EmbeddedRunTest::timeless)
@@ -47,9 +47,9 @@ public class EmbeddedRunTest {
     @Test
     void keepsMoreAcceleratorsBusyThanItHasThreads() throws Exception {
         int n = 1 + Runtime.getRuntime().availableProcessors();
-        Processes mcm = Programs.mcm(Programs.logistic(Programs.synthetic(), n), 5, 20, 5, Participation.full(n));
+        NodeFactory mcm = Programs.mcm(Programs.logistic(Programs.synthetic(), n), 5, 20, 5, Participation.full(n));
         List<Runnable> atWork = new ArrayList<>();
-        Processes elsewhere = (number, process, returning, watch) ->
+        NodeFactory elsewhere = (number, process, returning, watch) ->
                 mcm.start(number, process, returning, source -> watch.apply(new Accelerator(source, n, atWork)));
         assertThat(Programs.digest(inActors(n, elsewhere))).isEqualTo(Programs.digest(Programs.inLoop(n, mcm)));
     }
@@ -80,7 +80,7 @@ public class EmbeddedRunTest {
         }
 
         @Override
-        public void onNews(Runnable news) {
+        public void whenDone(Runnable news) {
             synchronized (atWork) {
                 atWork.add(news);
                 if (atWork.size() == all) {
@@ -112,7 +112,7 @@ public class EmbeddedRunTest {
 
     @Test
     void exceptionOfANodeEndsTheRun() {
-        Processes broken = withNode(3, new Node() {
+        NodeFactory broken = withNode(3, new Node() {
             @Override
             public void onStart(Outbox out) {}
 
@@ -128,7 +128,7 @@ public class EmbeddedRunTest {
 
     @Test
     void errorOfANodeEndsTheRun() {
-        Processes broken = withNode(0, new Node() {
+        NodeFactory broken = withNode(0, new Node() {
             @Override
             public void onStart(Outbox out) {
                 throw new StackOverflowError("too deep");
@@ -144,7 +144,7 @@ public class EmbeddedRunTest {
 
     @Test
     void exceptionOfTheConsumerEndsTheRun() {
-        Processes mcm = Programs.mcm(problem, 5, 300, 50, Participation.full(7));
+        NodeFactory mcm = Programs.mcm(problem, 5, 300, 50, Participation.full(7));
         assertThatThrownBy(() -> EmbeddedRun.run(7, mcm, report -> {
                     throw new IllegalArgumentException("disk full");
                 }))
@@ -155,7 +155,7 @@ public class EmbeddedRunTest {
     @Test
     void interruptionEndsTheRunAndItsThreads() throws InterruptedException {
         Thread runner = Thread.currentThread();
-        Processes silent = withNode(7, new Node() {
+        NodeFactory silent = withNode(7, new Node() {
             @Override
             public void onStart(Outbox out) {
                 runner.interrupt();
@@ -177,7 +177,7 @@ public class EmbeddedRunTest {
     @Test
     void wakesAndReportsOfOtherNodesReachTheHub() throws Exception {
         List<Report> reports = new ArrayList<>();
-        Processes waking = (number, process, returning, watch) -> new Node() {
+        NodeFactory waking = (number, process, returning, watch) -> new Node() {
             @Override
             public void onStart(Outbox out) {
                 if (number == 0) {
@@ -212,13 +212,13 @@ public class EmbeddedRunTest {
         return new Report.Incident(Report.Incident.Kind.LATE, 0, 0, detail);
     }
 
-    private Processes withNode(int replaced, Node by) {
-        Processes mcm = Programs.mcm(problem, 5, 300, 50, Participation.full(7));
+    private NodeFactory withNode(int replaced, Node by) {
+        NodeFactory mcm = Programs.mcm(problem, 5, 300, 50, Participation.full(7));
         return (number, process, returning, watch) ->
                 number == replaced ? by : mcm.start(number, process, returning, watch);
     }
 
-    private static List<Report> inActors(int n, Processes processes) throws InterruptedException {
+    private static List<Report> inActors(int n, NodeFactory processes) throws InterruptedException {
         List<Report> reports = new ArrayList<>();
         EmbeddedRun.run(n, processes, report -> reports.add(timeless(report)));
         return reports;

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import laconic.cluster.protocol.Commands;
 import laconic.cluster.wire.AkkaSettings;
-import laconic.cluster.wire.Carried;
+import laconic.cluster.wire.TransportMessage;
 import laconic.frame.FrameCodec;
 import laconic.metrics.NodeMetrics;
 import laconic.node.Epoch;
@@ -81,12 +81,12 @@ class NodeActorTest {
                 number,
                 HUB,
                 new Scripted(),
-                new Post(
+                new Router(
                         number,
                         HUB,
                         new FrameCodec(9, HUB),
                         new NodeMetrics("worker", "test", NodeMetrics.Limits.DEFAULT)),
-                NodeActor.Keeper.NONE,
+                NodeActor.StateStore.NONE,
                 told.getRef()::tell,
                 e -> told.getRef().tell(e.getMessage()),
                 null,
@@ -114,10 +114,10 @@ class NodeActorTest {
     void reportsGoThroughTheHubsActor() {
         Report echo = new Report.Incident(Report.Incident.Kind.LATE, 1, 0, "echo");
         started(0).tell(new NodeActor.Deliver(1, new Message.Join(7)));
-        hub.expectMessage(new NodeActor.Told(echo));
+        hub.expectMessage(new NodeActor.Reported(echo));
         told.expectMessage(new Message.Join(7));
 
-        started(HUB).tell(new NodeActor.Told(echo));
+        started(HUB).tell(new NodeActor.Reported(echo));
         Report.Incident passed = told.expectMessageClass(Report.Incident.class);
         assertThat(passed.nanos()).as("the hub's clock").isPositive();
         assertThat(passed.detail()).isEqualTo("echo");
@@ -159,7 +159,7 @@ class NodeActorTest {
         ActorRef<Commands.Node> actor = started(HUB);
         Message join = new Message.Join(7);
         byte[] frame = new FrameCodec(9, HUB).encode(1, join).toBytes();
-        actor.tell(new Carried.Frame(frame));
+        actor.tell(new TransportMessage.Frame(frame));
         told.expectMessage(join);
         assertThat(neighbour.expectMessageClass(NodeActor.Deliver.class).message())
                 .isEqualTo(join);
@@ -167,7 +167,7 @@ class NodeActorTest {
 
         byte[] otherSession = new FrameCodec(8, HUB).encode(1, join).toBytes();
         for (byte[] bad : List.of(otherSession, new byte[0], new byte[300])) {
-            actor.tell(new Carried.Frame(bad));
+            actor.tell(new TransportMessage.Frame(bad));
             Report.Incident incident = told.expectMessageClass(Report.Incident.class);
             assertThat(incident.kind()).isEqualTo(Report.Incident.Kind.UNDECODABLE);
             assertThat(incident.node()).isEqualTo(HUB);
@@ -177,10 +177,10 @@ class NodeActorTest {
     @Test
     void piecesAndCreditsOfStrangersAreIgnored() {
         ActorRef<Commands.Node> actor = started(0);
-        actor.tell(new Carried.Piece(1, 0, true, true, new byte[10]));
-        actor.tell(new Carried.Piece(77, 0, true, true, new byte[10]));
-        actor.tell(new Carried.Credit(77, 4));
-        actor.tell(new Carried.Credit(1, 4));
+        actor.tell(new TransportMessage.Piece(1, 0, true, true, new byte[10]));
+        actor.tell(new TransportMessage.Piece(77, 0, true, true, new byte[10]));
+        actor.tell(new TransportMessage.Credit(77, 4));
+        actor.tell(new TransportMessage.Credit(1, 4));
         actor.tell(new NodeActor.Deliver(1, new Message.Join(7)));
         told.expectMessage(new Message.Join(7));
     }

@@ -30,8 +30,8 @@ import laconic.node.Epoch;
 import laconic.node.Evaluator;
 import laconic.node.Gradients;
 import laconic.node.Node;
+import laconic.node.NodeFactory;
 import laconic.node.Plan;
-import laconic.node.Processes;
 import laconic.node.Report;
 import laconic.node.Schedule;
 import laconic.node.Stop;
@@ -49,7 +49,7 @@ import laconic.objective.Loss;
 import laconic.objective.Objective;
 import laconic.objective.Problem;
 import laconic.objective.Samples;
-import laconic.sim.Loop;
+import laconic.sim.PlainLoop;
 import laconic.topology.Graph;
 import laconic.topology.MixingMatrix;
 
@@ -61,9 +61,16 @@ public final class Programs {
     private Programs() {}
 
     /** A program of which observers know no more than its size. */
-    public static Program program(int n, boolean gossip, SortedMap<String, String> contract, Processes processes) {
+    public static Program program(int n, boolean gossip, SortedMap<String, String> contract, NodeFactory processes) {
         return new Program(
-                n, gossip, contract, processes, RunOutline.unknown(n, gossip), Mishaps.NONE, Durable.Mode.NONE, true);
+                n,
+                gossip,
+                contract,
+                processes,
+                RunOutline.unknown(n, gossip),
+                InjectedFaults.NONE,
+                Durable.Mode.NONE,
+                true);
     }
 
     public static Samples synthetic() {
@@ -80,11 +87,11 @@ public final class Programs {
     }
 
     /** MCM with mini-batches of {@code batch} and one QSGD level both ways. */
-    public static Processes mcm(Problem problem, int batch, long rounds, int every, Participation participation) {
+    public static NodeFactory mcm(Problem problem, int batch, long rounds, int every, Participation participation) {
         return mcm(problem, batch, after(rounds, every), participation);
     }
 
-    public static Processes mcm(Problem problem, int batch, Ending ending, Participation participation) {
+    public static NodeFactory mcm(Problem problem, int batch, Ending ending, Participation participation) {
         int n = problem.n();
         int d = problem.dimension();
         Qsgd qsgd = new Qsgd(1, Norm.L2);
@@ -94,14 +101,14 @@ public final class Programs {
     }
 
     /** Gradient descent with everybody, uncompressed. */
-    public static Processes gd(Problem problem, long rounds) {
+    public static NodeFactory gd(Problem problem, long rounds) {
         int n = problem.n();
         Gd gd = new Gd(n, new double[problem.dimension()], Optimiser.plain(0.1), new Identity(), 1);
         Participation everyone = new Participation(Sampling.everyone(n), 1, Participation.Deadline.NONE);
         return served(gd, problem, 1, after(rounds, (int) rounds), everyone);
     }
 
-    private static Processes served(
+    private static NodeFactory served(
             ServerMethod method, Problem problem, int batch, Ending ending, Participation participation) {
         int n = problem.n();
         SeededRandomness randomness = new SeededRandomness(1, n);
@@ -123,7 +130,7 @@ public final class Programs {
     }
 
     /** CHOCO-SGD with single samples and Top-1 % on a ring. */
-    public static Processes choco(Problem problem, long rounds, int every) {
+    public static NodeFactory choco(Problem problem, long rounds, int every) {
         return choco(problem, after(rounds, every));
     }
 
@@ -140,7 +147,7 @@ public final class Programs {
     }
 
     /** The same without a global round. */
-    public static Processes asynchronousChoco(Problem problem, Ending ending) {
+    public static NodeFactory asynchronousChoco(Problem problem, Ending ending) {
         int n = problem.n();
         SeededRandomness randomness = new SeededRandomness(1, n);
         Plan plan = new Plan(n, randomness, Wire.FLOAT32, RETRY);
@@ -159,7 +166,7 @@ public final class Programs {
                         returning ? process : Epoch.FIRST);
     }
 
-    public static Processes choco(Problem problem, Ending ending) {
+    public static NodeFactory choco(Problem problem, Ending ending) {
         int n = problem.n();
         int d = problem.dimension();
         SeededRandomness randomness = new SeededRandomness(1, n);
@@ -235,18 +242,18 @@ public final class Programs {
     }
 
     /** The reports of the same nodes in a plain loop. */
-    public static List<Report> inLoop(int n, Processes processes) {
+    public static List<Report> inLoop(int n, NodeFactory processes) {
         List<Report> reports = new ArrayList<>();
         inLoop(n, processes, reports::add);
         return reports;
     }
 
-    public static void inLoop(int n, Processes processes, Consumer<Report> reports) {
+    public static void inLoop(int n, NodeFactory processes, Consumer<Report> reports) {
         List<Node> nodes = new ArrayList<>();
         for (int i = 0; i <= n; i++) {
             nodes.add(processes.start(i, 0, false));
         }
-        new Loop(nodes, reports).run();
+        new PlainLoop(nodes, reports).run();
     }
 
     /** The digest of the final model. */

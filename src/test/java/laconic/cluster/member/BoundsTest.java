@@ -15,18 +15,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import laconic.cluster.host.Post;
 import laconic.cluster.host.Program;
 import laconic.cluster.host.Programs;
+import laconic.cluster.host.Router;
 import laconic.cluster.protocol.Commands;
 import laconic.cluster.protocol.Control;
 import laconic.cluster.protocol.Services;
 import laconic.cluster.rules.Claims;
-import laconic.cluster.tls.Pace;
+import laconic.cluster.tls.RateLimiter;
+import laconic.cluster.web.LivePage;
 import laconic.cluster.wire.AkkaSettings;
-import laconic.cluster.wire.Assembly;
-import laconic.cluster.wire.Carried;
 import laconic.cluster.wire.FrameSizeChecker;
+import laconic.cluster.wire.Reassembler;
+import laconic.cluster.wire.TransportMessage;
 import laconic.frame.FrameCodec;
 import laconic.frame.FrameVersions;
 import laconic.metrics.NodeMetrics;
@@ -68,7 +69,7 @@ class BoundsTest {
 
     @Test
     void paceAdmitsABurstAndThenSoManyASecond() {
-        Pace pace = new Pace(3, 2);
+        RateLimiter pace = new RateLimiter(3, 2);
         long now = 7_000_000_000L;
         for (boolean admitted : new boolean[] {true, true, true, false, false}) {
             assertThat(pace.admits(now)).isEqualTo(admitted);
@@ -118,11 +119,11 @@ class BoundsTest {
                 FrameVersions.OURS,
                 Members.NOTHING_KEPT));
         for (int session = 0; session < 8; session++) {
-            TestProbe<Commands.Stage> stage = KIT.createTestProbe();
+            TestProbe<Commands.Deployment> stage = KIT.createTestProbe();
             member.tell(host(session, stage));
             stage.expectMessageClass(Control.Hosted.class);
         }
-        TestProbe<Commands.Stage> stage = KIT.createTestProbe();
+        TestProbe<Commands.Deployment> stage = KIT.createTestProbe();
         member.tell(host(8, stage));
         assertThat(stage.expectMessageClass(Control.Declined.class).reason())
                 .isEqualTo("it hosts nodes of 8 runs already");
@@ -132,7 +133,7 @@ class BoundsTest {
         stage.expectMessageClass(Control.Hosted.class);
     }
 
-    private static Control.Host host(long session, TestProbe<Commands.Stage> stage) {
+    private static Control.Host host(long session, TestProbe<Commands.Deployment> stage) {
         return new Control.Host(
                 session, "x", List.of(0), List.of(1L), 0, false, false, Map.of(), FrameVersions.OURS, stage.getRef());
     }
@@ -155,11 +156,11 @@ class BoundsTest {
     @Test
     void joinsBeyondThePaceAreNotDelivered() throws Exception {
         FrameCodec codec = new FrameCodec(9, HUB);
-        Post hub = new Post(HUB, HUB, codec, metrics);
+        Router hub = new Router(HUB, HUB, codec, metrics);
         byte[] frame = codec.encode(1, new Message.Join(7)).toBytes();
         int delivered = 0;
         for (int k = 0; k < 100_000; k++) {
-            delivered += hub.receive(new Carried.Frame(frame)) == null ? 0 : 1;
+            delivered += hub.receive(new TransportMessage.Frame(frame)) == null ? 0 : 1;
         }
         assertThat(reached("joins")).isEqualTo(100_000 - delivered).isPositive();
         assertThat(delivered).isGreaterThanOrEqualTo(104);
@@ -167,17 +168,17 @@ class BoundsTest {
 
     @Test
     void frameThatGrowsTooLongIsGivenUp() {
-        Assembly assembly = new Assembly(100);
-        assertThat(assembly.add(new Carried.Piece(1, 0, true, false, new byte[60])))
+        Reassembler assembly = new Reassembler(100);
+        assertThat(assembly.add(new TransportMessage.Piece(1, 0, true, false, new byte[60])))
                 .isNull();
         assertThat(assembly.overflows()).isFalse();
-        assertThat(assembly.add(new Carried.Piece(1, 1, false, false, new byte[60])))
+        assertThat(assembly.add(new TransportMessage.Piece(1, 1, false, false, new byte[60])))
                 .isNull();
         assertThat(assembly.overflows()).isTrue();
-        assertThat(assembly.add(new Carried.Piece(1, 2, false, true, new byte[1])))
+        assertThat(assembly.add(new TransportMessage.Piece(1, 2, false, true, new byte[1])))
                 .isNull();
         assertThat(assembly.overflows()).isFalse();
-        assertThat(assembly.add(new Carried.Piece(1, 3, true, true, new byte[7]))
+        assertThat(assembly.add(new TransportMessage.Piece(1, 3, true, true, new byte[7]))
                         .length())
                 .isEqualTo(7);
     }

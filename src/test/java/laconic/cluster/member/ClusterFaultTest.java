@@ -21,8 +21,8 @@ import laconic.node.Column;
 import laconic.node.Gradients;
 import laconic.node.Message;
 import laconic.node.Node;
+import laconic.node.NodeFactory;
 import laconic.node.Outbox;
-import laconic.node.Processes;
 import laconic.node.Report;
 import laconic.node.server.Participation;
 import laconic.node.server.Sampling;
@@ -77,7 +77,7 @@ class ClusterFaultTest {
         };
     }
 
-    private static Program program(int n, boolean gossip, Processes processes) {
+    private static Program program(int n, boolean gossip, NodeFactory processes) {
         return Programs.program(n, gossip, new TreeMap<>(), processes);
     }
 
@@ -243,19 +243,19 @@ class ClusterFaultTest {
             @Override
             public void onStart(Outbox out) {
                 if (number == 2) {
-                    out.send(0, new Message.Standing(0, ramp(), 0, 0, 0, 0, 0, 0));
-                    out.send(1, new Message.Standing(0, ramp(), 0, 0, 0, 0, 0, 0));
+                    out.send(0, new Message.PeerStatus(0, ramp(), 0, 0, 0, 0, 0, 0));
+                    out.send(1, new Message.PeerStatus(0, ramp(), 0, 0, 0, 0, 0, 0));
                 }
             }
 
             @Override
             public void onMessage(int from, Message message, Outbox out) {
-                Message.Standing standing = (Message.Standing) message;
+                Message.PeerStatus status = (Message.PeerStatus) message;
                 if (number < 2) {
-                    out.send(2, standing);
+                    out.send(2, status);
                 } else if (++back == 2) {
                     assertThat(out.wireBytes()).isGreaterThan(4 * 16_000_000L).isLessThan(4 * 16_010_000L);
-                    out.report(new Report.Finished(Report.Outcome.STOPPED, "back", standing.model()));
+                    out.report(new Report.Finished(Report.Outcome.STOPPED, "back", status.model()));
                 }
             }
         };

@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
-import laconic.cluster.client.ClusterLink;
+import laconic.cluster.client.LinkProbe;
 import laconic.cluster.host.EmbeddedRunTest;
 import laconic.cluster.host.Program;
 import laconic.cluster.host.Programs;
@@ -100,7 +100,7 @@ class ClusterTest {
 
     @Test
     void clientMeasuresItsWayToTheMembers() throws Exception {
-        ClusterLink link = ClusterLink.measure(members.seed(), Members.PLAIN);
+        LinkProbe link = LinkProbe.measure(members.seed(), Members.PLAIN);
 
         assertThat(link.members()).isEqualTo(2);
         // A loopback: what no network of the last decades is slower than, and what no memory is faster than.

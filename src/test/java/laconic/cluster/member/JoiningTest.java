@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** A member that the others remove before it is in the cluster, as they do on a machine that is too busy. */
 class JoiningTest {
 
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     /** So nobody is in before all are there: both workers, and the one that removes the first of them. */
     private static final Config ALL_AT_ONCE = ConfigFactory.parseString("akka.cluster.min-nr-of-members = 3");
@@ -59,7 +59,7 @@ class JoiningTest {
 
     private static ClusterMember start(MemberConfig.Role role, String host, int port, String seed, Config settings) {
         try {
-            return start(role, host, port, seed, PATIENCE, settings);
+            return start(role, host, port, seed, TIMEOUT, settings);
         } catch (ClusterException | InterruptedException e) {
             throw new IllegalStateException(e);
         }
@@ -75,7 +75,7 @@ class JoiningTest {
                         port,
                         List.of(seed),
                         joinTimeout,
-                        PATIENCE,
+                        TIMEOUT,
                         Members.metrics(0),
                         Members.NOTHING_KEPT,
                         null,
@@ -139,11 +139,11 @@ class JoiningTest {
                 AkkaSettings.member(
                         ALL_AT_ONCE.withFallback(Members.PATIENT), "server", "127.0.0.1", port, List.of(seed)));
         CompletableFuture<ClusterMember> first = starting(seed);
-        assertThat(removed).succeedsWithin(PATIENCE);
+        assertThat(removed).succeedsWithin(TIMEOUT);
         CompletableFuture<ClusterMember> second = starting(seed);
         try {
-            assertThat(first).succeedsWithin(PATIENCE);
-            assertThat(second).succeedsWithin(PATIENCE);
+            assertThat(first).succeedsWithin(TIMEOUT);
+            assertThat(second).succeedsWithin(TIMEOUT);
         } finally {
             remover.terminate();
             for (CompletableFuture<ClusterMember> worker : List.of(first, second)) {

@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Test;
 /** Whom a member removes, and when; the numbers are seconds. */
 class KeepServerTest {
 
-    private final KeepServer.Silence<String> silence =
-            new KeepServer.Silence<>(Duration.ofSeconds(3), Duration.ofSeconds(60));
+    private final KeepServer.Unreachability<String> silence =
+            new KeepServer.Unreachability<>(Duration.ofSeconds(3), Duration.ofSeconds(60));
 
     private List<String> overdue(int second, boolean served, String... silent) {
         return silence.overdue(Duration.ofSeconds(second).toNanos(), List.of(silent), Set.of("server"), served);

@@ -13,7 +13,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.TreeMap;
-import laconic.cluster.host.Mishaps;
+import laconic.cluster.host.InjectedFaults;
 import laconic.cluster.host.Program;
 import laconic.cluster.host.Programs;
 import laconic.data.Synthetic;
@@ -58,7 +58,7 @@ class ManyRunsTest {
                     new TreeMap<>(),
                     Programs.mcm(PROBLEM, 5, 3, 1, Participation.full(N)),
                     RunOutline.unknown(N, false),
-                    Mishaps.NONE,
+                    InjectedFaults.NONE,
                     Durable.Mode.NONE,
                     true);
         }

@@ -17,7 +17,7 @@ import laconic.node.Report;
 public final class Members {
 
     /** Not waited for: members join and are found as soon as the machine lets them. */
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     /** Nobody is lost because the machine is busy. A test in which a member dies without a word says otherwise. */
     public static final Config PATIENT =
@@ -32,7 +32,7 @@ public final class Members {
     private final Program.Assembler assembler;
     private final List<String> seeds = new ArrayList<>();
     private final List<ClusterMember> running = new ArrayList<>();
-    private Duration membersTimeout = PATIENCE;
+    private Duration membersTimeout = TIMEOUT;
 
     /** @param assembler of members that bring no other */
     public Members(Program.Assembler assembler) {
@@ -110,7 +110,7 @@ public final class Members {
                         "127.0.0.1",
                         port,
                         seeds,
-                        PATIENCE,
+                        TIMEOUT,
                         membersTimeout,
                         metrics(0),
                         recovery,

@@ -14,13 +14,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import laconic.cluster.client.ClusterRuns;
 import laconic.cluster.client.ClusterSubmission;
-import laconic.cluster.host.Mishaps;
+import laconic.cluster.host.InjectedFaults;
 import laconic.cluster.host.Program;
 import laconic.cluster.host.Programs;
 import laconic.cluster.protocol.Run;
 import laconic.metrics.RunOutline;
 import laconic.node.Durable;
-import laconic.node.Processes;
+import laconic.node.NodeFactory;
 import laconic.node.Report;
 import laconic.node.server.Participation;
 import laconic.objective.Problem;
@@ -69,12 +69,12 @@ class RunsTest {
                 new TreeMap<>(),
                 processes(text),
                 RunOutline.unknown(N, false),
-                Mishaps.NONE,
+                InjectedFaults.NONE,
                 Durable.Mode.STRICT,
                 true);
     }
 
-    private Processes processes(String text) {
+    private NodeFactory processes(String text) {
         Programs.Ending ending = text.contains("long")
                 ? Programs.untilGap(1, stop)
                 : Programs.kept(200, 10, new Durable.Policy(Durable.Mode.STRICT, 1));

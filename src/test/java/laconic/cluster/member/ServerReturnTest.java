@@ -23,7 +23,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import laconic.cluster.client.ClusterSubmission;
 import laconic.cluster.host.EmbeddedRun;
 import laconic.cluster.host.EmbeddedRunTest;
-import laconic.cluster.host.Mishaps;
+import laconic.cluster.host.InjectedFaults;
 import laconic.cluster.host.Program;
 import laconic.cluster.host.Programs;
 import laconic.cluster.protocol.ClusterException;
@@ -31,7 +31,7 @@ import laconic.metrics.RunOutline;
 import laconic.node.Column;
 import laconic.node.Durable;
 import laconic.node.Measure;
-import laconic.node.Processes;
+import laconic.node.NodeFactory;
 import laconic.node.Report;
 import laconic.node.Row;
 import laconic.node.Schedule;
@@ -130,12 +130,12 @@ class ServerReturnTest {
                 new TreeMap<>(),
                 processes(text, policy),
                 RunOutline.unknown(N, gossip),
-                Mishaps.NONE,
+                InjectedFaults.NONE,
                 policy.mode(),
                 true);
     }
 
-    private static Processes processes(String text, Durable.Policy policy) {
+    private static NodeFactory processes(String text, Durable.Policy policy) {
         Programs.Ending ending = text.startsWith("impatient")
                 ? evaluator -> new Schedule(evaluator, EVERY, 0, IMPATIENT, policy)
                 : Programs.kept(ROUNDS, EVERY, policy);

@@ -13,6 +13,7 @@ import laconic.cluster.host.Programs;
 import laconic.cluster.protocol.Commands;
 import laconic.cluster.protocol.Control;
 import laconic.cluster.rules.Claims;
+import laconic.cluster.web.LivePage;
 import laconic.cluster.wire.AkkaSettings;
 import laconic.frame.FrameVersions;
 import laconic.metrics.NodeMetrics;

@@ -45,7 +45,7 @@ import laconic.cluster.host.Program;
 import laconic.cluster.host.Programs;
 import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.tls.Certificates;
-import laconic.cluster.tls.Door;
+import laconic.cluster.tls.PortProbe;
 import laconic.cluster.tls.TlsCredentials;
 import laconic.cluster.tls.TlsEngines;
 import laconic.cluster.wire.ActorSystems;
@@ -68,7 +68,7 @@ class TlsTest {
     private static final Problem PROBLEM = Programs.logistic(Programs.synthetic(), N);
     private static final String NOW = "-1d";
     /** Not waited for: no test ends by it. */
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     @TempDir
     private static Path directory;
@@ -129,7 +129,7 @@ class TlsTest {
         ActorSystem<Void> member = dialling(members.seed());
         CompletableFuture<Void> up = new CompletableFuture<>();
         Cluster.get(Adapter.toClassic(member)).registerOnMemberUp(() -> up.complete(null));
-        assertThat(up).succeedsWithin(PATIENCE);
+        assertThat(up).succeedsWithin(TIMEOUT);
         ExtendedActorSystem classic = (ExtendedActorSystem) Adapter.toClassic(member);
         Field inbound = ArteryTcpTransport.class.getDeclaredField("inboundKillSwitch");
         inbound.setAccessible(true);
@@ -140,7 +140,7 @@ class TlsTest {
                     return CompletableFuture.completedFuture(Done.getInstance());
                 });
         member.terminate();
-        assertThat(member.getWhenTerminated()).succeedsWithin(PATIENCE);
+        assertThat(member.getWhenTerminated()).succeedsWithin(TIMEOUT);
     }
 
     /** A connection of a peer that shows what {@code context} has. */
@@ -179,24 +179,24 @@ class TlsTest {
     @Test
     void mistakesHaveNames() throws Exception {
         InetSocketAddress at = new InetSocketAddress("127.0.0.1", server.port());
-        assertThat(Door.mistake(at, other)).isNull();
-        assertThat(Door.mistake(at, null)).contains(" ends connections without TLS");
-        assertThat(Door.mistake(at, foreign)).contains("of an authority that ca.crt does not hold");
-        assertThat(Door.mistake(at, expired)).contains("it refuses this process's certificate");
-        assertThat(Door.mistake(new InetSocketAddress("localhost", server.port()), other))
+        assertThat(PortProbe.mistake(at, other)).isNull();
+        assertThat(PortProbe.mistake(at, null)).contains(" ends connections without TLS");
+        assertThat(PortProbe.mistake(at, foreign)).contains("of an authority that ca.crt does not hold");
+        assertThat(PortProbe.mistake(at, expired)).contains("it refuses this process's certificate");
+        assertThat(PortProbe.mistake(new InetSocketAddress("localhost", server.port()), other))
                 .isNull();
         try (ServerSocket peer = TlsCredentials.read(wrongHost)
                 .context()
                 .getServerSocketFactory()
                 .createServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
             CompletableFuture.runAsync(() -> answerOnce(peer));
-            assertThat(Door.mistake(new InetSocketAddress("127.0.0.1", peer.getLocalPort()), other))
+            assertThat(PortProbe.mistake(new InetSocketAddress("127.0.0.1", peer.getLocalPort()), other))
                     .contains("the other's certificate does not name 127.0.0.1");
         }
         Members plain = new Members(TlsTest::assemble);
         try {
             plain.server();
-            assertThat(Door.mistake(new InetSocketAddress("127.0.0.1", plain.seedPort(0)), other))
+            assertThat(PortProbe.mistake(new InetSocketAddress("127.0.0.1", plain.seedPort(0)), other))
                     .contains("it does not speak TLS");
         } finally {
             plain.stop();
@@ -251,7 +251,7 @@ class TlsTest {
                 return OtherEnd.says(socket);
             } finally {
                 member.terminate();
-                assertThat(member.getWhenTerminated()).succeedsWithin(PATIENCE);
+                assertThat(member.getWhenTerminated()).succeedsWithin(TIMEOUT);
             }
         }
     }
@@ -379,6 +379,6 @@ class TlsTest {
         ActorSystem<Void> system =
                 ActorSystems.create(Behaviors.empty(), AkkaSettings.member(said, "worker", "127.0.0.1", 0, List.of()));
         system.terminate();
-        assertThat(system.getWhenTerminated()).succeedsWithin(PATIENCE);
+        assertThat(system.getWhenTerminated()).succeedsWithin(TIMEOUT);
     }
 }

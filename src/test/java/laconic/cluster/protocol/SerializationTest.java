@@ -28,8 +28,8 @@ import java.util.stream.Collectors;
 import java.util.zip.GZIPOutputStream;
 import laconic.cluster.wire.ActorSystems;
 import laconic.cluster.wire.AkkaSettings;
-import laconic.cluster.wire.Carried;
-import laconic.cluster.wire.CarriedSerializer;
+import laconic.cluster.wire.TransportMessage;
+import laconic.cluster.wire.TransportSerializer;
 import laconic.frame.FrameVersions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -61,7 +61,7 @@ class SerializationTest {
     private static List<Control> control() {
         ActorRef<Commands.Submit> client = ref();
         ActorRef<Commands.Run> run = ref();
-        ActorRef<Commands.Stage> stage = ref();
+        ActorRef<Commands.Deployment> stage = ref();
         ActorRef<Commands.Member> member = ref();
         ActorRef<Commands.Link> link = ref();
         Map<Integer, ActorRef<Commands.Node>> nodes = Map.of(3, ref(), 4, ref());
@@ -72,7 +72,7 @@ class SerializationTest {
                 new Control.Resume(-3, 40, new FrameVersions(1, 2), client),
                 new Control.Started(Long.MIN_VALUE, 2, true, -1, "name = x", run),
                 new Control.Rejected(2, "data = a9a.txt: there is no such file", true),
-                new Control.Look(ref()),
+                new Control.ListRuns(ref()),
                 new Control.Cancel(5, ref()),
                 new Control.Runs(ref(), List.of(new Run(5, "a", true, "round 7", 60))),
                 new Control.Notice("waiting for 4 members, 2 are here"),
@@ -92,7 +92,7 @@ class SerializationTest {
                 new Control.Held(member, 5, nodes, new FrameVersions(2, 2)),
                 new Control.Declined(member, 5, "data differs"),
                 new Control.Begin(7, 5, 1L << 40, 2, nodes, stage),
-                new Control.News(7, 5, "{\"round\":7}", stage),
+                new Control.RunStatus(7, 5, "{\"round\":7}", stage),
                 new Control.Released(member, 5),
                 new Control.Begun(member, 8),
                 new Control.Broken(3, "java.lang.IllegalStateException: no"),
@@ -108,17 +108,17 @@ class SerializationTest {
         return KIT.<T>createTestProbe().getRef();
     }
 
-    private static List<Carried> carried() {
+    private static List<TransportMessage> message() {
         byte[] bytes = new byte[300];
         new Random(1).nextBytes(bytes);
         return List.of(
-                new Carried.Frame(bytes),
-                new Carried.Frame(new byte[0]),
-                new Carried.Piece(20, 1L << 40, true, false, bytes),
-                new Carried.Piece(0, 0, false, true, new byte[0]),
-                new Carried.Credit(300, Long.MAX_VALUE),
-                new Carried.Credit(0, 0),
-                new Carried.Credit(2, 4, 65_535, Long.MAX_VALUE));
+                new TransportMessage.Frame(bytes),
+                new TransportMessage.Frame(new byte[0]),
+                new TransportMessage.Piece(20, 1L << 40, true, false, bytes),
+                new TransportMessage.Piece(0, 0, false, true, new byte[0]),
+                new TransportMessage.Credit(300, Long.MAX_VALUE),
+                new TransportMessage.Credit(0, 0),
+                new TransportMessage.Credit(2, 4, 65_535, Long.MAX_VALUE));
     }
 
     @Test
@@ -151,18 +151,18 @@ class SerializationTest {
     }
 
     @Test
-    void everythingCarriedComesBack() throws Exception {
-        for (Carried message : carried()) {
-            assertThat(SERIALIZATION.findSerializerFor(message)).isInstanceOf(CarriedSerializer.class);
+    void everyTransportMessageRoundTrips() throws Exception {
+        for (TransportMessage message : message()) {
+            assertThat(SERIALIZATION.findSerializerFor(message)).isInstanceOf(TransportSerializer.class);
             assertThat(throughBytes(message)).usingRecursiveComparison().isEqualTo(message);
             ByteBuffer buffer = ByteBuffer.allocateDirect(1 << 10);
             ((ByteBufferSerializer) SERIALIZATION.findSerializerFor(message)).toBinary(message, buffer);
             assertThat(buffer.position()).as("announced size").isEqualTo(message.size());
         }
-        Set<Class<?>> serialized = carried().stream().map(Object::getClass).collect(Collectors.toSet());
-        assertThat(Carried.class.getPermittedSubclasses())
+        Set<Class<?>> serialized = message().stream().map(Object::getClass).collect(Collectors.toSet());
+        assertThat(TransportMessage.class.getPermittedSubclasses())
                 .as("a whole frame goes over a BulkLink")
-                .filteredOn(kind -> kind != Carried.Whole.class)
+                .filteredOn(kind -> kind != TransportMessage.Whole.class)
                 .containsExactlyInAnyOrderElementsOf(serialized);
     }
 
@@ -171,7 +171,7 @@ class SerializationTest {
     void mutatedBytesAreReadOrRefused() throws Exception {
         Random random = new Random(7);
         List<Object> messages = new ArrayList<>(control());
-        messages.addAll(carried());
+        messages.addAll(message());
         int refused = 0;
         for (int k = 0; k < 20_000; k++) {
             Object message = messages.get(random.nextInt(messages.size()));

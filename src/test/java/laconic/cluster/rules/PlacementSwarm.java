@@ -298,7 +298,8 @@ public final class PlacementSwarm {
                 if (!dead && ended == null) {
                     placement
                             .hosts()
-                            .forEach((member, process) -> member.hear(hosting -> hosting.news(SESSION, process, this)));
+                            .forEach((member, process) ->
+                                    member.hear(hosting -> hosting.acceptsStatus(SESSION, process, this)));
                     placement.tick(now);
                     tick();
                 }

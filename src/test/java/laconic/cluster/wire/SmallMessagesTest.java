@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
-import laconic.frame.Rope;
+import laconic.frame.CompositeBuffer;
 import org.junit.jupiter.api.Test;
 
 /** Small frames that go past Akka: when they do, their bytes, and a connection that falls silent. */
@@ -23,17 +23,17 @@ class SmallMessagesTest {
     private static final long SECOND = 1_000_000_000L;
 
     /** Akka's way takes any time, the direct one none: the worst case for the order. */
-    private static final class Ways implements Lane.Wire {
-        final Lane lane = new Lane(3, false, 8, this);
-        final ArrayDeque<Carried> akka = new ArrayDeque<>();
+    private static final class Ways implements FrameSender.Wire {
+        final FrameSender lane = new FrameSender(3, false, 8, this);
+        final ArrayDeque<TransportMessage> akka = new ArrayDeque<>();
         final List<Integer> arrived = new ArrayList<>();
         boolean open = true;
         int direct;
         int sent;
 
         @Override
-        public void send(Carried carried) {
-            akka.add(carried);
+        public void send(TransportMessage message) {
+            akka.add(message);
         }
 
         @Override
@@ -42,23 +42,24 @@ class SmallMessagesTest {
         }
 
         @Override
-        public boolean sendDirect(Carried.Frame frame) {
+        public boolean sendDirect(TransportMessage.Frame frame) {
             direct += open ? 1 : 0;
             return open && arrived.add(ByteBuffer.wrap(frame.bytes()).getInt());
         }
 
         void next(long nanos) {
-            lane.send(Rope.of(ByteBuffer.allocate(4).putInt(sent++).array()), nanos);
+            lane.send(CompositeBuffer.of(ByteBuffer.allocate(4).putInt(sent++).array()), nanos);
         }
 
         void deliver(int most, long nanos) {
             for (int k = 0; k < most && !akka.isEmpty(); k++) {
-                Carried next = akka.remove();
-                if (next instanceof Carried.Piece piece) {
+                TransportMessage next = akka.remove();
+                if (next instanceof TransportMessage.Piece piece) {
                     arrived.add(ByteBuffer.wrap(piece.bytes()).getInt());
                     lane.credit(piece.number() + 1, nanos);
                 } else {
-                    arrived.add(ByteBuffer.wrap(((Carried.Frame) next).bytes()).getInt());
+                    arrived.add(ByteBuffer.wrap(((TransportMessage.Frame) next).bytes())
+                            .getInt());
                 }
             }
         }
@@ -117,7 +118,8 @@ class SmallMessagesTest {
         SmallMessages.Writer writer = new SmallMessages.Writer(new DataOutputStream(bytes));
         List<String> sent = new ArrayList<>();
         for (int node : new Random(1).ints(3000, 0, 600).toArray()) {
-            Carried message = node % 2 == 0 ? new Carried.Credit(node, 5) : new Carried.Frame(new byte[node]);
+            TransportMessage message =
+                    node % 2 == 0 ? new TransportMessage.Credit(node, 5) : new TransportMessage.Frame(new byte[node]);
             writer.write("node-" + node, message);
             sent.add("node-" + node + message);
         }
@@ -141,7 +143,7 @@ class SmallMessagesTest {
 
     @Test
     void connectionIsDeadWithoutHeartbeatsButNotWhileIdle() {
-        Silence silence = new Silence();
+        LivenessDetector silence = new LivenessDetector();
         silence.heard(0);
         assertThat(silence.admits(SECOND / 2)).isTrue();
         assertThat(silence.admits(100 * SECOND)).as("no heartbeat was due").isTrue();

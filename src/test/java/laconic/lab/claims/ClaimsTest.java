@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import laconic.batch.Seeds;
+import laconic.batch.SeedRange;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,7 +20,7 @@ class ClaimsTest {
     void aFileThatCannotBeWrittenEndsTheExport() throws IOException {
         Claim claim = Counterexample.claims().get(0);
         Files.createDirectory(directory.resolve("002-dcgd.conf")); // where a file is to be
-        Laboratory laboratory = new Laboratory(directory, Seeds.parse("1..1"), directory);
+        Laboratory laboratory = new Laboratory(directory, SeedRange.parse("1..1"), directory);
 
         assertThatThrownBy(() -> Claims.export(claim, laboratory)).isInstanceOf(UncheckedIOException.class);
     }

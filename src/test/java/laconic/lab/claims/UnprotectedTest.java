@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.List;
-import laconic.batch.Course;
+import laconic.batch.RunHistory;
 import laconic.experiment.Experiment;
-import laconic.experiment.Trial;
 import laconic.node.Row;
+import laconic.trial.Trial;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -41,8 +41,9 @@ class UnprotectedTest {
         List<Unprotected.Point> points = Unprotected.run(trial, Unprotected.Faults.NONE, ROUNDS, 20);
 
         assertThat(points.stream().map(Unprotected.Point::error))
-                .containsExactlyElementsOf(
-                        Course.of(trial).rows().stream().map(Row::gradNormSq).toList());
+                .containsExactlyElementsOf(RunHistory.of(trial).rows().stream()
+                        .map(Row::gradNormSq)
+                        .toList());
     }
 
     @Test

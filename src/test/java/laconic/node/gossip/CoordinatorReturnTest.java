@@ -52,7 +52,7 @@ class CoordinatorReturnTest {
     private void stand(CoordinatorNode coordinator, long tick, int... peers) {
         for (int peer : peers) {
             coordinator.onMessage(
-                    peer, new Message.Standing(tick, new double[] {peer, tick}, BITS, 0, 0, 0, 0, 0), out);
+                    peer, new Message.PeerStatus(tick, new double[] {peer, tick}, BITS, 0, 0, 0, 0, 0), out);
         }
     }
 

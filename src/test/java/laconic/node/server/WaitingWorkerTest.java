@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import laconic.coding.DecodeException;
-import laconic.coding.Saved;
+import laconic.coding.SavedState;
 import laconic.node.DeclinedException;
 import laconic.node.Gradients;
 import laconic.node.Message;
@@ -165,7 +165,7 @@ class WaitingWorkerTest {
     @Test
     void takesTheStepAnewInAnotherProcess() throws DecodeException {
         hears(first);
-        Saved state = worker.save();
+        SavedState state = worker.save();
         Elsewhere others = new Elsewhere();
         others.there = true;
         WorkerNode next = new WorkerNode(hall.method, hall.plan, 0, others, 0, false);

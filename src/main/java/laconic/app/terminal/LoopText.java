@@ -1,0 +1,39 @@
+package laconic.app.terminal;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import laconic.node.LoopProgress;
+import laconic.node.LoopProgress.Field;
+
+/** Training loops in a few words, for the terminal. */
+public final class LoopText {
+
+    private LoopText() {}
+
+    /**
+     * What is known, such as {@code step 120}, {@code epoch 1.20} and {@code 350 tokens/s}.
+     *
+     * @param loops one line for each worker
+     * @param loss of the last evaluation; NaN for none
+     */
+    public static List<String> parts(LoopProgress loops, double loss) {
+        List<String> parts = new ArrayList<>();
+        add(parts, "step %.0f", loops.min(Field.STEP));
+        add(parts, "epoch %.2f", loops.min(Field.EPOCH));
+        add(parts, "loss %.4g", loops.mean(Field.TRAIN_LOSS));
+        add(parts, "eval %.4g", Double.isNaN(loss) ? loops.mean(Field.VALIDATION_LOSS) : loss);
+        double tokens = loops.sum(Field.TOKENS_PER_S);
+        double rate = Double.isNaN(tokens) ? loops.sum(Field.SAMPLES_PER_S) : tokens;
+        add(parts, (rate < 100 ? "%.3g " : "%.0f ") + (Double.isNaN(tokens) ? "samples/s" : "tokens/s"), rate);
+        add(parts, "training %.0f%%", 100 * loops.mean(Field.TRAIN_SHARE));
+        add(parts, "link %.0f%%", 100 * loops.max(Field.LINK_BUSY_SHARE));
+        return parts;
+    }
+
+    private static void add(List<String> parts, String format, double value) {
+        if (!Double.isNaN(value)) {
+            parts.add(String.format(Locale.ROOT, format, value));
+        }
+    }
+}

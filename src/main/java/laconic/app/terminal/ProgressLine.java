@@ -1,0 +1,250 @@
+package laconic.app.terminal;
+
+import java.io.Console;
+import java.io.PrintWriter;
+import java.util.HashSet;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.DoubleStream;
+import laconic.metrics.StopProgress;
+import laconic.node.Column;
+import laconic.node.LoopProgress;
+import laconic.node.Report;
+import laconic.node.Row;
+import laconic.node.Stop;
+import laconic.report.Units;
+
+/**
+ * Shows how a run goes: on a terminal one line that changes, elsewhere a line now and then. It says round, loss, gap,
+ * bits, speed and the time that is left; of training loops, what {@link LoopText} says.
+ */
+public final class ProgressLine implements Consumer<Report> {
+
+    private static final long TERMINAL_NANOS = 100_000_000L;
+    private static final long PLAIN_LEAST_NANOS = 5_000_000_000L;
+    private static final long PLAIN_MOST_NANOS = 60_000_000_000L;
+    private static final double NANOS = 1e9;
+    private static final double RECENT_SECONDS = 30;
+    private static final double RECENT_SHARE = 0.02;
+    /** Of the way to the stop, below which no time is foretold. */
+    private static final double LEAST_SHARE = 1e-3;
+
+    private static final String CLEAR = "\r\u001b[K";
+
+    private final PrintWriter out;
+    private final boolean terminal;
+    private final Stop stop;
+    private final StopProgress approach;
+    private final String terms;
+    private final boolean virtual;
+    /** When the first report came: before that it waits for others. */
+    private long started;
+
+    private long rowCame;
+    /** Speed and the time that is left are reckoned from the older one, which the newer replaces after a while. */
+    private Mark from;
+
+    private Mark newer;
+    private long shown;
+    private long closed;
+    private Row row;
+    private LoopProgress loops = LoopProgress.NONE;
+    /** The beginnings of the {@link LoopProgress#findings} that have been printed. */
+    private final Set<String> findings = new HashSet<>();
+
+    private boolean line;
+    private Report.Incident declined;
+    private boolean said;
+    private boolean over;
+
+    /**
+     * How far a run was.
+     *
+     * @param done its share of the way to the stop
+     */
+    private record Mark(double seconds, long round, double done) {}
+
+    /**
+     * @param terms what has a round wait for answers; empty where there are no rounds
+     * @param virtual whether the run's clock is no real one
+     */
+    public ProgressLine(PrintWriter out, boolean terminal, Stop stop, String terms, boolean virtual) {
+        this.terms = terms;
+        this.virtual = virtual;
+        this.out = out;
+        this.terminal = terminal;
+        this.stop = stop;
+        approach = new StopProgress(stop);
+    }
+
+    /** Whether standard input and output are a terminal. */
+    public static boolean onTerminal() {
+        Console console = System.console();
+        if (console == null) {
+            return false;
+        }
+        try {
+            // Newer JDKs have a console also where there is no terminal, and a method that tells.
+            return (boolean) Console.class.getMethod("isTerminal").invoke(console);
+        } catch (ReflectiveOperationException e) {
+            return true;
+        }
+    }
+
+    @Override
+    public synchronized void accept(Report report) {
+        if (over || report instanceof Report.Script && !LoopProgress.isIn(report)) {
+            return;
+        }
+        loops = loops.after(report);
+        long now = System.nanoTime();
+        boolean first = started == 0;
+        approach.accept(report);
+        if (report instanceof Report.RoundClosed) {
+            closed = now;
+        } else if (report instanceof Report.Evaluated evaluated) {
+            first |= row == null;
+            rowCame = now;
+            row = evaluated.row();
+        } else if (report instanceof Report.Incident incident) {
+            declined = declined == null && incident.kind() == Report.Incident.Kind.DECLINED ? incident : declined;
+            if (incident.kind() == Report.Incident.Kind.ASKED_AGAIN) {
+                waits(incident);
+            }
+            return;
+        }
+        if (first) {
+            started = started == 0 ? now : started;
+            from = mark(seconds(now));
+            newer = from;
+            shown = now;
+        }
+        if (now - shown >= interval(now)) {
+            shown = now;
+            show(seconds(now));
+        }
+    }
+
+    /** By the run's own clock, so that a run that is followed later has its own pace. */
+    private double seconds(long now) {
+        return virtual || row == null ? (now - started) / NANOS : row.get(Column.TIME_S) + (now - rowCame) / NANOS;
+    }
+
+    /** A round that nothing closes is said, where no other line has been for a while. */
+    private void waits(Report.Incident incident) {
+        long now = System.nanoTime();
+        if (now - Math.max(shown, closed) >= PLAIN_LEAST_NANOS) {
+            shown = now;
+            out.println(
+                    (line ? CLEAR : "") + "round " + (incident.round() + 1) + " waits: " + incident.detail() + terms);
+            out.flush();
+        }
+    }
+
+    /** Lines that stay come more seldom the longer a run takes. */
+    private long interval(long now) {
+        return terminal
+                ? TERMINAL_NANOS
+                : Math.min(PLAIN_MOST_NANOS, Math.max(PLAIN_LEAST_NANOS, (now - started) / 10));
+    }
+
+    private void show(double seconds) {
+        if (declined != null && !said) {
+            said = true;
+            out.println((line ? CLEAR : "") + "node " + declined.node() + " had no answer in round " + declined.round()
+                    + ": " + declined.detail() + "; log.txt has all such cases");
+        }
+        String text = loops.lines().isEmpty() ? ofRounds(seconds) : ofLoops(seconds);
+        if (terminal) {
+            out.print(CLEAR + text);
+            line = true;
+        } else {
+            out.println(text);
+        }
+        out.flush();
+    }
+
+    private String ofLoops(double seconds) {
+        LoopProgress now = loops.merged();
+        now.findings().stream()
+                .filter(each -> findings.add(each.substring(0, each.indexOf(':'))))
+                .forEach(each -> out.println((line ? CLEAR : "") + each));
+        double left = DoubleStream.of(
+                        loops.secondsLeft(), approach.nearest(seconds).left(seconds))
+                .filter(Double::isFinite)
+                .min()
+                .orElse(Double.NaN);
+        return String.join("  ", LoopText.parts(now, LoopProgress.evaluatedLoss(row)))
+                + (Double.isNaN(left) ? "" : "  ETA " + Units.seconds(left));
+    }
+
+    private String ofRounds(double seconds) {
+        long round = approach.round();
+        StringBuilder text = new StringBuilder("round ").append(round);
+        if (stop.rounds() < Stop.ROUNDS_MOST) {
+            text.append('/').append(stop.rounds());
+        }
+        if (row != null && !Double.isNaN(row.loss())) {
+            text.append(String.format(Locale.ROOT, "  loss %.6g", row.loss()));
+            if (!Double.isNaN(row.gap())) {
+                text.append(String.format(Locale.ROOT, "  gap %.2e", row.gap()));
+            }
+            if (round > row.round() + 1) {
+                text.append(" (round ").append(row.round()).append(')');
+            }
+        }
+        text.append("  ").append(Units.bits(approach.bits()));
+        Mark here = mark(seconds);
+        double passed = seconds - from.seconds;
+        double rate = (round - from.round) / passed;
+        text.append(String.format(Locale.ROOT, rate < 10 ? "  %.2g rounds/s" : "  %.0f rounds/s", rate));
+        if (here.done - from.done >= LEAST_SHARE) {
+            text.append("  ETA ").append(Units.seconds(passed * (1 - here.done) / (here.done - from.done)));
+        }
+        if (seconds - newer.seconds >= RECENT_SECONDS && here.done - newer.done >= RECENT_SHARE) {
+            from = newer;
+            newer = here;
+        }
+        return text.toString();
+    }
+
+    private Mark mark(double seconds) {
+        return new Mark(seconds, approach.round(), approach.nearest(seconds).share());
+    }
+
+    /** Since the run has begun. */
+    public synchronized double seconds() {
+        return started == 0 ? 0 : seconds(System.nanoTime());
+    }
+
+    /** Prints something else in place of the changing line, which then begins anew. */
+    public synchronized void interrupt(Runnable print) {
+        clear();
+        print.run();
+    }
+
+    /** Takes the changing line away, for good. */
+    public synchronized void close() {
+        over = true;
+        clear();
+    }
+
+    private void clear() {
+        if (line) {
+            line = false;
+            out.print(CLEAR);
+            out.flush();
+        }
+    }
+
+    /** Prints what a waiting person wants to know. */
+    public static Consumer<String> notices(boolean quiet, PrintWriter err) {
+        return notice -> {
+            if (!quiet) {
+                err.println(notice);
+                err.flush();
+            }
+        };
+    }
+}

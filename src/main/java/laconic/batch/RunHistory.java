@@ -1,0 +1,67 @@
+package laconic.batch;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import laconic.experiment.Experiment;
+import laconic.node.Node;
+import laconic.node.Report;
+import laconic.node.Row;
+import laconic.sim.PlainLoop;
+import laconic.trial.Trial;
+
+/**
+ * What a run did: the real nodes, called in a plain loop where no other host is named.
+ *
+ * @param experiment with every number that was computed
+ * @param optimum f*, NaN where it is not known
+ * @param rows the evaluated rounds, at least one
+ * @param finished how it ended
+ */
+public record RunHistory(Experiment experiment, double optimum, List<Row> rows, Report.Finished finished) {
+
+    /** Runs a trial on the calling thread. */
+    public static RunHistory of(Trial trial) {
+        return of(trial, RunHistory::loop);
+    }
+
+    /** Runs a trial to its end in a plain loop on the calling thread, and hands over what nodes report. */
+    public static void loop(Trial trial, Consumer<Report> reports) {
+        List<Node> nodes = IntStream.rangeClosed(0, trial.n())
+                .mapToObj(i -> trial.start(i, 0, false))
+                .toList();
+        new PlainLoop(nodes, reports).run();
+    }
+
+    /**
+     * Runs a trial on another host.
+     *
+     * @param host runs the trial to its end and hands over what nodes report
+     */
+    public static RunHistory of(Trial trial, BiConsumer<Trial, Consumer<Report>> host) {
+        List<Row> rows = new ArrayList<>();
+        List<Report.Finished> ends = new ArrayList<>();
+        host.accept(trial, report -> {
+            if (report instanceof Report.Evaluated evaluated) {
+                rows.add(evaluated.row());
+            } else if (report instanceof Report.Finished finished) {
+                ends.add(finished);
+            }
+        });
+        if (rows.isEmpty() || ends.isEmpty()) {
+            throw new IllegalStateException(trial.experiment().name() + " ended without a report");
+        }
+        return new RunHistory(trial.experiment(), trial.optimum(), List.copyOf(rows), ends.get(0));
+    }
+
+    /** The last evaluated round. */
+    public Row last() {
+        return rows.get(rows.size() - 1);
+    }
+
+    public boolean diverged() {
+        return finished.outcome() == Report.Outcome.DIVERGED;
+    }
+}

@@ -1,0 +1,71 @@
+package laconic.batch;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigUtil;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Short names for configurations: as much of their values as tells them apart, types first. */
+final class RunLabels {
+
+    private static final String TYPE = "type";
+
+    private RunLabels() {}
+
+    /**
+     * A name for each configuration, all different where the configurations are.
+     *
+     * @param configurations values by key, as experiment files say them
+     */
+    static List<String> of(List<Map<String, String>> configurations) {
+        List<Map<List<String>, String>> all =
+                configurations.stream().map(RunLabels::flat).toList();
+        List<List<String>> paths = all.stream()
+                .flatMap(each -> each.keySet().stream())
+                .distinct()
+                .sorted(Comparator.comparing((List<String> path) -> !last(path).equals(TYPE))
+                        .thenComparing(List::size)
+                        .thenComparing(path -> String.join(".", path)))
+                .toList();
+        List<String> names =
+                new ArrayList<>(configurations.stream().map(each -> "").toList());
+        for (List<String> path : paths) {
+            List<String> before = List.copyOf(names);
+            for (int i = 0; i < names.size(); i++) {
+                String value = all.get(i).get(path);
+                boolean tells = false;
+                for (int j = 0; j < names.size(); j++) {
+                    tells |= before.get(i).equals(before.get(j))
+                            && !String.valueOf(value)
+                                    .equals(String.valueOf(all.get(j).get(path)));
+                }
+                if (tells && value != null) {
+                    String text = last(path).equals(TYPE) ? value : last(path) + " " + value;
+                    names.set(i, before.get(i).isEmpty() ? text : before.get(i) + ", " + text);
+                }
+            }
+        }
+        return names;
+    }
+
+    private static String last(List<String> path) {
+        return path.get(path.size() - 1);
+    }
+
+    /** Every single value by its path, whatever sections people wrote. */
+    private static Map<List<String>, String> flat(Map<String, String> values) {
+        Map<List<String>, String> flat = new LinkedHashMap<>();
+        values.forEach((key, text) -> {
+            Config config = ConfigFactory.parseString(key + " = " + text);
+            config.entrySet()
+                    .forEach(each -> flat.put(
+                            ConfigUtil.splitPath(each.getKey()),
+                            each.getValue().unwrapped().toString()));
+        });
+        return flat;
+    }
+}

@@ -1,0 +1,273 @@
+package laconic.batch;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Function;
+import laconic.check.FaultShrinker;
+import laconic.check.Invariants;
+import laconic.check.Swarm;
+import laconic.experiment.BadInputException;
+import laconic.experiment.Catalogue;
+import laconic.experiment.Entry;
+import laconic.experiment.Experiment;
+import laconic.method.GossipMethod;
+import laconic.method.ServerMethod;
+import laconic.report.JsonLine;
+import laconic.sim.Simulation;
+import laconic.trial.Trial;
+
+/** Many seeds of one experiment in the simulator, with every invariant checked. */
+public final class SeedSweep {
+
+    private static final int SHOWN_PER_RUN = 5;
+
+    /** One seed in so many runs twice, to see that it gives the same trace. */
+    private static final int SEEDS_PER_REPEAT = 100;
+
+    /**
+     * What a run left.
+     *
+     * @param overrides of the experiment file that it ran with
+     * @param violations one sentence each
+     */
+    private record Found(long seed, String method, List<String> overrides, List<String> violations) {}
+
+    /** What is left to do for the first run that failed. */
+    private boolean shrinks = true;
+
+    private final Function<List<String>, Experiment> reader;
+    private final String arguments;
+    private final SeedRange seeds;
+    private final boolean allMethods;
+    private final boolean swarm;
+    private final boolean quiet;
+    private final boolean json;
+    private final PrintWriter out;
+
+    /**
+     * @param reader reads the experiment with more overrides
+     * @param arguments name that experiment on a command line
+     * @param swarm whether each seed draws its experiment's size, network and faults
+     */
+    public SeedSweep(
+            Function<List<String>, Experiment> reader,
+            String arguments,
+            SeedRange seeds,
+            boolean allMethods,
+            boolean swarm,
+            boolean quiet,
+            boolean json,
+            PrintWriter out) {
+        this.reader = reader;
+        this.arguments = arguments;
+        this.seeds = seeds;
+        this.allMethods = allMethods;
+        this.swarm = swarm;
+        this.quiet = quiet || json;
+        this.json = json;
+        this.out = out;
+    }
+
+    /** Runs all seeds, as many at once as there are processors. Returns whether all invariants held. */
+    public boolean run() throws IOException {
+        long started = System.nanoTime();
+        long runs = 0;
+        long violations = 0;
+        for (List<String> variant : variants()) {
+            Swarm.Abilities can = swarm ? abilities(variant) : null;
+            List<Found> found = seeds.each()
+                    .parallel()
+                    .mapToObj(seed -> run(seed, variant, can))
+                    .toList();
+            long here = 0;
+            for (Found each : found) {
+                here += each.violations.size();
+                tell(each, variant);
+            }
+            violations += here;
+            runs += found.size();
+            if (!quiet && allMethods) {
+                out.println(found.get(0).method + ": " + here + " violations");
+            }
+            out.flush();
+        }
+        double rate = runs / ((System.nanoTime() - started) / 6e10);
+        if (json) {
+            Map<String, Object> object = new LinkedHashMap<>();
+            object.put("runs", runs);
+            object.put("violations", violations);
+            object.put("runs_per_minute", rate);
+            out.println(JsonLine.of(object));
+        } else {
+            out.println(
+                    String.format(Locale.ROOT, "%d runs, %d violations, %.0f runs a minute", runs, violations, rate));
+        }
+        return violations == 0;
+    }
+
+    /** The overrides of each experiment to run: none, or those that put in each method of the catalogue. */
+    private List<List<String>> variants() {
+        if (!allMethods) {
+            return List.of(swarm ? Catalogue.problemOverrides(read(List.of()).methodName()) : List.of());
+        }
+        List<List<String>> variants = new ArrayList<>();
+        for (Entry<?> method : Catalogue.entries(Catalogue.Section.METHODS)) {
+            variants.add(Catalogue.exampleOverrides(method.name()));
+        }
+        return variants;
+    }
+
+    /** What a variant's method can bear and do; looked up on a problem that costs nothing. */
+    private Swarm.Abilities abilities(List<String> variant) {
+        List<String> overrides = new ArrayList<>(List.of(
+                "workers=2",
+                "problem={ type = quadratic, dimension = 2, strong-convexity = 0.1 }",
+                "optimum=none",
+                "stop={ rounds = 1 }"));
+        overrides.addAll(variant);
+        boolean sliced = read(List.of()).slices() > 0;
+        if (sliced) {
+            overrides.add("slices=2");
+        }
+        Trial trial = Trial.of(read(overrides));
+        if (trial.method() instanceof GossipMethod gossip) {
+            boolean free = gossip.needsTicks() == null && trial.mixing().period() == 1;
+            return new Swarm.Abilities(true, gossip.survives(), free, false);
+        }
+        ServerMethod method = (ServerMethod) trial.method();
+        return new Swarm.Abilities(false, true, method.runsAsynchronously(), !method.needsEveryone(), sliced);
+    }
+
+    private List<String> overrides(long seed, List<String> variant, Swarm.Abilities can) {
+        List<String> overrides = new ArrayList<>();
+        if (swarm) {
+            overrides.addAll(new Swarm(seed, can).overrides());
+        }
+        overrides.addAll(variant);
+        overrides.add("seed=" + seed);
+        if (read(overrides).stop().gap() < 0) {
+            overrides.add("optimum=none");
+        }
+        return overrides;
+    }
+
+    private Experiment read(List<String> overrides) {
+        return reader.apply(overrides);
+    }
+
+    private Found run(long seed, List<String> variant, Swarm.Abilities can) {
+        List<String> overrides = overrides(seed, variant, can);
+        Experiment experiment = read(overrides);
+        Simulation.checkClock(experiment);
+        return new Found(seed, experiment.methodName(), overrides, violations(experiment));
+    }
+
+    private static List<String> violations(Experiment experiment) {
+        try (Trial trial = Trial.of(experiment)) {
+            if (trial.experiment().hasLoop()) {
+                throw new BadInputException(
+                        "--seeds computes each gradient twice, which a script's training loop cannot do;"
+                                + " it is for built-in problems and laconic.serve");
+            }
+            return violations(experiment, trial);
+        }
+    }
+
+    private static List<String> violations(Experiment experiment, Trial trial) {
+        Simulation simulation = Simulation.of(trial);
+        Invariants invariants = new Invariants(simulation.patient(trial), experiment.faults());
+        List<String> found;
+        try {
+            found = new ArrayList<>(invariants.violations(simulation.run(trial, invariants, invariants)));
+        } catch (RuntimeException e) {
+            found = new ArrayList<>(invariants.violations(Long.MAX_VALUE));
+            found.add(e.toString());
+        }
+        if (found.isEmpty() && experiment.seed() % SEEDS_PER_REPEAT == 0) {
+            Invariants again = new Invariants(simulation.patient(trial), experiment.faults());
+            simulation.run(trial, again, again);
+            if (again.trace() != invariants.trace()) {
+                found.add("the same seed gave two traces");
+            }
+        }
+        return found;
+    }
+
+    private void tell(Found found, List<String> variant) throws IOException {
+        if (json) {
+            if (!found.violations.isEmpty()) {
+                Map<String, Object> object = new LinkedHashMap<>();
+                object.put("seed", found.seed);
+                object.put("method", found.method);
+                object.put("violations", found.violations);
+                object.put("again", command(found.seed, variant));
+                out.println(JsonLine.of(object));
+            }
+            return;
+        }
+        int shown = Math.min(SHOWN_PER_RUN, found.violations.size());
+        for (String violation : found.violations.subList(0, shown)) {
+            out.println("seed " + found.seed + ", " + found.method + ": " + violation);
+        }
+        if (found.violations.size() > shown) {
+            out.println("seed " + found.seed + ": " + (found.violations.size() - shown) + " more");
+        }
+        if (shown > 0) {
+            out.println("again: " + command(found.seed, variant));
+            if (shrinks && !quiet) {
+                shrinks = false;
+                shrink(found);
+            }
+        }
+    }
+
+    /** Looks for less with which the same is violated, and writes it to a file. */
+    private void shrink(Found found) throws IOException {
+        Experiment failed = read(found.overrides);
+        String kind = kind(found.violations.get(0));
+        FaultShrinker.Case least = new FaultShrinker(it ->
+                        violations(read(with(found.overrides, it))).stream().anyMatch(v -> kind(v).equals(kind)))
+                .shrunk(new FaultShrinker.Case(failed.faults(), failed.stop().rounds()));
+        Path file = Path.of("runs", "failed-" + found.method + "-" + found.seed + ".conf");
+        String command = "./laconic simulate " + file + " --seeds " + found.seed + ".." + found.seed;
+        out.println("shrunk to " + least.rounds() + " rounds with faults "
+                + least.faults().text());
+        out.println("again: " + command);
+        Files.createDirectories(file.getParent());
+        Files.writeString(
+                file,
+                "# violated: " + found.violations.get(0) + "\n# again: " + command + "\n"
+                        + read(with(found.overrides, least)).text());
+    }
+
+    private static List<String> with(List<String> overrides, FaultShrinker.Case least) {
+        List<String> all = new ArrayList<>(overrides);
+        all.add("faults=" + least.faults().text());
+        if (least.rounds() < Long.MAX_VALUE) {
+            all.add("stop.rounds=" + least.rounds());
+        }
+        return all;
+    }
+
+    /** A violation without its numbers. */
+    private static String kind(String violation) {
+        return violation.replaceAll("\\d+", "#");
+    }
+
+    /** The command that runs this seed and nothing else. */
+    private String command(long seed, List<String> variant) {
+        StringBuilder command = new StringBuilder("./laconic simulate ").append(arguments);
+        command.append("--seeds ").append(seed).append("..").append(seed).append(swarm ? " --swarm" : "");
+        for (String override : variant) {
+            command.append(" --set '").append(override).append("'");
+        }
+        return command.toString();
+    }
+}

@@ -1,0 +1,109 @@
+package laconic.cluster.client;
+
+import akka.actor.typed.ActorRef;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+import laconic.cluster.protocol.Addresses;
+import laconic.cluster.protocol.ClusterException;
+import laconic.cluster.protocol.Commands;
+import laconic.cluster.protocol.Control;
+
+/**
+ * What the way between this machine and the members of a cluster gives, as messages of a run would find it: measured between
+ * actors, with TLS where the cluster has it.
+ *
+ * @param up bits per second from a member to this machine, &gt; 0; of the slowest member, as in {@code down}
+ * @param down bits per second from this machine to a member, &gt; 0
+ * @param latency one way, half of the median round trip; of the farthest member
+ * @param members how many were measured, &ge; 1
+ */
+public record LinkProbe(double up, double down, Duration latency, int members) {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final long EXCHANGE_NANOS_MAX = 5_000_000_000L;
+    /** Large messages under way at a time. */
+    private static final int WINDOW = 8;
+
+    /**
+     * Measures one member after the other, for some seconds each. All of Akka has stopped when this returns or throws.
+     *
+     * @param hostPort any member, as host:port
+     * @throws ClusterException if there is no cluster, or it has no member that hosts workers or peers
+     */
+    public static LinkProbe measure(String hostPort, ClusterSubmission.Client client)
+            throws ClusterException, InterruptedException {
+        try (BlockingClient connection = BlockingClient.open(hostPort, client, notice -> {})) {
+            List<ActorRef<Commands.Member>> hosts =
+                    connection.find(Control.Found::hosts, TIMEOUT, BlockingClient.NO_HOST);
+            double up = Double.POSITIVE_INFINITY;
+            double down = Double.POSITIVE_INFINITY;
+            long latency = 0;
+            for (ActorRef<Commands.Member> member : hosts) {
+                // The first messages go over a connection that is being made, through code that is not compiled yet.
+                exchange(connection, member, 32, 1, Control.ECHO_MAX, Control.ECHO_MAX);
+                List<Long> trips = exchange(connection, member, 50, 1, 0, 0).trips;
+                Collections.sort(trips);
+                latency = Math.max(latency, trips.get(trips.size() / 2) / 2);
+                down = Math.min(
+                        down,
+                        exchange(connection, member, 64, WINDOW, Control.ECHO_MAX, 0)
+                                .rate());
+                up = Math.min(
+                        up,
+                        exchange(connection, member, 64, WINDOW, 0, Control.ECHO_MAX)
+                                .rate());
+            }
+            return new LinkProbe(up, down, Duration.ofNanos(latency), hosts.size());
+        }
+    }
+
+    /**
+     * Messages that were answered.
+     *
+     * @param trips how long each took there and back
+     * @param nanos from the first question to the last answer
+     */
+    private record Exchange(List<Long> trips, long nanos) {
+
+        /** Bits per second of the largest messages. */
+        double rate() {
+            return 8.0 * Control.ECHO_MAX * trips.size() / (nanos / 1e9);
+        }
+    }
+
+    /**
+     * Exchanges messages with a member, fewer where that takes long.
+     *
+     * @param window how many are under way at a time
+     * @param load bytes on the way there, and {@code answer} on the way back
+     */
+    private static Exchange exchange(
+            BlockingClient connection, ActorRef<Commands.Member> member, int messages, int window, int load, int answer)
+            throws ClusterException, InterruptedException {
+        Control.Echo question = new Control.Echo(new byte[load], answer, connection.self());
+        Deque<Long> sent = new ArrayDeque<>();
+        List<Long> trips = new ArrayList<>();
+        long began = System.nanoTime();
+        long now = began;
+        while (true) {
+            while (sent.size() < window && trips.size() + sent.size() < messages && now - began < EXCHANGE_NANOS_MAX) {
+                sent.add(System.nanoTime());
+                member.tell(question);
+            }
+            if (sent.isEmpty()) {
+                return new Exchange(trips, now - began);
+            }
+            BlockingClient.Reply echoed = connection.next(TIMEOUT);
+            if (echoed == null) {
+                throw new ClusterException(
+                        ClusterException.NOT_FINISHED, "member " + Addresses.name(member) + " does not answer");
+            }
+            now = echoed.nanos();
+            trips.add(now - sent.remove());
+        }
+    }
+}

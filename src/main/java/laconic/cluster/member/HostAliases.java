@@ -1,0 +1,171 @@
+package laconic.cluster.member;
+
+import akka.actor.ActorSystem;
+import akka.actor.Address;
+import akka.actor.AddressFromURIString;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorRefResolver;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.eventstream.EventStream;
+import akka.actor.typed.javadsl.Adapter;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.cluster.Cluster;
+import akka.event.LogMarker;
+import akka.event.Logging;
+import akka.event.slf4j.Slf4jLoggingFilter;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.net.UnknownHostException;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import laconic.cluster.client.ClientSystem;
+import laconic.cluster.protocol.Addresses;
+import laconic.cluster.protocol.Commands;
+import laconic.cluster.protocol.Control;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Members that are called by another name than their own, such as {@code localhost} for 127.0.0.1 or a machine's short name. Akka drops
+ * what comes for another name, and tells nobody but its log. {@link #called} reads that there and has the caller told who is here;
+ * {@link #calling} joins by the name that it hears so. A client takes the same answer as if it had asked.
+ */
+final class HostAliases {
+
+    /** Lets through what {@link #called} reads, whatever of Akka's is logged. */
+    static final class Filter extends Slf4jLoggingFilter {
+
+        Filter(ActorSystem.Settings settings, akka.event.EventStream stream) {
+            super(settings, stream);
+        }
+
+        private static boolean needed(Class<?> logs) {
+            return logs.getName().startsWith("akka.remote.artery.InboundHandshake");
+        }
+
+        @Override
+        public boolean isWarningEnabled(Class<?> logs, String source) {
+            return needed(logs) || super.isWarningEnabled(logs, source);
+        }
+
+        @Override
+        public boolean isWarningEnabled(Class<?> logs, String source, LogMarker marker) {
+            return needed(logs) || super.isWarningEnabled(logs, source, marker);
+        }
+    }
+
+    private static final Logger LOG = LoggerFactory.getLogger("laconic.cluster");
+    private static final Pattern DROPPED = Pattern.compile(
+            "Request from \\[([^\\]#]+)[^\\]]*] addressed to unknown local address \\[[^@\\]]+@([^\\]]+)]");
+    private static final int SAID_MAX = 100;
+
+    private HostAliases() {}
+
+    /**
+     * Whether a seed is this member, though it may be written otherwise. A name that is other machines', too, is not.
+     *
+     * @param own address of this member, as host:port
+     */
+    static boolean isThis(String seed, String own) {
+        if (port(seed) != port(own)) {
+            return false;
+        }
+        try {
+            List<InetAddress> here = List.of(InetAddress.getAllByName(host(own)));
+            List<InetAddress> there = List.of(InetAddress.getAllByName(host(seed)));
+            return there.stream().anyMatch(here::contains) && there.stream().allMatch(HostAliases::isOfThisMachine);
+        } catch (UnknownHostException e) {
+            return false;
+        }
+    }
+
+    private static boolean isOfThisMachine(InetAddress address) {
+        try {
+            return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
+        } catch (SocketException e) {
+            return false;
+        }
+    }
+
+    /** @param contact of this member */
+    static Behavior<Logging.Warning> called(ActorRef<Commands.Contact> contact) {
+        return Behaviors.setup(context -> {
+            context.getSystem()
+                    .eventStream()
+                    .tell(new EventStream.Subscribe<>(Logging.Warning.class, context.getSelf()));
+            String own = hostPort(Cluster.get(Adapter.toClassic(context.getSystem()))
+                    .selfAddress()
+                    .toString());
+            Set<String> said = new HashSet<>();
+            return Behaviors.receiveMessage(warning -> {
+                Matcher dropped = DROPPED.matcher(String.valueOf(warning.message()));
+                if (dropped.find()) {
+                    contact.tell(new Control.Find(ActorRefResolver.get(context.getSystem())
+                            .resolveActorRef(dropped.group(1) + "/user/" + ClientSystem.ACTOR)));
+                    if (said.size() < SAID_MAX && said.add(dropped.group(2))) {
+                        LOG.info(
+                                "{} calls this member {}; it goes by {}, and tells whoever calls it otherwise",
+                                hostPort(dropped.group(1)),
+                                dropped.group(2),
+                                own);
+                    }
+                }
+                return Behaviors.same();
+            });
+        });
+    }
+
+    /**
+     * @param seeds as host:port
+     * @param heard told by which name a server goes, as host:port
+     */
+    static Behavior<Control.Found> calling(Collection<String> seeds, Consumer<String> heard) {
+        return Behaviors.setup(context -> {
+            Cluster cluster = Cluster.get(Adapter.toClassic(context.getSystem()));
+            Set<Address> addresses = new LinkedHashSet<>();
+            seeds.forEach(seed -> addresses.add(AddressFromURIString.parse(Addresses.address(seed))));
+            Set<Integer> ports = addresses.stream().map(HostAliases::port).collect(Collectors.toSet());
+            return Behaviors.receiveMessage(found -> {
+                if (cluster.state().getMembers().iterator().hasNext()) {
+                    return Behaviors.same();
+                }
+                found.servers().forEach(server -> heard.accept(Addresses.name(server)));
+                // At another port it is no seed, but may be a strange cluster where a member of this one was.
+                List<Address> names = Stream.<ActorRef<?>>concat(found.servers().stream(), found.hosts().stream())
+                        .map(each -> each.path().address())
+                        .filter(name -> ports.contains(port(name)))
+                        .toList();
+                if (addresses.addAll(names)) {
+                    cluster.joinSeedNodes(List.copyOf(addresses));
+                }
+                return Behaviors.same();
+            });
+        });
+    }
+
+    /** @param address as Akka writes it */
+    private static String hostPort(String address) {
+        return address.substring(address.indexOf('@') + 1);
+    }
+
+    private static String host(String hostPort) {
+        return hostPort.substring(0, hostPort.lastIndexOf(':'));
+    }
+
+    private static int port(String hostPort) {
+        return Integer.parseInt(hostPort.substring(hostPort.lastIndexOf(':') + 1));
+    }
+
+    private static int port(Address address) {
+        return address.getPort().orElse(-1);
+    }
+}

@@ -1,0 +1,75 @@
+package laconic.cluster.member;
+
+import akka.cluster.ClusterEvent;
+import java.lang.management.ManagementFactory;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import laconic.cluster.protocol.Addresses;
+import laconic.cluster.protocol.ClusterException;
+import laconic.cluster.tls.PortProbe;
+
+/** Says what keeps a member out of its cluster. */
+final class JoinDiagnosis {
+
+    /** Tasks for each processor. */
+    private static final int BUSY = 4;
+
+    private JoinDiagnosis() {}
+
+    /** Whom the cluster waits for before it lets a member in that it knows. */
+    static String unreachable(ClusterEvent.CurrentClusterState state) {
+        String silent = state.getUnreachable().stream().map(Addresses::hostPort).collect(Collectors.joining(", "));
+        return "the cluster knows this member, and lets it in when all others have heard of it; unreachable: "
+                + (silent.isEmpty() ? "none" : silent);
+    }
+
+    /**
+     * What is found at the seeds where none has let a member in.
+     *
+     * @param tls the directory of the member's certificate; null without TLS
+     */
+    static Stream<String> at(List<String> seeds, Path tls) {
+        return seeds.stream().map(seed -> addressOf(seed, tls));
+    }
+
+    private static String addressOf(String seed, Path tls) {
+        InetSocketAddress at = PortProbe.at(seed);
+        if (at.isUnresolved()) {
+            return "there is no host " + at.getHostString();
+        }
+        if (!PortProbe.listens(at)) {
+            return "cannot connect to " + seed;
+        }
+        try {
+            String mistake = PortProbe.mistake(at, tls);
+            return mistake == null ? seed + " listens, and has not let this member in yet" : mistake;
+        } catch (ClusterException e) {
+            return e.getMessage();
+        }
+    }
+
+    /** Where a server is called by another name than its own. */
+    static String otherName(String name) {
+        return "the server there goes by " + name + ", "
+                + (PortProbe.listens(PortProbe.at(name))
+                        ? "which seeds should say"
+                        : "where it cannot be reached from here");
+    }
+
+    /** A machine that is so busy may be why nobody answered in time. */
+    static Stream<String> load() {
+        double load = ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage();
+        int processors = Runtime.getRuntime().availableProcessors();
+        return load < BUSY * processors
+                ? Stream.empty()
+                : Stream.of(String.format(
+                        Locale.ROOT,
+                        "this machine is very busy: %.0f tasks want to run on %d processors, so a longer join-timeout may help",
+                        load,
+                        processors));
+    }
+}

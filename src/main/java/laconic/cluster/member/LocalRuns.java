@@ -1,0 +1,131 @@
+package laconic.cluster.member;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.javadsl.AskPattern;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import java.util.zip.Deflater;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+import laconic.cluster.host.Program;
+import laconic.cluster.protocol.ClusterException;
+import laconic.cluster.protocol.Commands;
+import laconic.cluster.protocol.Control;
+import laconic.cluster.protocol.Run;
+import laconic.cluster.web.RunsPages;
+import laconic.coding.Chunks;
+import laconic.coding.DecodeException;
+import laconic.frame.CompositeBuffer;
+import laconic.frame.FrameCodec;
+import laconic.frame.FrameVersions;
+import laconic.node.Report;
+import laconic.store.CheckpointException;
+import laconic.store.OpenFile;
+import laconic.store.RunLog;
+import laconic.store.RunLogs;
+import laconic.store.TemporaryFolder;
+
+/**
+ * The runs of the server in this process, for {@link RunsPages}.
+ *
+ * @param states where they are kept; null for nowhere
+ */
+record LocalRuns(
+        Supplier<ActorSystem<Void>> system,
+        Supplier<ActorRef<Commands.Server>> server,
+        Program.Assembler assembler,
+        Path states)
+        implements RunsPages.Runs {
+
+    private static final Duration ANSWER = Duration.ofSeconds(30);
+
+    private <T> T ask(Function<ActorRef<T>, Commands.Server> question) throws InterruptedException, ClusterException {
+        try {
+            return AskPattern.ask(
+                            server.get(), question::apply, ANSWER, system.get().scheduler())
+                    .toCompletableFuture()
+                    .get();
+        } catch (ExecutionException e) {
+            throw new ClusterException(ClusterException.NOT_FINISHED, "the server does not answer", e);
+        }
+    }
+
+    @Override
+    public List<Run> all() throws Exception {
+        return ((Control.Runs) this.<Commands.Runs>ask(Control.ListRuns::new)).runs();
+    }
+
+    @Override
+    public void cancel(long session) throws Exception {
+        this.<Commands.Runs>ask(client -> new Control.Cancel(session, client));
+    }
+
+    @Override
+    public long submit(String experiment, int members) throws Exception {
+        String resolved = assembler.resolve(experiment);
+        ClusterException.checkLength(resolved);
+        Commands.Submit answer =
+                ask(client -> new Control.Submit(resolved, members, false, FrameVersions.OURS, client));
+        if (answer instanceof Control.Rejected rejected) {
+            throw new ClusterException(rejected);
+        }
+        return ((Control.Started) answer).session();
+    }
+
+    @Override
+    public Chunks directory(long session) throws Exception {
+        if (states == null) {
+            throw new ClusterException(
+                    ClusterException.BAD_INPUT, "this server keeps no runs; it has no state directory");
+        }
+        RunLogs.Ended run;
+        List<Report> reports = new ArrayList<>();
+        try {
+            run = new RunLogs(states).ended(session);
+            FrameCodec codec = new FrameCodec(session, 0);
+            for (RunLog.LogRecord one : run.told()) {
+                Optional.ofNullable(ServerModels.completed(
+                                codec.decode(CompositeBuffer.of(one.frame())).report(), run.models()))
+                        .ifPresent(reports::add);
+            }
+        } catch (CheckpointException | DecodeException e) {
+            throw new ClusterException(ClusterException.BAD_INPUT, e.getMessage(), e);
+        }
+        Path folder = Files.createTempDirectory(TemporaryFolder.onDisk(), "run-");
+        try {
+            Path directory = Files.createDirectory(folder.resolve("run"));
+            assembler.write(run.experiment(), reports, directory);
+            zip(directory, folder.resolve("zip"));
+            return OpenFile.of(folder.resolve("zip")).chunks(1 << 20);
+        } finally {
+            TemporaryFolder.remove(folder);
+        }
+    }
+
+    private static void zip(Path directory, Path file) throws IOException {
+        try (ZipOutputStream zip = new ZipOutputStream(new BufferedOutputStream(Files.newOutputStream(file)));
+                Stream<Path> paths = Files.walk(directory)) {
+            for (Path path : paths.filter(Files::isRegularFile).sorted().toList()) {
+                // A model's numbers hardly shrink, and take long.
+                zip.setLevel(
+                        path.toString().endsWith(".safetensors")
+                                ? Deflater.NO_COMPRESSION
+                                : Deflater.DEFAULT_COMPRESSION);
+                zip.putNextEntry(new ZipEntry(directory.relativize(path).toString()));
+                Files.copy(path, zip);
+                zip.closeEntry();
+            }
+        }
+    }
+}

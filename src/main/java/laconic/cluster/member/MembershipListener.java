@@ -1,0 +1,36 @@
+package laconic.cluster.member;
+
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.cluster.ClusterEvent;
+import akka.cluster.MemberStatus;
+import akka.cluster.typed.Cluster;
+import akka.cluster.typed.Subscribe;
+import laconic.cluster.web.LivePage;
+
+/** Tells the page which members are away, from the moment at which this one hears of it. */
+final class MembershipListener {
+
+    private MembershipListener() {}
+
+    static Behavior<ClusterEvent.ClusterDomainEvent> create(LivePage page) {
+        return Behaviors.setup(context -> {
+            Cluster.get(context.getSystem())
+                    .subscriptions()
+                    .tell(Subscribe.create(context.getSelf(), ClusterEvent.ClusterDomainEvent.class));
+            return Behaviors.receiveMessage(event -> {
+                if (event instanceof ClusterEvent.UnreachableMember unreachable) {
+                    page.away(unreachable.member(), LivePage.Away.UNREACHABLE);
+                } else if (event instanceof ClusterEvent.MemberRemoved removed) {
+                    boolean left = removed.previousStatus().equals(MemberStatus.exiting());
+                    page.away(removed.member(), left ? LivePage.Away.LEFT : LivePage.Away.LOST);
+                } else if (event instanceof ClusterEvent.ReachableMember reachable) {
+                    page.back(reachable.member());
+                } else if (event instanceof ClusterEvent.MemberUp up) {
+                    page.joined(up.member());
+                }
+                return Behaviors.same();
+            });
+        });
+    }
+}

@@ -1,0 +1,85 @@
+package laconic.cluster.tls;
+
+import java.net.Socket;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.concurrent.atomic.LongAdder;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.X509ExtendedTrustManager;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Trusts whom another trusts, and says in the log why it refuses the others: Akka does not. */
+public final class LoggingTrustManager extends X509ExtendedTrustManager {
+
+    private interface Check {
+        void run() throws CertificateException;
+    }
+
+    private static final Logger LOG = LoggerFactory.getLogger("laconic.cluster");
+    /** Members try again and again. */
+    private static final double LINES_A_SECOND = 0.1;
+
+    /** Connections of this process that were refused here. */
+    public static final LongAdder REFUSED = new LongAdder();
+
+    private static final RateLimiter LOG_LIMIT = new RateLimiter(5, LINES_A_SECOND);
+
+    private final X509ExtendedTrustManager other;
+
+    LoggingTrustManager(X509ExtendedTrustManager other) {
+        this.other = other;
+    }
+
+    private static void naming(X509Certificate[] chain, String host, Check check) throws CertificateException {
+        try {
+            check.run();
+        } catch (CertificateException e) {
+            REFUSED.increment();
+            synchronized (LOG_LIMIT) {
+                if (LOG_LIMIT.admits(System.nanoTime())) {
+                    LOG.warn(
+                            "a connection {} is refused: {}",
+                            host == null ? "of " + TlsCredentials.names(chain[0]) : "to " + host,
+                            PortProbe.refusal(e, chain[0], host));
+                }
+            }
+            throw e;
+        }
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
+        naming(chain, null, () -> other.checkClientTrusted(chain, type, engine));
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
+        naming(chain, engine.getPeerHost(), () -> other.checkServerTrusted(chain, type, engine));
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) throws CertificateException {
+        other.checkClientTrusted(chain, type, socket);
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket) throws CertificateException {
+        other.checkServerTrusted(chain, type, socket);
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
+        other.checkClientTrusted(chain, type);
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
+        other.checkServerTrusted(chain, type);
+    }
+
+    @Override
+    public X509Certificate[] getAcceptedIssuers() {
+        return other.getAcceptedIssuers();
+    }
+}

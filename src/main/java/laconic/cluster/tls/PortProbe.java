@@ -1,0 +1,152 @@
+package laconic.cluster.tls;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
+import java.security.cert.X509Certificate;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import laconic.cluster.protocol.ClusterException;
+
+/** Where a member should listen, seen from outside, so that what is wrong there has a name. */
+public final class PortProbe {
+
+    private static final int CONNECT_MILLIS = 1000;
+    private static final int ANSWER_MILLIS = 300;
+    private static final int HANDSHAKE_MILLIS = 5000;
+    private static final String ALERT = "Received fatal alert: ";
+
+    private PortProbe() {}
+
+    /** Where host:port is; unresolved where there is no such host. */
+    public static InetSocketAddress at(String hostPort) {
+        int colon = hostPort.lastIndexOf(':');
+        return new InetSocketAddress(hostPort.substring(0, colon), Integer.parseInt(hostPort.substring(colon + 1)));
+    }
+
+    public static boolean listens(InetSocketAddress at) {
+        try (Socket socket = new Socket()) {
+            socket.connect(at, CONNECT_MILLIS);
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /**
+     * Which mistake, such as one with TLS, keeps this process from whoever listens there; null where there is none.
+     *
+     * @param tls the directory of this process's certificate; null without TLS
+     */
+    public static String mistake(InetSocketAddress at, Path tls) throws ClusterException {
+        String there = at.getHostString() + ":" + at.getPort();
+        try (Socket socket = new Socket()) {
+            socket.connect(at, CONNECT_MILLIS);
+            if (tls != null) {
+                return handshake(socket, at, tls);
+            }
+            if (takesPlaintext(socket)) {
+                return speaksHttp(socket)
+                        ? there + " speaks HTTP, as the port of a member's page and metrics does; the one that members"
+                                + " and clients speak to is port in its file, 2551 of cluster-config/server.conf"
+                        : null;
+            }
+            return there + " ends connections without TLS: this process needs a directory of certificates (--tls, or"
+                    + " tls.directory of a member), or no member is there";
+        } catch (SSLException e) {
+            return there + " and this process do not agree on TLS: " + reason(e, at.getHostString());
+        } catch (IOException e) {
+            return null; // nobody is there
+        }
+    }
+
+    /** A member without TLS says nothing to who has only said what connections begin with; one with TLS ends it. */
+    private static boolean takesPlaintext(Socket socket) throws IOException {
+        socket.setSoTimeout(ANSWER_MILLIS);
+        try {
+            socket.getOutputStream().write("AKKA\1".getBytes(StandardCharsets.US_ASCII));
+            socket.getInputStream().read();
+            return false;
+        } catch (SocketTimeoutException silence) {
+            return true;
+        } catch (IOException reset) {
+            return false;
+        }
+    }
+
+    /** What it was told and this make a request, which a member answers by ending the connection. */
+    private static boolean speaksHttp(Socket socket) {
+        try {
+            socket.getOutputStream().write(" / HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            return socket.getInputStream().read() == 'H';
+        } catch (IOException ended) {
+            return false;
+        }
+    }
+
+    /** With TLS 1.2 the other end has looked at our certificate when the handshake is over. */
+    private static String handshake(Socket plain, InetSocketAddress at, Path tls) throws IOException, ClusterException {
+        try (SSLSocket socket = (SSLSocket) TlsCredentials.read(tls)
+                .context()
+                .getSocketFactory()
+                .createSocket(plain, at.getHostString(), at.getPort(), true)) {
+            SSLParameters parameters = socket.getSSLParameters();
+            parameters.setProtocols(new String[] {"TLSv1.2"});
+            parameters.setEndpointIdentificationAlgorithm("HTTPS");
+            socket.setSSLParameters(parameters);
+            socket.setSoTimeout(HANDSHAKE_MILLIS);
+            socket.startHandshake();
+            return null;
+        } catch (SocketTimeoutException e) {
+            return null;
+        } catch (SocketException e) { // it was quicker to end the connection than this end to read why
+            return at.getHostString() + ":" + at.getPort() + " and this process do not agree on TLS: it refuses this"
+                    + " process's certificate, or it does not speak TLS (" + e.getMessage() + ")";
+        } catch (GeneralSecurityException e) {
+            throw new ClusterException(ClusterException.BAD_INPUT, "tls: " + e.getMessage(), e);
+        }
+    }
+
+    private static String reason(SSLException e, String host) {
+        String said = String.valueOf(e.getMessage());
+        int alert = said.indexOf(ALERT); // behind the alert's name, on newer JDKs
+        if (alert >= 0) {
+            return "it refuses this process's certificate (" + said.substring(alert + ALERT.length())
+                    + "), which may be of another authority or no longer valid";
+        }
+        for (Throwable cause = e; cause != null; cause = cause.getCause()) {
+            if (cause instanceof CertificateException) {
+                return refusal(cause, null, host);
+            }
+        }
+        return "it does not speak TLS (" + said + ")";
+    }
+
+    /**
+     * Why a certificate is refused, in words.
+     *
+     * @param certificate null where it is not at hand
+     * @param host that was asked for; null where nobody asked
+     */
+    static String refusal(Throwable refused, X509Certificate certificate, String host) {
+        for (Throwable cause = refused; cause != null; cause = cause.getCause()) {
+            if (cause instanceof CertificateExpiredException || cause instanceof CertificateNotYetValidException) {
+                return "the other's certificate is not valid now: " + cause.getMessage();
+            }
+        }
+        String said = String.valueOf(refused.getMessage());
+        return said.startsWith("No ")
+                ? "the other's certificate does not name " + host + ": " + said
+                : "the other's certificate is of an authority that ca.crt does not hold"
+                        + (certificate == null ? "" : ", " + certificate.getIssuerX500Principal());
+    }
+}

@@ -1,0 +1,200 @@
+package laconic.cluster.web;
+
+import akka.cluster.Cluster;
+import akka.cluster.ClusterEvent;
+import akka.cluster.Member;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.util.RawValue;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import laconic.cluster.protocol.Addresses;
+import laconic.metrics.LiveRun;
+
+/**
+ * The page at {@code /} of a member, which follows the newest run without Prometheus: still files, and {@code
+ * /live.json}, which they ask for every second. The server knows the run itself; others show the newest that it told
+ * them.
+ */
+public final class LivePage {
+
+    /** Why a member is not there. */
+    public enum Away {
+        UNREACHABLE,
+        /** Removed, because nobody reached it. */
+        LOST,
+        /** It ended in order. */
+        LEFT
+    }
+
+    private record Absence(String role, Away why, long since) {}
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final int ABSENCES_MAX = 20;
+
+    private final String role;
+    private final String version;
+    private volatile LiveRun own = new LiveRun();
+    private final long started = System.nanoTime();
+    private volatile String runStatus;
+    private volatile Cluster cluster;
+    /** By address, the oldest first. */
+    private final Map<String, Absence> absences = new LinkedHashMap<>();
+
+    public LivePage(String role, String version) {
+        this.role = role;
+        this.version = version;
+    }
+
+    /** The newest run that this process itself knows of. */
+    public void show(LiveRun run) {
+        own = run;
+    }
+
+    /** The server's view of its run, as JSON. */
+    public void status(String run) {
+        runStatus = run;
+    }
+
+    /** The cluster whose members are to be shown. */
+    public void of(Cluster of) {
+        cluster = of;
+    }
+
+    /** A member is away; since it was unreachable, where it was. */
+    public void away(Member member, Away why) {
+        String address = Addresses.hostPort(member);
+        synchronized (absences) {
+            Absence before = absences.remove(address);
+            long since = before == null ? System.nanoTime() : before.since;
+            absences.put(address, new Absence(role(member), why, since));
+            if (absences.size() > ABSENCES_MAX) {
+                absences.remove(absences.keySet().iterator().next());
+            }
+        }
+    }
+
+    /** A member can be reached again. */
+    public void back(Member member) {
+        synchronized (absences) {
+            absences.remove(Addresses.hostPort(member));
+        }
+    }
+
+    /** A member is new: it takes the place of the last process at its address, or of another of its kind that is gone. */
+    public void joined(Member member) {
+        synchronized (absences) {
+            if (absences.remove(Addresses.hostPort(member)) == null) {
+                absences.entrySet().stream()
+                        .filter(each -> each.getValue().why != Away.UNREACHABLE
+                                && each.getValue().role.equals(role(member)))
+                        .findFirst()
+                        .map(Map.Entry::getKey)
+                        .ifPresent(absences::remove);
+            }
+        }
+    }
+
+    /** What is served for it, by path. */
+    public Map<String, MemberPages.Content> contents() {
+        Map<String, MemberPages.Content> contents = new LinkedHashMap<>();
+        still(contents, "/", "live.html", "text/html; charset=utf-8");
+        still(contents, "/live.css", "live.css", "text/css; charset=utf-8");
+        still(contents, "/live.js", "live.js", "text/javascript; charset=utf-8");
+        still(contents, "/graph.js", "graph.js", "text/javascript; charset=utf-8");
+        contents.put("/live.json", new MemberPages.Content("application/json", this::json));
+        return contents;
+    }
+
+    private static void still(Map<String, MemberPages.Content> contents, String path, String file, String type) {
+        try (InputStream in = LivePage.class.getResourceAsStream("/laconic/web/" + file)) {
+            String text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
+            contents.put(path, new MemberPages.Content(type, () -> text));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private String json() {
+        Map<String, Object> all = new LinkedHashMap<>();
+        Map<String, Object> node = new LinkedHashMap<>();
+        node.put("role", role);
+        node.put("version", version);
+        node.put("uptime", (System.nanoTime() - started) / 1e9);
+        all.put("node", node);
+        all.put("members", members(node));
+        all.put("run", runStatus == null ? own.view() : new RawValue(runStatus));
+        return text(all);
+    }
+
+    private List<Map<String, Object>> members(Map<String, Object> node) {
+        List<Map<String, Object>> members = new ArrayList<>();
+        if (cluster == null) {
+            return members;
+        }
+        node.put("address", Addresses.hostPort(cluster.selfMember()));
+        ClusterEvent.CurrentClusterState state = cluster.state();
+        for (Member member : state.getMembers()) {
+            boolean reachable = !state.getUnreachable().contains(member);
+            String status = member.status().toString().toLowerCase(Locale.ROOT);
+            Map<String, Object> row = row(Addresses.hostPort(member), role(member), status, reachable);
+            row.put("self", member.uniqueAddress().equals(cluster.selfUniqueAddress()));
+            members.add(row);
+        }
+        synchronized (absences) {
+            absences.forEach((address, absence) -> {
+                Map<String, Object> there = members.stream()
+                        .filter(row -> row.get("address").equals(address))
+                        .findFirst()
+                        .orElse(null);
+                Map<String, Object> row = there != null
+                        ? there
+                        : row(address, absence.role, absence.why.name().toLowerCase(Locale.ROOT), false);
+                row.put("away", (System.nanoTime() - absence.since) / 1e9);
+                if (there == null) {
+                    members.add(row);
+                }
+            });
+        }
+        members.sort(Comparator.comparing(row -> row.get("role") + " " + row.get("address")));
+        return members;
+    }
+
+    private static Map<String, Object> row(String address, String role, String status, boolean reachable) {
+        Map<String, Object> row = new LinkedHashMap<>();
+        row.put("address", address);
+        row.put("role", role);
+        row.put("status", status);
+        row.put("reachable", reachable);
+        return row;
+    }
+
+    private static String role(Member member) {
+        return member.getRoles().stream()
+                .filter(it -> !it.startsWith("dc-"))
+                .sorted()
+                .collect(Collectors.joining(", "));
+    }
+
+    /** What a run looks like, as JSON. */
+    public static String json(LiveRun run) {
+        return text(run.view());
+    }
+
+    private static String text(Map<String, Object> value) {
+        try {
+            return JSON.writeValueAsString(value);
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException("maps, lists and numbers are JSON", e);
+        }
+    }
+}

@@ -1,0 +1,54 @@
+package laconic.cluster.web;
+
+import com.sun.net.httpserver.HttpExchange;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import laconic.cluster.web.WebServer.Answer;
+
+/**
+ * What a member says of itself over HTTP: {@code /metrics} (Prometheus' text format), {@code /alive} and {@code /ready} (200 or 503), and
+ * given contents. GET and HEAD are answered only, and nothing of a request comes back in an answer. Pages may load what is here, and
+ * nothing else.
+ *
+ * @param ready whether this process can take work
+ * @param contents what else there is, by path
+ */
+public record MemberPages(Supplier<String> metrics, BooleanSupplier ready, Map<String, Content> contents)
+        implements WebServer.Pages {
+
+    /**
+     * What is served at a path.
+     *
+     * @param type the value of Content-Type
+     */
+    record Content(String type, Supplier<String> body) {}
+
+    private static final String PROMETHEUS_TEXT = "text/plain; version=0.0.4; charset=utf-8";
+    private static final String POLICY =
+            "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:;"
+                    + " base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+
+    @Override
+    public Answer answer(HttpExchange request) {
+        request.getResponseHeaders().set("Content-Security-Policy", POLICY);
+        request.getResponseHeaders().set("Cache-Control", "no-store");
+        if (!List.of("GET", "HEAD").contains(request.getRequestMethod())) {
+            request.getResponseHeaders().set("Allow", "GET, HEAD");
+            return Answer.sentence(405, "GET or HEAD");
+        }
+        String path = String.valueOf(request.getRequestURI().getPath()).replaceFirst("(?<=.)/$", "");
+        return switch (path) {
+            case "/metrics" -> Answer.text(200, PROMETHEUS_TEXT, metrics.get());
+            case "/alive" -> Answer.sentence(200, "alive");
+            case "/ready" -> ready.getAsBoolean() ? Answer.sentence(200, "ready") : Answer.sentence(503, "not ready");
+            default -> {
+                Content content = contents.get(path);
+                yield content == null
+                        ? Answer.sentence(404, "/metrics, /alive, /ready")
+                        : Answer.text(200, content.type, content.body.get());
+            }
+        };
+    }
+}

@@ -1,0 +1,140 @@
+package laconic.cluster.web;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsParameters;
+import com.sun.net.httpserver.HttpsServer;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import laconic.cluster.protocol.ClusterException;
+import laconic.cluster.tls.TlsCredentials;
+import laconic.cluster.tls.TlsEngines;
+import laconic.coding.Chunks;
+
+/** An HTTP server. Each request has a thread, for a limited time, so that one that is slow keeps no other waiting. */
+public final class WebServer implements AutoCloseable {
+
+    /** What is served. */
+    interface Pages {
+
+        /** @throws Exception whose message, one sentence, is the answer */
+        Answer answer(HttpExchange request) throws Exception;
+    }
+
+    /** What is said to a request. */
+    record Answer(int status, String type, Chunks body) {
+
+        Answer(int status, String type, byte[] body) {
+            this(status, type, Chunks.of(List.of(body)));
+        }
+
+        static Answer text(int status, String type, String text) {
+            return new Answer(status, type, text.getBytes(StandardCharsets.UTF_8));
+        }
+
+        static Answer sentence(int status, String sentence) {
+            return text(status, "text/plain; charset=utf-8", sentence + "\n");
+        }
+    }
+
+    private static final int BACKLOG = 100;
+    private static final int THREADS = 1000;
+    private static final int STACK_BYTES = 1 << 18;
+    private static final int IDLE_SECONDS = 10;
+    private static final String REQUEST_SECONDS = "10";
+    private static final String ANSWER_SECONDS = "600";
+
+    static {
+        // The server's class reads them once, when it is first used.
+        System.getProperties().putIfAbsent("sun.net.httpserver.maxReqTime", REQUEST_SECONDS);
+        System.getProperties().putIfAbsent("sun.net.httpserver.maxRspTime", ANSWER_SECONDS);
+        System.getProperties().putIfAbsent("sun.net.httpserver.nodelay", "true");
+    }
+
+    private final HttpServer server;
+    private final ExecutorService threads =
+            new ThreadPoolExecutor(0, THREADS, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> {
+                Thread thread = new Thread(null, task, "http", STACK_BYTES);
+                thread.setDaemon(true);
+                return thread;
+            });
+    private final Pages pages;
+
+    /**
+     * Starts serving.
+     *
+     * @param at host and port, 0 for any port
+     * @param tls the directory of the member's certificate, with which both ends show one of the cluster's authority; null without TLS
+     * @throws IOException if the port is in use or the host is not this machine
+     */
+    public WebServer(InetSocketAddress at, Path tls, Pages pages) throws IOException, ClusterException {
+        this.pages = pages;
+        server = tls == null ? HttpServer.create(at, BACKLOG) : secured(at, tls);
+        server.setExecutor(threads);
+        server.createContext("/", this::serve);
+        server.start();
+    }
+
+    private static HttpServer secured(InetSocketAddress at, Path tls) throws IOException, ClusterException {
+        HttpsServer secured = HttpsServer.create(at, BACKLOG);
+        try {
+            secured.setHttpsConfigurator(
+                    new HttpsConfigurator(TlsCredentials.read(tls).context()) {
+                        @Override
+                        public void configure(HttpsParameters parameters) {
+                            parameters.setSSLParameters(TlsEngines.parameters());
+                        }
+                    });
+            return secured;
+        } catch (GeneralSecurityException e) {
+            throw new ClusterException(ClusterException.BAD_INPUT, "tls: " + e.getMessage(), e);
+        }
+    }
+
+    /** The port that it listens on. */
+    public int port() {
+        return server.getAddress().getPort();
+    }
+
+    private void serve(HttpExchange exchange) throws IOException {
+        try (exchange) {
+            Answer answer;
+            try {
+                answer = pages.answer(exchange);
+            } catch (ClusterException e) {
+                answer = Answer.sentence(e.exitCode() == ClusterException.BAD_INPUT ? 400 : 503, e.getMessage());
+            } catch (IOException e) {
+                throw e;
+            } catch (Exception e) {
+                answer = Answer.sentence(400, e.getMessage() == null ? e.toString() : e.getMessage());
+            }
+            exchange.getResponseHeaders().set("Content-Type", answer.type);
+            exchange.getResponseHeaders().set("X-Content-Type-Options", "nosniff");
+            if (exchange.getRequestMethod().equals("HEAD")) {
+                exchange.getResponseHeaders().set("Content-Length", Long.toString(answer.body.length()));
+                exchange.sendResponseHeaders(answer.status, -1);
+            } else {
+                exchange.sendResponseHeaders(answer.status, answer.body.length());
+                for (byte[] chunk : answer.body.arrays()) {
+                    exchange.getResponseBody().write(chunk);
+                }
+            }
+        }
+    }
+
+    /** Ends all connections; the port is free then. */
+    @Override
+    public void close() {
+        server.stop(0);
+        threads.shutdownNow();
+    }
+}

@@ -1,0 +1,51 @@
+package laconic.coding;
+
+import java.util.List;
+
+/**
+ * Bytes that {@link StateWriter} wrote, in parts, wherever they are cut: a state may be longer than an array can be.
+ *
+ * @param format of the fields in it, as the release that wrote them orders them
+ * @param borrowed whether it reads the node's own vectors. It must then be stored or {@link #copied} before the node's next event
+ */
+public record SavedState(Chunks chunks, int format, boolean borrowed) {
+
+    /**
+     * The format that is written today. Every earlier one is read, too: whoever adds, removes or moves a field of a kept state
+     * raises this number and asks {@link StateReader#isBefore} where the field is read.
+     */
+    public static final int FORMAT = 4;
+
+    /** The first format that files are kept in. */
+    public static final int FIRST = 2;
+
+    public static final SavedState NOTHING = new SavedState(List.of());
+
+    public SavedState(List<byte[]> parts, int format) {
+        this(Chunks.of(parts), format, false);
+    }
+
+    /** In today's format. */
+    public SavedState(List<byte[]> parts) {
+        this(parts, FORMAT);
+    }
+
+    public List<byte[]> parts() {
+        return chunks.arrays();
+    }
+
+    /** Bytes of all parts. */
+    public long length() {
+        return chunks.length();
+    }
+
+    /** The same state in memory, which stays as it is. */
+    public SavedState copied() {
+        return borrowed ? new SavedState(parts(), format) : this;
+    }
+
+    @Override
+    public String toString() {
+        return length() + " bytes";
+    }
+}

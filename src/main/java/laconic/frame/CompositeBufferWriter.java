@@ -1,0 +1,85 @@
+package laconic.frame;
+
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.zip.CRC32C;
+import laconic.frame.CompositeBuffer.Part;
+
+/**
+ * The sending end of a connection for {@link CompositeBuffer}s; {@link CompositeBufferReader} is the other. A part that the next rope has, too, goes once: a
+ * broadcast to many nodes of one process.
+ */
+public final class CompositeBufferWriter {
+
+    /** Ends a rope. */
+    static final int END = 0;
+    /** Ends a rope whose parts the other end is to hold for the next one. */
+    static final int HOLD = -1;
+    /** Stands for the first part that the other end holds; smaller numbers for those behind it. */
+    static final int HELD = -2;
+
+    private final DataOutputStream out;
+    private List<Part> held = List.of();
+    private int[] heldSums = {};
+
+    public CompositeBufferWriter(DataOutputStream out) {
+        this.out = out;
+    }
+
+    /**
+     * Writes each part behind its length: who makes arrays of these lengths need not copy them again.
+     *
+     * @param next tells which rope comes next, as soon as that is to be known; null for none
+     * @param moved runs whenever some bytes have been written
+     */
+    public void write(CompositeBuffer buffer, Supplier<CompositeBuffer> next, Runnable moved) throws IOException {
+        List<Part> parts = buffer.parts();
+        int[] sums = new int[parts.size()];
+        int sum = buffer.begun();
+        int spared = 0;
+        for (int k = 0; k < sums.length; k++) {
+            Part part = parts.get(k);
+            if (part instanceof CompositeBuffer.Seal seal) {
+                seal.is(sum);
+            }
+            int same = find(part, held);
+            if (same < 0) {
+                sums[k] = write(part, moved);
+            } else {
+                out.writeInt(HELD - same);
+                sums[k] = heldSums[same];
+                spared += part.length();
+            }
+            sum = Crc.joined(sum, sums[k], part.length());
+        }
+        buffer.spares(spared);
+        CompositeBuffer behind = next.get();
+        boolean goesOn = behind != null && behind.parts().stream().anyMatch(part -> find(part, parts) >= 0);
+        held = goesOn ? parts : List.of();
+        heldSums = sums;
+        out.writeInt(goesOn ? HOLD : END);
+    }
+
+    private static int find(Part part, List<Part> among) {
+        for (int k = 0; k < among.size(); k++) {
+            if (part.origin() != null && part.origin() == among.get(k).origin()) {
+                return k;
+            }
+        }
+        return -1;
+    }
+
+    private int write(Part part, Runnable moved) throws IOException {
+        CRC32C sum = new CRC32C();
+        out.writeInt(part.length());
+        for (int from = 0; from < part.length(); from += CompositeBuffer.TOGETHER) {
+            var some = part.bytes(from, Math.min(CompositeBuffer.TOGETHER, part.length() - from));
+            out.write(some.array(), some.arrayOffset() + some.position(), some.remaining());
+            sum.update(some);
+            moved.run();
+        }
+        return (int) sum.getValue();
+    }
+}

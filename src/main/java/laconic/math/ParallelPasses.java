@@ -1,0 +1,68 @@
+package laconic.math;
+
+import java.util.stream.IntStream;
+
+/**
+ * Passes over vectors, which all processors share where they are long. What is done with one piece must not depend on another: then
+ * the bits are those of a single thread.
+ */
+public final class ParallelPasses {
+
+    /** Coordinates of a piece. */
+    public static final int LENGTH = 1 << 16;
+
+    /** Coordinates of a piece where they lie far apart, and each takes as long as many neighbours do. */
+    public static final int APART = 1 << 13;
+
+    /** From so many pieces on a pass takes longer than to share it. */
+    private static final int SHARED_FROM = 4;
+
+    /** What is done with the coordinates from {@code from} to {@code to} − 1. */
+    public interface Pass {
+        void over(int from, int to);
+    }
+
+    /** What the coordinates from {@code from} to {@code to} − 1 add to a sum. */
+    public interface Sum {
+        long over(int from, int to);
+    }
+
+    private ParallelPasses() {}
+
+    /** Whether a pass over so many coordinates is shared. */
+    public static boolean shares(int length) {
+        return length >= SHARED_FROM * LENGTH;
+    }
+
+    /** Goes over all coordinates, in one go where they are few. */
+    public static void each(int length, Pass pass) {
+        each(length, LENGTH, pass);
+    }
+
+    /** The same with pieces of a size. */
+    public static void each(int length, int size, Pass pass) {
+        if (length >= SHARED_FROM * size) {
+            pieces(length, size).forEach(k -> pass.over(k * size, Math.min(length, (k + 1) * size)));
+        } else {
+            pass.over(0, length);
+        }
+    }
+
+    /** Σ mod 2^64, which has no order. */
+    public static long sum(int length, Sum sum) {
+        return sum(length, LENGTH, sum);
+    }
+
+    /** The same with pieces of a size. */
+    public static long sum(int length, int size, Sum sum) {
+        return length >= SHARED_FROM * size
+                ? pieces(length, size)
+                        .mapToLong(k -> sum.over(k * size, Math.min(length, (k + 1) * size)))
+                        .sum()
+                : sum.over(0, length);
+    }
+
+    private static IntStream pieces(int length, int size) {
+        return IntStream.range(0, (length + size - 1) / size).parallel();
+    }
+}

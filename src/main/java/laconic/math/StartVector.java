@@ -1,0 +1,52 @@
+package laconic.math;
+
+import java.util.Arrays;
+
+/** A vector that is the same for everybody and for ever, as where a run begins; one of zeros takes no room. */
+public final class StartVector {
+
+    private final int length;
+    /** Null for zeros. */
+    private final double[] entries;
+
+    /** @param entries to be copied */
+    public StartVector(double[] entries) {
+        length = entries.length;
+        this.entries = isZero(entries) ? null : entries.clone();
+    }
+
+    /** So many zeros. */
+    public StartVector(int length) {
+        this.length = length;
+        entries = null;
+    }
+
+    /** Whether all bits are zero. */
+    public static boolean isZero(double[] entries) {
+        for (double entry : entries) {
+            if (Double.doubleToRawLongBits(entry) != 0) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    public boolean isZero() {
+        return entries == null;
+    }
+
+    /** How many numbers it has. */
+    public int length() {
+        return length;
+    }
+
+    /** A copy, to be written to. */
+    public double[] vector() {
+        return entries == null ? new double[length] : entries.clone();
+    }
+
+    /** The coordinates {@code from} … {@code to} − 1. */
+    public StartVector part(int from, int to) {
+        return entries == null ? new StartVector(to - from) : new StartVector(Arrays.copyOfRange(entries, from, to));
+    }
+}

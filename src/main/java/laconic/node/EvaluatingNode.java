@@ -1,0 +1,120 @@
+package laconic.node;
+
+import java.util.BitSet;
+import java.util.List;
+import laconic.coding.DecodeException;
+import laconic.coding.SavedState;
+import laconic.math.Ranges;
+
+/**
+ * A worker or peer whose model the hub has looked at: it answers looks beside whatever the node itself does, the newest only.
+ */
+public final class EvaluatingNode implements Node {
+
+    private final Node node;
+    private final AsyncEvaluator evaluator;
+    private final int hub;
+    private final ProgressHeartbeat longWork;
+    private long round;
+    private AsyncEvaluator.Pending pending;
+    /** A look that waits until the node holds its model; null for none. */
+    private Message.EvaluationRequest waiting;
+    /** The newest look, whose file the hub may fetch. */
+    private AsyncEvaluator.Pending newest;
+
+    /** @param plan of the run's nodes */
+    public EvaluatingNode(Node node, AsyncEvaluator evaluator, Plan plan) {
+        this.node = node;
+        this.evaluator = evaluator;
+        hub = plan.hub();
+        longWork = new ProgressHeartbeat(Timer.Cause.EVALUATION_HEARTBEAT, plan);
+    }
+
+    @Override
+    public void onStart(Outbox out) {
+        node.onStart(out);
+    }
+
+    @Override
+    public void onMessage(int from, Message message, Outbox out) {
+        if (message instanceof Message.EvaluationRequest request) {
+            if (pending == null || request.round() != round) {
+                waiting = request;
+            }
+        } else if (message instanceof Message.Fetch fetch) {
+            fetch(fetch, out);
+        } else {
+            node.onMessage(from, message, out);
+        }
+        beginEvaluation(out);
+    }
+
+    private void beginEvaluation(Outbox out) {
+        Ranges held = waiting == null || waiting.x().length > 0 ? null : node.heldModel(waiting.round());
+        if (held != null || waiting != null && waiting.x().length > 0) {
+            round = waiting.round();
+            newest = evaluator.at(waiting, held);
+            waiting = null;
+            pending = newest;
+            answer(out);
+        }
+    }
+
+    private void fetch(Message.Fetch fetch, Outbox out) {
+        if (newest == null || fetch.round() > round && round >= 0) {
+            out.send(
+                    hub,
+                    new Message.EvaluationFailure(fetch.round(), "the process that evaluated the model was replaced"));
+        } else if (fetch.round() == round) {
+            pending = newest.chunk(fetch.index());
+            answer(out);
+        }
+    }
+
+    @Override
+    public Ranges heldModel(long rounds) {
+        return node.heldModel(rounds);
+    }
+
+    private void answer(Outbox out) {
+        Message answer = pending.answer();
+        if (answer == null) {
+            out.wakeWhenDone(pending, new Timer(Timer.Cause.EVALUATION, round));
+            longWork.begins(round, out);
+        } else {
+            longWork.ends();
+            pending = null;
+            out.send(hub, answer);
+        }
+    }
+
+    @Override
+    public void onTimer(Timer timer, Outbox out) {
+        if (timer.cause() != Timer.Cause.EVALUATION && timer.cause() != Timer.Cause.EVALUATION_HEARTBEAT) {
+            node.onTimer(timer, out);
+            beginEvaluation(out);
+        } else if (pending != null && timer.number() == round) {
+            Message.Working working = longWork.due(timer, out);
+            if (working == null) {
+                answer(out);
+            } else {
+                out.send(hub, working);
+            }
+        }
+    }
+
+    @Override
+    public void onPeers(BitSet reachable, Outbox out) {
+        node.onPeers(reachable, out);
+    }
+
+    @Override
+    public SavedState save() {
+        return node.save();
+    }
+
+    @Override
+    public void restore(SavedState snapshot, List<SavedState> entries) throws DecodeException {
+        node.restore(snapshot, entries);
+    }
+}

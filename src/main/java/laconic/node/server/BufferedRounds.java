@@ -1,0 +1,56 @@
+package laconic.node.server;
+
+import java.util.Arrays;
+import java.util.function.IntToDoubleFunction;
+import laconic.method.Responders;
+import laconic.method.ServerMethod;
+
+/**
+ * Nobody is waited for: a round is over when {@code size} answers have come, and only those workers are asked again whose answers it
+ * took. Every worker works on one exchange at a time, at its own pace, so that no answer is dropped for being slow.
+ *
+ * <p>A round moves the model by a whole step, so that a small buffer wants a smaller step size than a {@link Barrier}. Downlinks and
+ * uplinks carry the number of the worker's own exchange; the method sees the number of the round. A method's dense start is a barrier:
+ * everyone answers first.
+ *
+ * @param size 1 … n
+ */
+public record BufferedRounds(int size) implements RoundPolicy {
+
+    @Override
+    public int[] next(long round, int[] answered, ServerMethod.ServerHalf half) {
+        return answered;
+    }
+
+    @Override
+    public boolean isAsynchronous() {
+        return true;
+    }
+
+    @Override
+    public long deadline(Round round, double median) {
+        return NEVER;
+    }
+
+    @Override
+    public Verdict verdict(Round round, boolean late) {
+        boolean start = round.number() < 0;
+        boolean pending = start ? round.awaits() : round.waiting().intersects(round.reachable());
+        if (pending && (start || round.counted() < size)) {
+            return Verdict.WAIT;
+        }
+        if (round.counted() > 0) {
+            return Verdict.CLOSE;
+        }
+        return pending || round.waiting().equals(round.open()) ? Verdict.WAIT : Verdict.HOPELESS;
+    }
+
+    @Override
+    public Responders weigh(int[] workers, int[] members, IntToDoubleFunction responseRate) {
+        double[] weights = new double[workers.length];
+        double[] inverse = new double[workers.length];
+        Arrays.fill(weights, 1);
+        Arrays.fill(inverse, (double) members.length / workers.length);
+        return new Responders(workers, weights, inverse, members);
+    }
+}

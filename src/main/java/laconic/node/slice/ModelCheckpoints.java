@@ -1,0 +1,101 @@
+package laconic.node.slice;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import laconic.coding.DecodeException;
+import laconic.coding.SavedState;
+import laconic.coding.StateReader;
+import laconic.coding.StateWriter;
+import laconic.node.Outbox;
+import laconic.node.Report;
+import laconic.node.WorkerDisk;
+import laconic.node.server.WorkerStreams;
+import laconic.replica.Replica;
+import laconic.replica.Stream;
+
+/**
+ * A worker's checkpoints of the model, for a run in slices that loses all workers at once. They are written at multiples of an interval, so
+ * the workers mostly have the same one, and no model has to travel. The interval doubles while they take too long.
+ */
+final class ModelCheckpoints {
+
+    /** Writing takes at most one part in so many of the time. A training loop's own state takes about as long again. */
+    private static final int COST = 40;
+
+    private final SliceSetup setup;
+    private final int worker;
+    private final WorkerDisk disk;
+    private long interval;
+    /** The round of the last gradient. */
+    private long round;
+
+    private long writtenAt;
+    private boolean warned;
+
+    ModelCheckpoints(SliceSetup setup, int worker, WorkerDisk disk) {
+        this.setup = setup;
+        this.worker = worker;
+        this.disk = disk;
+        interval = setup.checkpointEvery();
+    }
+
+    /** Gives the slices' workers the checkpoint of an earlier process, if there is one. */
+    void read(List<SliceWorker> slices, Outbox out) {
+        writtenAt = out.nanos();
+        try {
+            SavedState saved = disk.read();
+            if (saved == null) {
+                return;
+            }
+            StateReader in = new StateReader(saved);
+            round = in.number();
+            List<List<Replica>> loaded = new ArrayList<>();
+            for (int s = 0; s < slices.size(); s++) {
+                List<Stream> streams = setup.slices().methods().get(s).streams();
+                loaded.add(SliceWorker.loadModel(
+                        in, new WorkerStreams(setup.plans().apply(s), streams, worker)));
+            }
+            in.end();
+            IntStream.range(0, slices.size()).forEach(s -> slices.get(s).hasCheckpoint(loaded.get(s), round));
+        } catch (WorkerDisk.Failure | DecodeException e) {
+            warn("read its checkpoint: " + e.getMessage(), out);
+        }
+    }
+
+    /** Before the gradient of a round. Returns whether it has written a checkpoint. */
+    boolean writeIfDue(long next, List<SliceWorker> slices, Outbox out) {
+        boolean due = disk != WorkerDisk.NONE && next > 0 && (next / interval != round / interval || next < round);
+        round = next;
+        if (!due) {
+            return false;
+        }
+        long began = out.nanos();
+        StateWriter state = new StateWriter().borrowing(true).number(round);
+        slices.forEach(each -> each.saveModel(state));
+        try {
+            disk.write(state.saved());
+        } catch (WorkerDisk.Failure e) {
+            warn("write a checkpoint: " + e.getMessage(), out);
+            return false;
+        }
+        long took = out.nanos() - began;
+        // One write may be slow by chance. So up to a tenth of a second counts only if the last one was a moment ago.
+        boolean costly = COST * took > began - writtenAt && (took > 100_000_000L || began - writtenAt < 1_000_000_000L);
+        interval *= costly ? 2 : 1;
+        writtenAt = out.nanos();
+        return true;
+    }
+
+    private void warn(String what, Outbox out) {
+        if (!warned) {
+            warned = true;
+            out.report(new Report.Script(
+                    Report.Script.Kind.WARNING,
+                    worker,
+                    Math.max(0, round),
+                    0,
+                    "Worker " + worker + " cannot " + what + "."));
+        }
+    }
+}

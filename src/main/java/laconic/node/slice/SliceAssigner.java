@@ -1,0 +1,298 @@
+package laconic.node.slice;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import laconic.coding.DecodeException;
+import laconic.coding.StateReader;
+import laconic.coding.StateWriter;
+import laconic.node.Message;
+import laconic.node.Outbox;
+import laconic.node.Report;
+import laconic.node.SliceMessage;
+
+/**
+ * The hub's record of who serves which slice. Whenever workers come or go, it sends all of them a new {@link SliceMessage.Assignment} and
+ * collects what they hold. A slice that nobody serves then goes to the worker with the newest replica of it.
+ */
+final class SliceAssigner {
+
+    /** What the hub does with an assignment. */
+    interface Listener {
+
+        /** Stores the hub's state, before anybody hears of a new assignment. */
+        void keep(Outbox out);
+
+        /** A slice gets another server. */
+        void moves(int slice);
+
+        /** All workers have answered, and every slice has its server. */
+        void settled(Outbox out);
+    }
+
+    private static final long NONE = Message.Downlink.NONE;
+
+    private final SliceSetup setup;
+    private final int n;
+    private final Listener listener;
+    private final BitSet reachable = new BitSet();
+    private final long[] processes;
+    /** For each lost worker the round in which it was lost; -1 for the others. */
+    private final long[] lostSince;
+
+    private final SortedMap<Integer, SliceMessage.Status> answers = new TreeMap<>();
+    private SliceMessage.Assignment assignment;
+    private boolean polling;
+    /** A round that all slices have reached. */
+    private long known;
+    /** Whether the slices stand still at that round, so that they can return to their first hosts. */
+    private boolean balancing;
+
+    SliceAssigner(SliceSetup setup, Listener listener) {
+        this.setup = setup;
+        this.listener = listener;
+        n = setup.plan().n();
+        assignment = setup.slices().firstAssignment();
+        reachable.set(0, n);
+        processes = new long[n];
+        lostSince = new long[n];
+        Arrays.fill(processes, -1);
+        Arrays.fill(lostSince, -1);
+    }
+
+    void save(StateWriter out) {
+        Slices.save(assignment, out);
+        out.number(known).numbers(lostSince);
+    }
+
+    void load(StateReader in) throws DecodeException {
+        assignment = setup.slices().load(in);
+        known = in.number();
+        in.numbers(lostSince);
+    }
+
+    SliceMessage.Assignment assignment() {
+        return assignment;
+    }
+
+    /** Not to be changed. */
+    BitSet reachable() {
+        return reachable;
+    }
+
+    List<Report.Absent> absent() {
+        return IntStream.range(0, n)
+                .filter(i -> !reachable.get(i))
+                .mapToObj(i -> new Report.Absent(i, lostSince[i] < 0 ? known : lostSince[i]))
+                .toList();
+    }
+
+    BitSet lost() {
+        return IntStream.range(0, n).filter(i -> lostSince[i] >= 0).collect(BitSet::new, BitSet::set, BitSet::or);
+    }
+
+    /** Whether answers are missing. */
+    boolean isPolling() {
+        return polling;
+    }
+
+    /** The hub before this one may have died in the midst of a change. */
+    void onStart(Outbox out) {
+        if (assignment.number() > 0) {
+            poll(out);
+        }
+    }
+
+    void onPeers(BitSet now, Outbox out) {
+        if (!now.get(0, n).equals(reachable)) {
+            reachable.clear();
+            reachable.or(now.get(0, n));
+            poll(out);
+        }
+    }
+
+    /** A process has replaced a lost one. */
+    void joins(int worker, long process, Outbox out) {
+        if (process > processes[worker]) {
+            processes[worker] = process;
+            poll(out);
+        }
+    }
+
+    /** All slices stand still after so many rounds. Returns whether they are to wait until {@link Listener#settled}. */
+    boolean balances(long round, Outbox out) {
+        known = round;
+        balancing = IntStream.range(0, setup.slices().count())
+                .anyMatch(s -> isAway(s) && reachable.get(setup.slices().host(s)));
+        if (balancing) {
+            poll(out);
+        }
+        return balancing;
+    }
+
+    private boolean isAway(int slice) {
+        return assignment.hosts().get(slice).worker() != setup.slices().host(slice);
+    }
+
+    private void poll(Outbox out) {
+        announce(assignment.round(), assignment.hosts(), out);
+    }
+
+    private void announce(long round, List<SliceMessage.Host> hosts, Outbox out) {
+        assignment = new SliceMessage.Assignment(
+                assignment.number() + 1,
+                round,
+                (BitSet) reachable.clone(),
+                Arrays.stream(processes).boxed().toList(),
+                hosts);
+        answers.clear();
+        polling = true;
+        listener.keep(out);
+        retry(out);
+    }
+
+    /** Sends the assignment to those who have not answered. */
+    void retry(Outbox out) {
+        reachable.stream().filter(i -> polling && !answers.containsKey(i)).forEach(i -> out.send(i, assignment));
+    }
+
+    void hears(int worker, SliceMessage.Status status, Outbox out) {
+        if (polling && status.number() == assignment.number() && reachable.get(worker)) {
+            answers.put(worker, status);
+            if (answers.size() == reachable.cardinality()) {
+                polling = false;
+                decide(out);
+            }
+        }
+    }
+
+    private SliceMessage.Holding holding(int worker, int slice) {
+        return answers.get(worker).slices().get(slice);
+    }
+
+    private void decide(Outbox out) {
+        long round = answers.values().stream()
+                .flatMap(status -> status.slices().stream())
+                .mapToLong(each -> Math.max(each.replicaRound(), each.serverRound()))
+                .max()
+                .orElseThrow();
+        reportWorkers(Math.max(0, round), out);
+        int[] lost = IntStream.range(0, setup.slices().count())
+                .filter(s -> !isServed(s))
+                .toArray();
+        if (answers.size() < n && !Arrays.stream(lost).allMatch(this::canContinue)) {
+            return; // Those who are away may have a newer model.
+        }
+        List<SliceMessage.Host> hosts = new ArrayList<>(assignment.hosts());
+        if (lost.length > 0) {
+            replace(lost, hosts, Math.max(0, round), out);
+            known = Math.max(0, round - 1);
+        } else if (balancing) {
+            returnToFirstHosts(hosts, out);
+        }
+        balancing = false;
+        if (hosts.equals(assignment.hosts())) {
+            listener.settled(out);
+        } else {
+            announce(round, hosts, out);
+        }
+    }
+
+    private boolean isServed(int slice) {
+        int host = assignment.hosts().get(slice).worker();
+        return reachable.get(host) && holding(host, slice).serverRound() != NONE;
+    }
+
+    /** Whether a quorum is there, and one of them has followed the slice to the end. With sampling nobody need have. */
+    private boolean canContinue(int slice) {
+        long least = setup.participation().sampling().probability() == 1 ? known - 1 : 0;
+        return answers.size() >= setup.participation().quorumOf(n)
+                && answers.keySet().stream()
+                        .map(worker -> holding(worker, slice))
+                        .anyMatch(each -> each.live() && Math.max(0, each.replicaRound()) >= least);
+    }
+
+    private void replace(int[] lost, List<SliceMessage.Host> hosts, long round, Outbox out) {
+        boolean survivors = answers.values().stream()
+                .flatMap(status -> status.slices().stream())
+                .anyMatch(SliceMessage.Holding::live);
+        for (int s : lost) {
+            int before = hosts.get(s).worker();
+            int next = answers.keySet().stream()
+                    .min(Comparator.<Integer>comparingLong(i -> -holding(i, s).replicaRound())
+                            .thenComparing(i -> i != setup.slices().host(s))
+                            .thenComparingLong(i -> hosts.stream()
+                                    .filter(each -> each.worker() == i)
+                                    .count()))
+                    .orElseThrow();
+            move(s, next, hosts);
+            if (survivors) {
+                warn(
+                        round,
+                        "Slice " + s + " of the server was lost with worker " + before + ". Worker " + next
+                                + " continues it in round " + round + ", from its model of round "
+                                + Math.max(0, holding(next, s).replicaRound()) + ".",
+                        out);
+            }
+        }
+        if (!survivors) {
+            warn(
+                    round,
+                    "All workers were lost. The run returns to "
+                            + (round > 0
+                                    ? "their checkpoint of round " + round
+                                    : "its start, for they have no checkpoint")
+                            + ", without their residuals.",
+                    out);
+        }
+    }
+
+    private void returnToFirstHosts(List<SliceMessage.Host> hosts, Outbox out) {
+        // Where the hub gets the model, the workers get it only with the next round.
+        long least = setup.sendsModel() ? known - 1 : known;
+        for (int s = 0; s < hosts.size(); s++) {
+            int first = setup.slices().host(s);
+            if (isAway(s)
+                    && reachable.get(first)
+                    && holding(first, s).live()
+                    && holding(first, s).replicaRound() >= least) {
+                move(s, first, hosts);
+                warn(
+                        known,
+                        "Slice " + s + " of the server returns to worker " + first + " in round " + known + ".",
+                        out);
+            }
+        }
+    }
+
+    private void move(int slice, int worker, List<SliceMessage.Host> hosts) {
+        hosts.set(slice, new SliceMessage.Host(worker, hosts.get(slice).term() + 1));
+        listener.moves(slice);
+    }
+
+    private void warn(long round, String what, Outbox out) {
+        out.report(new Report.Script(
+                Report.Script.Kind.WARNING,
+                n,
+                round,
+                0,
+                what + " The server's residual, momentum and memories begin anew there."));
+    }
+
+    private void reportWorkers(long round, Outbox out) {
+        for (int i = 0; i < n; i++) {
+            if (!reachable.get(i) && lostSince[i] < 0) {
+                lostSince[i] = round;
+                out.report(new Report.Incident(Report.Incident.Kind.WORKER_LOST, i, round, "it cannot be reached"));
+            } else if (reachable.get(i) && lostSince[i] >= 0) {
+                lostSince[i] = -1;
+                out.report(new Report.Incident(Report.Incident.Kind.WORKER_RETURNED, i, round, "it takes part again"));
+            }
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package laconic.node.slice;
+
+import java.util.function.IntToDoubleFunction;
+import laconic.method.Responders;
+import laconic.method.ServerMethod;
+import laconic.node.server.Barrier;
+import laconic.node.server.Round;
+import laconic.node.server.RoundPolicy;
+
+/**
+ * The {@link Barrier} of one slice. Each slice closes its rounds alone, but a worker's gradient needs all slices in one round. So a slice
+ * must not stay in a round that another one has closed.
+ */
+record SliceBarrier(Barrier barrier, SliceServer server) implements RoundPolicy {
+
+    @Override
+    public int[] next(long round, int[] answered, ServerMethod.ServerHalf half) {
+        return barrier.next(round, answered, half);
+    }
+
+    @Override
+    public boolean isAsynchronous() {
+        return false;
+    }
+
+    @Override
+    public boolean isOfSlice() {
+        return true;
+    }
+
+    @Override
+    public long deadline(Round round, double median) {
+        return server.isHalted() ? NEVER : barrier.deadline(round, median);
+    }
+
+    @Override
+    public Verdict verdict(Round round, boolean late) {
+        boolean overtaken = server.isOvertaken();
+        if (server.isHalted()) {
+            return overtaken ? Verdict.CLOSE : Verdict.WAIT;
+        }
+        Verdict verdict = barrier.verdict(round, late);
+        // Workers that skip a round do not count, and yet nothing is wrong with them.
+        boolean skipped = verdict == Verdict.HOPELESS && !server.hasFailure(round.number());
+        boolean needsNoQuorum = overtaken && (late || !round.waiting().intersects(round.reachable()));
+        return skipped || needsNoQuorum ? Verdict.CLOSE : verdict;
+    }
+
+    @Override
+    public Responders weigh(int[] workers, int[] members, IntToDoubleFunction responseRate) {
+        return barrier.weigh(workers, members, responseRate);
+    }
+}

@@ -1,0 +1,150 @@
+package laconic.node.slice;
+
+import java.util.List;
+import laconic.coding.DecodeException;
+import laconic.coding.StateReader;
+import laconic.coding.StateWriter;
+import laconic.node.ForwardingOutbox;
+import laconic.node.Message;
+import laconic.node.NodeFuture;
+import laconic.node.Outbox;
+import laconic.node.Report;
+import laconic.node.Timer;
+import laconic.node.server.WorkerNode;
+import laconic.node.server.WorkerStreams;
+import laconic.replica.Replica;
+import laconic.replica.Stream;
+
+/** A worker's part in one slice: its {@link WorkerNode}, that node's outbox, and the newest replicas that it has had. */
+final class SliceWorker extends ForwardingOutbox {
+
+    private final SlicedNode owner;
+    private final int slice;
+    private final WorkerNode node;
+
+    /** While the node joins again they stay, in case no other worker has the slice. Null for the start. */
+    private List<Replica> replicas;
+
+    private long replicaRound = Message.Downlink.NONE;
+    private boolean live;
+    private Timer callback;
+
+    private boolean left;
+
+    /** @param returning whether this process replaces one that was lost */
+    SliceWorker(SlicedNode owner, int slice, WorkerNode node, boolean returning) {
+        this.owner = owner;
+        this.slice = slice;
+        this.node = node;
+        live = !returning;
+    }
+
+    WorkerNode node() {
+        return node;
+    }
+
+    @Override
+    protected Outbox host() {
+        return owner.out();
+    }
+
+    /** The newest replicas that it has had, in the order of the streams. */
+    List<Replica> replicas() {
+        return replicas == null ? node.replicas() : replicas;
+    }
+
+    long replicaRound() {
+        return replicaRound;
+    }
+
+    boolean isLive() {
+        return live;
+    }
+
+    void onMessage(int from, Message message) {
+        node.onMessage(from, message, this);
+        if (node.caughtUp() != Message.Downlink.NONE) {
+            replicas = node.replicas();
+            replicaRound = node.caughtUp();
+            live = true;
+        }
+    }
+
+    /** The slice has a new server. */
+    void changeServer() {
+        node.changeServer(replicas());
+        replicas = node.replicas();
+    }
+
+    /** Writes the replicas of the model to a checkpoint. */
+    void saveModel(StateWriter out) {
+        node.replicas().stream().filter(SliceWorker::isOfModel).forEach(replica -> replica.save(out));
+    }
+
+    /** Reads what {@link #saveModel} wrote into replicas of their own. */
+    static List<Replica> loadModel(StateReader in, WorkerStreams empty) throws DecodeException {
+        for (Replica replica : empty.ends()) {
+            if (isOfModel(replica)) {
+                replica.load(in);
+            }
+        }
+        return empty.ends();
+    }
+
+    /** It has found a checkpoint. */
+    void hasCheckpoint(List<Replica> loaded, long round) {
+        replicas = loaded;
+        replicaRound = round;
+    }
+
+    private static boolean isOfModel(Replica replica) {
+        return replica.stream().way() == Stream.Way.DOWN;
+    }
+
+    /** Continues a step that waits, if the gradient is there. Skips it if the gradient will not come. */
+    void proceed(SharedGradient gradient) {
+        if (node.waits() && gradient.isThere()) {
+            node.onTimer(callback, this);
+        } else if (node.waits() && gradient.isMissed(slice, owner.newestRound())) {
+            node.skip(this);
+        }
+    }
+
+    @Override
+    public void send(int to, Message message) {
+        if (message instanceof Message.Broken why && why.outcome() == Report.Outcome.STOPPED) {
+            left = true;
+            owner.ends(why);
+        } else if (!left
+                || !(message instanceof Message.Uplink)) { // The hub ends the run, and until then no slice is to go on.
+            owner.toServer(slice, message);
+        }
+    }
+
+    @Override
+    public void wakeAfter(long nanos, Timer timer) {
+        owner.wakeWorker(slice, nanos, timer);
+    }
+
+    @Override
+    public void wakeWhenDone(NodeFuture of, Timer timer) {
+        callback = timer;
+    }
+
+    /** All slices decline for the same reason, so the first one reports it. */
+    @Override
+    public void report(Report report) {
+        boolean declines =
+                report instanceof Report.Incident incident && incident.kind() == Report.Incident.Kind.DECLINED;
+        if (declines) {
+            String why = "worker " + owner.self() + " has nothing to send: " + ((Report.Incident) report).detail();
+            owner.toServer(
+                    slice,
+                    new Message.Broken(
+                            Report.Outcome.DIVERGED, why)); // A failure's own reason follows, and replaces it.
+        }
+        if (!declines || slice == 0) {
+            super.report(report);
+        }
+    }
+}

@@ -1,0 +1,374 @@
+package laconic.node.slice;
+
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import laconic.coding.DecodeException;
+import laconic.coding.SavedState;
+import laconic.coding.StateReader;
+import laconic.coding.StateWriter;
+import laconic.math.Ranges;
+import laconic.math.Vectors;
+import laconic.node.Column;
+import laconic.node.Evaluator;
+import laconic.node.Hub;
+import laconic.node.HubModel;
+import laconic.node.Message;
+import laconic.node.Node;
+import laconic.node.Outbox;
+import laconic.node.Plan;
+import laconic.node.Report;
+import laconic.node.Row;
+import laconic.node.Schedule;
+import laconic.node.SliceMessage;
+import laconic.node.Timer;
+
+/**
+ * The hub of a run whose server is cut in {@link Slices}. When an evaluation is due, it collects the parts of the model, evaluates it, and
+ * lets the slices continue. Its {@link SliceAssigner} replaces the servers of lost workers.
+ */
+public final class SlicedHubNode implements Node {
+
+    private static final long NONE = -1;
+
+    /** The columns that are sums over the slices. */
+    private static final List<Column> SUMS =
+            List.of(Column.UP_BITS, Column.DOWN_BITS, Column.RESYNC_BITS, Column.THEORY_BITS, Column.RESYNCS);
+
+    /** The answer to a slice's server. It contains no loss: a slice has none. */
+    private static final Evaluator.Evaluation SEEN = new Evaluator.Evaluation(0, 0, Double.NaN);
+
+    private static final Timer RETRY = new Timer(Timer.Cause.RETRY, 0);
+
+    private final Slices slices;
+    private final Plan plan;
+    private final Hub hub;
+    private final SliceAssigner assigner;
+    /** Empty where the workers hold the model. */
+    private final double[] x;
+    /** Those of the last evaluation. */
+    private List<Message.Part> evaluated = List.of();
+    /** Those that have come since the slices continued; null for others. */
+    private final Message.Part[] parts;
+    /** For each slice the {@link #SUMS} that its server has sent last, and after them the total of all lost servers. */
+    private final double[][] sums;
+    /** The last round after which the slices continued. */
+    private long released = NONE;
+
+    /** Whether they have not heard of that yet, because slices may move first. */
+    private boolean holding;
+
+    /** Why the run ends; null while it goes on. */
+    private Message.Broken ending;
+
+    private boolean restored;
+    private boolean armed;
+    private long paused;
+    private Row counts;
+
+    /** @param start of the model, shape (d); empty where the workers hold the model, and the slices send only digests */
+    public SlicedHubNode(SliceSetup setup, Schedule schedule, double[] start) {
+        slices = setup.slices();
+        plan = setup.plan();
+        assigner = new SliceAssigner(setup, new Changes());
+        hub = new Hub(plan, schedule, new SlicedModel(), assigner::absent);
+        x = start;
+        parts = new Message.Part[slices.count()];
+        sums = new double[slices.count() + 1][SUMS.size()];
+    }
+
+    private SavedState state() {
+        StateWriter out = new StateWriter().number(released);
+        hub.save(out);
+        assigner.save(out.vector(x));
+        Arrays.stream(sums).forEach(out::vector);
+        return out.saved();
+    }
+
+    @Override
+    public SavedState save() {
+        return state();
+    }
+
+    @Override
+    public void restore(SavedState snapshot, List<SavedState> entries) throws DecodeException {
+        if (!entries.isEmpty()) {
+            throw new DecodeException("the hub of slices keeps whole states, and no entries");
+        }
+        StateReader in = new StateReader(snapshot);
+        released = in.number();
+        hub.load(in, Math.max(0, released));
+        if (x.length > 0) {
+            in.vector(x);
+        } else {
+            in.vector(); // An earlier release has stored the model.
+        }
+        if (!in.isBefore(4)) {
+            assigner.load(in);
+            for (double[] each : sums) {
+                in.vector(each);
+            }
+        }
+        in.end();
+        restored = true;
+    }
+
+    @Override
+    public void recall(List<Row> rows) {
+        hub.recall(rows);
+    }
+
+    @Override
+    public BitSet lost() {
+        return assigner.lost();
+    }
+
+    /** Repeats the last answer of the hub before this one; a slice that waits for a later answer asks again. */
+    @Override
+    public void onStart(Outbox out) {
+        if (restored && released != NONE) {
+            releaseAll(out);
+        }
+        assigner.onStart(out);
+        arm(out);
+    }
+
+    @Override
+    public void onMessage(int from, Message message, Outbox out) {
+        if (hub.finished()) {
+            return;
+        }
+        if (message instanceof Message.Part || message instanceof SliceMessage.Addressed) {
+            SliceMessage.Addressed addressed = slices.opened(message, from, assigner.assignment());
+            if (addressed != null) {
+                onSlicePaused(addressed.slice(), (Message.Part) addressed.message(), out);
+            }
+        } else if (message instanceof SliceMessage.Status status) {
+            assigner.hears(from, status, out);
+        } else if (message instanceof Message.Join join) {
+            assigner.joins(from, join.nonce(), out);
+            hub.onJoin(from, assigner.reachable(), out);
+        } else if (message instanceof Message.Broken broken && broken.outcome() == Report.Outcome.STOPPED) {
+            leaves(from, broken, out);
+        } else if (message instanceof Message.Broken broken) {
+            hub.finish(broken.outcome(), broken.reason(), out);
+        } else if (message instanceof Message.Working working) {
+            hub.onHeartbeat(from, working, out);
+        } else if (Hub.isAnswer(message)) {
+            if (hub.onAnswer(from, message, assigner.reachable(), out)) {
+                look(out);
+            }
+        } else {
+            throw new IllegalStateException("a hub of slices does not expect " + message);
+        }
+        arm(out);
+    }
+
+    /** The run ends with the first worker that leaves. */
+    private void leaves(int worker, Message.Broken why, Outbox out) {
+        if (ending == null) {
+            ending = why;
+            hub.end("worker " + worker + " has" + Report.Finished.LEFT + why.reason());
+            halt(out);
+        }
+    }
+
+    /** Has all slices stop at the round of the one that is furthest. */
+    private void halt(Outbox out) {
+        long furthest = Arrays.stream(parts)
+                .filter(Objects::nonNull)
+                .mapToLong(Message.Part::round)
+                .max()
+                .orElse(NONE);
+        for (int s = 0; s < parts.length; s++) {
+            if (parts[s] != null && parts[s].round() < furthest) {
+                release(s, released, out);
+                out.send(
+                        host(s).worker(),
+                        new SliceMessage.Ahead(assigner.assignment().number(), furthest));
+            }
+            if (parts[s] == null || parts[s].round() < furthest) {
+                send(s, ending, out);
+            }
+        }
+    }
+
+    private void onSlicePaused(int slice, Message.Part part, Outbox out) {
+        if (part.round() <= released && ending == null) {
+            if (!holding) {
+                release(slice, part.round(), out);
+            }
+            return;
+        }
+        if (parts[slice] != null && parts[slice].round() > part.round()) {
+            return;
+        }
+        parts[slice] = part;
+        Arrays.setAll(sums[slice], k -> part.counts().get(SUMS.get(k)));
+        if (hub.isEvaluating() && part.round() != paused) {
+            abandon();
+        } else if (!hub.isEvaluating()
+                && Arrays.stream(parts).allMatch(each -> each != null && each.round() == part.round())) {
+            pauseAtBarrier(part.round(), out);
+        }
+    }
+
+    /** The parts so far are no model any more. A worker that has left says so again. */
+    private void abandon() {
+        hub.abandon();
+        ending = null;
+        Arrays.fill(parts, null);
+    }
+
+    /** All slices have closed this many rounds, and wait. */
+    private void pauseAtBarrier(long round, Outbox out) {
+        paused = round;
+        evaluated = x.length > 0 ? List.of() : List.of(parts);
+        for (int s = 0; s < parts.length && x.length > 0; s++) {
+            System.arraycopy(parts[s].x().whole(), 0, x, slices.bounds()[s], slices.width(s));
+        }
+        counts = counts(out);
+        if (round > Math.max(0, released)) {
+            int[] there = assigner.reachable().stream().toArray();
+            out.report(new Report.RoundClosed(round - 1, plan.n(), there, counts.upBits(), counts.downBits(), 0));
+        }
+        look(out);
+    }
+
+    private void look(Outbox out) {
+        if (hub.continues(paused, counts, assigner.reachable(), out)) {
+            released = paused;
+            Arrays.fill(parts, null);
+            holding = assigner.balances(paused, out);
+            if (!holding) {
+                goOn(out);
+            }
+        }
+    }
+
+    private void goOn(Outbox out) {
+        holding = false;
+        hub.checkpointPeriodically(released, this::state, out);
+        hub.checkpointIfStrict(released, this::state, out);
+        releaseAll(out);
+    }
+
+    private void releaseAll(Outbox out) {
+        IntStream.range(0, slices.count()).forEach(slice -> release(slice, released, out));
+    }
+
+    private void release(int slice, long round, Outbox out) {
+        send(slice, new Message.EvaluationResult(round, SEEN, new byte[0]), out);
+    }
+
+    private void send(int slice, Message message, Outbox out) {
+        out.send(host(slice).worker(), Slices.addressed(slice, host(slice).term(), message));
+    }
+
+    private SliceMessage.Host host(int slice) {
+        return assigner.assignment().hosts().get(slice);
+    }
+
+    /** The sums over all slices. The bytes on the wire are known only while each worker has its own slice. */
+    private Row counts(Outbox out) {
+        Row counts = new Row();
+        for (int k = 0; k < SUMS.size(); k++) {
+            counts.set(SUMS.get(k), 0);
+            for (double[] each : sums) {
+                counts.add(SUMS.get(k), each[k]);
+            }
+        }
+        counts.set(Column.WIRE_BYTES, 0).add(Column.WIRE_BYTES, out.wireBytes());
+        Arrays.stream(parts)
+                .forEach(part -> counts.add(Column.WIRE_BYTES, part.counts().get(Column.WIRE_BYTES)));
+        if (slices.count() < plan.n() || assigner.assignment().hosts().stream().anyMatch(host -> host.term() > 0)) {
+            counts.add(Column.WIRE_BYTES, NONE);
+        }
+        boolean all = paused == 0 || parts[0].counts().count(Column.PARTICIPANTS) == 0;
+        return counts.set(
+                        Column.PARTICIPANTS, all ? plan.n() : parts[0].counts().count(Column.PARTICIPANTS))
+                .set(
+                        Column.RESPONDERS,
+                        all
+                                ? assigner.reachable().cardinality()
+                                : parts[0].counts().count(Column.RESPONDERS));
+    }
+
+    @Override
+    public void onTimer(Timer timer, Outbox out) {
+        if (!timer.equals(RETRY)) {
+            hub.onTimer(timer, assigner.reachable(), out);
+        } else if (!hub.finished()) {
+            armed = false;
+            assigner.retry(out);
+            if (ending != null) {
+                halt(out);
+            }
+            arm(out);
+        }
+    }
+
+    private void arm(Outbox out) {
+        if (!armed && (assigner.isPolling() || ending != null)) {
+            armed = true;
+            out.wakeAfter(plan.retryNanos(), RETRY);
+        }
+    }
+
+    @Override
+    public void onPeers(BitSet reachable, Outbox out) {
+        if (!hub.finished()) {
+            assigner.onPeers(reachable, out);
+            hub.onPeers(assigner.reachable(), out);
+            arm(out);
+        }
+    }
+
+    private final class Changes implements SliceAssigner.Listener {
+
+        @Override
+        public void keep(Outbox out) {
+            hub.checkpointIfStrict(Math.max(0, released), SlicedHubNode.this::state, out);
+        }
+
+        @Override
+        public void moves(int slice) {
+            Vectors.add(sums[slice], sums[slices.count()]);
+            Arrays.fill(sums[slice], 0);
+            abandon();
+        }
+
+        @Override
+        public void settled(Outbox out) {
+            if (holding) {
+                goOn(out);
+            }
+        }
+    }
+
+    private final class SlicedModel implements HubModel {
+
+        @Override
+        public Ranges ranges() {
+            return x.length > 0
+                    ? Ranges.of(x)
+                    : Ranges.joined(evaluated.stream().map(Message.Part::x).toList());
+        }
+
+        @Override
+        public long digest() {
+            return x.length > 0
+                    ? Vectors.digest(x)
+                    : evaluated.stream()
+                            .mapToLong(part -> part.digest().orElseThrow())
+                            .sum();
+        }
+
+        @Override
+        public boolean isHeldBy(int worker) {
+            return x.length == 0;
+        }
+    }
+}

@@ -1,0 +1,411 @@
+package laconic.node.slice;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import laconic.coding.Chunks;
+import laconic.coding.DecodeException;
+import laconic.coding.SavedState;
+import laconic.coding.StateReader;
+import laconic.coding.StateWriter;
+import laconic.math.Ranges;
+import laconic.node.Gradients;
+import laconic.node.Message;
+import laconic.node.Node;
+import laconic.node.Outbox;
+import laconic.node.Report;
+import laconic.node.SliceMessage;
+import laconic.node.Timer;
+import laconic.node.WorkerDisk;
+import laconic.node.server.ServerNode;
+import laconic.node.server.WorkerNode;
+import laconic.replica.Replica;
+
+/**
+ * A worker of a run whose server is cut in {@link Slices}. It has a {@link SliceWorker} for each slice, and the {@link SliceServer}s that the
+ * hub assigns to it. The slices' workers share one gradient.
+ */
+public final class SlicedNode implements Node {
+
+    /** Sees the servers of slices, for invariant checks. */
+    public interface Observer {
+
+        /** A server replaces a lost one, and is about to open a round. */
+        default void takesOver(int slice, int term, List<Replica> replicas) {}
+
+        default void reports(int slice, int term, ServerNode server, Report report) {}
+    }
+
+    private static final Timer.Cause[] CAUSES = Timer.Cause.values();
+
+    private final SliceSetup setup;
+    private final Slices slices;
+    private final int hub;
+    private final int self;
+    private final long process;
+    private final Gradients data;
+    private final SharedGradient gradient;
+    private final ModelCheckpoints checkpoints;
+    private final List<SliceWorker> workers = new ArrayList<>();
+    private final SortedMap<Integer, SliceServer> servers = new TreeMap<>();
+
+    /** Messages between a worker and a server of this node. */
+    private final ArrayDeque<Runnable> local = new ArrayDeque<>();
+
+    private SliceMessage.Assignment assignment;
+    /** False while a new process waits for the hub's first assignment. */
+    private boolean assigned;
+    /** The newest round that other nodes have named. */
+    private long heard = Message.Downlink.NONE;
+
+    private long newestAtRetry = Message.Downlink.NONE;
+    /** Why this worker cannot go on; null while it does. */
+    private Message.Broken broken;
+
+    private Observer observer = new Observer() {};
+    private Outbox out;
+    private boolean armed;
+    /** Whether the host is to wake this node when there is news of the gradient. */
+    private boolean waits;
+
+    /**
+     * @param self the worker's number
+     * @param process a number that is higher than those of this worker's earlier processes
+     * @param returning whether the run has begun without this process
+     */
+    public SlicedNode(SliceSetup setup, int self, Gradients data, long process, boolean returning, WorkerDisk disk) {
+        this.setup = setup;
+        this.self = self;
+        this.data = data;
+        this.process = process;
+        slices = setup.slices();
+        hub = setup.plan().hub();
+        assignment = slices.firstAssignment();
+        assigned = !returning;
+        checkpoints = new ModelCheckpoints(setup, self, disk);
+        gradient = new SharedGradient(data, slices, round -> {
+            if (checkpoints.writeIfDue(round, workers, out)) {
+                data.checkpointed();
+            }
+        });
+        for (int s = 0; s < slices.count(); s++) {
+            WorkerNode node = new WorkerNode(
+                    slices.methods().get(s), setup.plans().apply(s), self, gradient.of(s), process, returning);
+            workers.add(new SliceWorker(this, s, node, returning));
+        }
+        if (!returning && slices.at(self) >= 0) {
+            servers.put(slices.at(self), new SliceServer(this, setup, slices.at(self), 0));
+        }
+    }
+
+    public void observe(Observer by) {
+        observer = by;
+    }
+
+    /** Where it takes a slice's server to be, for invariant checks. */
+    public SliceMessage.Host host(int slice) {
+        return assignment.hosts().get(slice);
+    }
+
+    /** A slice's worker, for invariant checks; null while it has not had a downlink of the slice's present server. */
+    public WorkerNode worker(int slice) {
+        WorkerNode node = workers.get(slice).node();
+        return node.caughtUp() == Message.Downlink.NONE ? null : node;
+    }
+
+    /** A slice's server, for invariant checks; null if it is not here. */
+    public ServerNode server(int slice) {
+        return servers.containsKey(slice) ? servers.get(slice).node() : null;
+    }
+
+    private List<Node> nodes() {
+        return java.util.stream.Stream.<Node>concat(
+                        workers.stream().map(SliceWorker::node),
+                        servers.values().stream().map(SliceServer::node))
+                .toList();
+    }
+
+    @Override
+    public SavedState save() {
+        StateWriter state = new StateWriter();
+        Slices.save(assignment, state);
+        state.flag(assigned)
+                .workers(servers.keySet().stream().mapToInt(Integer::intValue).toArray());
+        for (Node node : nodes()) {
+            SavedState saved = node.save();
+            state.borrowing(saved.borrowed()).count(saved.parts().size());
+            saved.chunks().all().forEach(state::blob);
+        }
+        return state.saved();
+    }
+
+    @Override
+    public void restore(SavedState snapshot, List<SavedState> entries) throws DecodeException {
+        StateReader in = new StateReader(snapshot);
+        assignment = slices.load(in);
+        if (!in.isBefore(4)) {
+            assigned = in.flag();
+            servers.clear();
+            Arrays.stream(in.workers(slices.count()))
+                    .forEach(s -> servers.put(s, new SliceServer(this, setup, s, host(s).term())));
+        }
+        gradient.restoring(true);
+        for (Node node : nodes()) {
+            List<Chunks.Chunk> chunks = new ArrayList<>();
+            for (int left = in.length(1); left > 0; left--) {
+                chunks.add(in.chunk());
+            }
+            node.restore(new SavedState(new Chunks(chunks), snapshot.format(), false), List.of());
+        }
+        gradient.restoring(false);
+        in.end();
+    }
+
+    @Override
+    public Ranges heldModel(long rounds) {
+        List<Ranges> held =
+                workers.stream().map(each -> each.node().heldModel(rounds)).toList();
+        return held.stream().anyMatch(Objects::isNull) ? null : Ranges.joined(held);
+    }
+
+    @Override
+    public void onStart(Outbox host) {
+        on(host, () -> {
+            if (assigned) {
+                workers.forEach(each -> each.node().onStart(each));
+                servers.values().forEach(this::start);
+            } else {
+                checkpoints.read(workers, out);
+                out.send(hub, new Message.Join(process));
+            }
+        });
+    }
+
+    private void start(SliceServer server) {
+        server.node().onPeers(assignment.reachable(), server);
+        server.node().onStart(server);
+    }
+
+    @Override
+    public void onMessage(int from, Message message, Outbox host) {
+        on(host, () -> {
+            if (message instanceof SliceMessage.Assignment next) {
+                take(next);
+            } else if (message instanceof SliceMessage.Ahead ahead) {
+                heard = ahead.number() == assignment.number() ? Math.max(heard, ahead.round()) : heard;
+            } else if (assigned) {
+                deliver(from, message);
+            }
+        });
+    }
+
+    private void deliver(int from, Message travelled) {
+        Message bare = travelled instanceof SliceMessage.Addressed it ? it.message() : travelled;
+        boolean down =
+                bare instanceof Message.Downlink || bare instanceof Message.Update || bare instanceof Message.Welcome;
+        SliceMessage.Addressed addressed = slices.opened(travelled, down ? from : self, assignment);
+        if (addressed != null && down) {
+            workers.get(addressed.slice()).onMessage(from, bare);
+        } else if (addressed != null && servers.containsKey(addressed.slice())) {
+            servers.get(addressed.slice()).onMessage(from, bare);
+        }
+    }
+
+    /** A new process takes no assignment that was made without knowing of it: that may mean the process before it. */
+    private void take(SliceMessage.Assignment next) {
+        if (!assigned && next.processes().get(self) == process) {
+            assigned = true;
+            assignment = next;
+            workers.forEach(each -> each.node().onStart(each));
+        } else if (assigned && next.number() > assignment.number()) {
+            change(next);
+        }
+        if (assigned && next.number() == assignment.number()) {
+            out.send(
+                    hub,
+                    new SliceMessage.Status(
+                            next.number(),
+                            IntStream.range(0, slices.count())
+                                    .mapToObj(this::holding)
+                                    .toList()));
+        }
+    }
+
+    private SliceMessage.Holding holding(int slice) {
+        ServerNode server = server(slice);
+        SliceWorker worker = workers.get(slice);
+        return new SliceMessage.Holding(
+                worker.replicaRound(), worker.isLive(), server == null ? Message.Downlink.NONE : server.nextRound());
+    }
+
+    private void change(SliceMessage.Assignment next) {
+        int[] moved = IntStream.range(0, slices.count())
+                .filter(s -> !host(s).equals(next.hosts().get(s)))
+                .toArray();
+        assignment = next;
+        heard = next.round();
+        for (int s : moved) {
+            servers.remove(s);
+            workers.get(s).changeServer();
+        }
+        for (SliceServer server : servers.values()) {
+            if (moved.length > 0) {
+                server.resume();
+            }
+            server.node().onPeers(next.reachable(), server);
+        }
+        Arrays.stream(moved).filter(s -> host(s).worker() == self).forEach(this::takeOver);
+    }
+
+    private void takeOver(int slice) {
+        SliceWorker worker = workers.get(slice);
+        SliceServer server = new SliceServer(this, setup, slice, host(slice).term());
+        server.node().takeOver(Math.max(assignment.round(), worker.replicaRound()), worker.replicas());
+        observer.takesOver(slice, host(slice).term(), worker.replicas());
+        servers.put(slice, server);
+        start(server);
+    }
+
+    /** The round of the slice that is furthest, as far as this node knows. */
+    long newestRound() {
+        long newest = heard;
+        for (SliceWorker each : workers) {
+            newest = Math.max(newest, each.node().caughtUp());
+        }
+        for (SliceServer each : servers.values()) {
+            newest = Math.max(newest, each.node().nextRound());
+        }
+        return newest;
+    }
+
+    @Override
+    public void onTimer(Timer timer, Outbox host) {
+        on(host, () -> {
+            int whose = (int) Math.floorMod(timer.number(), own() + 1L);
+            long asked = Math.floorDiv(timer.number(), own() + 1L);
+            Timer.Cause cause = CAUSES[(int) Math.floorMod(asked, (long) CAUSES.length)];
+            Timer inner = new Timer(cause, Math.floorDiv(asked, (long) CAUSES.length));
+            SliceServer server = servers.get(whose - slices.count());
+            if (whose < slices.count()) {
+                workers.get(whose).node().onTimer(inner, workers.get(whose));
+            } else if (server != null) {
+                server.node().onTimer(inner, server);
+            } else if (whose == own() && cause == Timer.Cause.FUTURE_DONE) {
+                waits = false;
+                if (gradient.isLate()) {
+                    gradient.take();
+                }
+            } else if (whose == own()) {
+                retry();
+            }
+        });
+    }
+
+    /** A timer belongs to a slice's worker, to its server, or with this number to the node itself. */
+    private int own() {
+        return 2 * slices.count();
+    }
+
+    /** The host's timer, whose number also holds whose it is, and the cause. */
+    private Timer timer(int whose, Timer timer) {
+        long asked = timer.number() * CAUSES.length + timer.cause().ordinal();
+        return new Timer(Timer.Cause.STEP, asked * (own() + 1L) + whose);
+    }
+
+    void wakeWorker(int slice, long nanos, Timer timer) {
+        out.wakeAfter(nanos, timer(slice, timer));
+    }
+
+    void wakeServer(int slice, long nanos, Timer timer) {
+        out.wakeAfter(nanos, timer(slices.count() + slice, timer));
+    }
+
+    /** Sends again what the hub has not answered. If no round has begun since the last time, a slice may be behind without knowing it. */
+    private void retry() {
+        armed = false;
+        if (!assigned || broken != null) {
+            out.send(hub, assigned ? broken : new Message.Join(process));
+        }
+        servers.values().forEach(SliceServer::retry);
+        long newest = newestRound();
+        if (mayDrift() && newest == newestAtRetry) {
+            IntStream.concat(
+                            assignment.hosts().stream().mapToInt(SliceMessage.Host::worker),
+                            servers.values().stream()
+                                    .filter(SliceServer::isOvertaken)
+                                    .flatMapToInt(each -> each.node().awaited()))
+                    .filter(i -> i != self && assignment.reachable().get(i))
+                    .distinct()
+                    .forEach(i -> out.send(i, new SliceMessage.Ahead(assignment.number(), newest)));
+        }
+        newestAtRetry = newest;
+    }
+
+    /** Whether a server here may close a round without a worker that another slice waits for. */
+    private boolean mayDrift() {
+        return !servers.isEmpty() && (assignment.number() > 0 || !setup.waitsForAll());
+    }
+
+    /** Handles an event, and all that follows from it in this node. */
+    private void on(Outbox host, Runnable event) {
+        out = host;
+        local.add(event);
+        while (!local.isEmpty()) {
+            local.remove().run();
+            // All workers get the gradient before one of them can hear of the next round.
+            workers.forEach(each -> each.proceed(gradient));
+            servers.values().forEach(SliceServer::proceed);
+        }
+        if (gradient.isLate() && !waits) {
+            waits = true;
+            host.wakeWhenDone(data, timer(own(), new Timer(Timer.Cause.FUTURE_DONE, 0)));
+        }
+        if (!armed
+                && (!assigned
+                        || broken != null
+                        || mayDrift()
+                        || servers.values().stream().anyMatch(SliceServer::awaitsHub))) {
+            armed = true;
+            out.wakeAfter(setup.plan().retryNanos(), timer(own(), new Timer(Timer.Cause.RETRY, 0)));
+        }
+    }
+
+    void toServer(int slice, Message message) {
+        send(host(slice).worker(), slice, message);
+    }
+
+    /** Sends a message of a slice to a worker, or to the server there. */
+    void send(int to, int slice, Message message) {
+        Message addressed = Slices.addressed(slice, host(slice).term(), message);
+        if (to == self) {
+            local.add(() -> deliver(self, addressed));
+        } else {
+            out.send(to, addressed);
+        }
+    }
+
+    /** This worker has left, or a server here cannot go on. Either ends the run, so the hub hears it until then. */
+    void ends(Message.Broken why) {
+        if (broken == null) {
+            broken = why;
+            out.send(hub, why);
+        }
+    }
+
+    Outbox out() {
+        return out;
+    }
+
+    int self() {
+        return self;
+    }
+
+    Observer observer() {
+        return observer;
+    }
+}

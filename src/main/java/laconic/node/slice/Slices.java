@@ -1,0 +1,108 @@
+package laconic.node.slice;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.IntStream;
+import laconic.coding.DecodeException;
+import laconic.coding.StateReader;
+import laconic.coding.StateWriter;
+import laconic.method.ServerMethod;
+import laconic.node.Message;
+import laconic.node.SliceMessage;
+
+/**
+ * The ranges of coordinates that have a server each. The first server of slice s is at the worker {@link #host}.
+ *
+ * @param methods of the slices, each for its own coordinates
+ * @param bounds slice s has the coordinates from bounds[s] to bounds[s + 1]
+ * @param n workers, at least as many as slices
+ */
+public record Slices(List<ServerMethod> methods, int[] bounds, int n) {
+
+    /** Cuts a vector in slices of nearly equal size. */
+    public static int[] bounds(int dimension, int slices) {
+        int[] bounds = new int[slices + 1];
+        Arrays.setAll(bounds, s -> (int) ((long) s * dimension / slices));
+        return bounds;
+    }
+
+    /** How many there are. */
+    public int count() {
+        return methods.size();
+    }
+
+    int width(int slice) {
+        return bounds[slice + 1] - bounds[slice];
+    }
+
+    /** The worker at which a slice has its first server. Members host consecutive workers, so the servers are spread evenly. */
+    public int host(int slice) {
+        return (int) ((long) slice * n / count());
+    }
+
+    /** Before any worker is lost. */
+    SliceMessage.Assignment firstAssignment() {
+        BitSet all = new BitSet();
+        all.set(0, n);
+        List<SliceMessage.Host> hosts = IntStream.range(0, count())
+                .mapToObj(s -> new SliceMessage.Host(host(s), 0))
+                .toList();
+        return new SliceMessage.Assignment(0, Message.Downlink.NONE, all, Collections.nCopies(n, -1L), hosts);
+    }
+
+    static void save(SliceMessage.Assignment assignment, StateWriter out) {
+        out.count(assignment.number())
+                .number(assignment.round())
+                .workers(assignment.reachable().stream().toArray());
+        assignment.hosts().forEach(host -> out.number(host.worker()).count(host.term()));
+    }
+
+    /** Reads what {@link #save} wrote. Formats before 4 have none. */
+    SliceMessage.Assignment load(StateReader in) throws DecodeException {
+        if (in.isBefore(4)) {
+            return firstAssignment();
+        }
+        long number = in.count();
+        long round = in.number();
+        BitSet reachable = new BitSet();
+        Arrays.stream(in.workers(n)).forEach(reachable::set);
+        List<SliceMessage.Host> hosts = new ArrayList<>();
+        while (hosts.size() < count()) {
+            hosts.add(new SliceMessage.Host(in.worker(n), in.size()));
+        }
+        return new SliceMessage.Assignment(number, round, reachable, Collections.nCopies(n, -1L), hosts);
+    }
+
+    /** A message to or from a slice's server, as it travels. */
+    static Message addressed(int slice, int term, Message message) {
+        return term == 0 ? message : new SliceMessage.Addressed(slice, term, message);
+    }
+
+    /**
+     * The reverse of {@link #addressed}.
+     *
+     * @param host the worker at the server's end of the message
+     * @return null unless the message belongs to the slice's present server
+     */
+    SliceMessage.Addressed opened(Message message, int host, SliceMessage.Assignment assignment) {
+        SliceMessage.Addressed addressed =
+                message instanceof SliceMessage.Addressed it ? it : new SliceMessage.Addressed(at(host), 0, message);
+        boolean present = addressed.slice() >= 0
+                && addressed.slice() < count()
+                && assignment.hosts().get(addressed.slice()).equals(new SliceMessage.Host(host, addressed.term()));
+        return present ? addressed : null;
+    }
+
+    /** The slice whose first server is at this worker; -1 for none. */
+    int at(int worker) {
+        for (int s = 0; s < count(); s++) {
+            if (host(s) == worker) {
+                return s;
+            }
+        }
+        return -1;
+    }
+}

@@ -1,0 +1,162 @@
+package laconic.process;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import laconic.process.channel.JsonChannel;
+import laconic.process.channel.ProcessGoneException;
+import laconic.process.channel.ProcessSource;
+import laconic.process.channel.Watchdog;
+import laconic.process.vector.Parameters;
+import laconic.process.vector.SharedMemory;
+
+/** What one process and this end have in common, from its first answer to the end of the channel. */
+final class ChannelSession {
+
+    /** The only measurement of a loop that takes no further part. No column can have this name. */
+    static final String LEFT = "(left)";
+
+    private static final int PROTOCOL = 1;
+    private static final float[] NONE = {};
+
+    private final ProcessSource origin;
+    private final JsonChannel lines;
+    private SharedMemory memory;
+    private VectorTransfer transfer;
+    private ModelDescription model;
+
+    private ChannelSession(ProcessSource origin, SocketChannel channel, Watchdog timeout, JsonChannel.Listener listener)
+            throws IOException {
+        this.origin = origin;
+        lines = new JsonChannel(
+                channel,
+                origin,
+                timeout,
+                (line, same) -> line.fields().has("copy") ? transfer.hears(line.fields()) : listener.hears(line, same));
+    }
+
+    /**
+     * Has a new process begin. Where that fails, none is left.
+     *
+     * @param first whether its model's start is needed
+     */
+    static ChannelSession open(
+            ProcessSource origin, ScriptSetup setup, Watchdog timeout, JsonChannel.Listener listener, boolean first)
+            throws IOException, ProcessGoneException {
+        Path own = Files.createTempDirectory(origin.folder(), "laconic-");
+        Path file = own.resolve("vectors");
+        try {
+            ChannelSession session = new ChannelSession(origin, origin.connect(own, timeout), timeout, listener);
+            try {
+                session.begin(setup, file, first);
+                return session;
+            } catch (IOException | ProcessGoneException | RuntimeException e) {
+                session.lines.close();
+                throw e;
+            }
+        } catch (IOException | ProcessGoneException | RuntimeException e) {
+            origin.end(true);
+            throw e;
+        } finally {
+            Files.deleteIfExists(file); // both have it open, and nobody else needs it
+            Files.delete(own);
+        }
+    }
+
+    private void begin(ScriptSetup setup, Path file, boolean first) throws IOException, ProcessGoneException {
+        Map<String, Object> begin = new LinkedHashMap<>();
+        begin.put("do", "begin");
+        begin.put("protocol", PROTOCOL);
+        begin.put("seed", setup.seed());
+        begin.put("workers", setup.workers());
+        begin.put("split", setup.split().name().toLowerCase(Locale.ROOT).replace('_', '-'));
+        begin.put("steps", setup.steps());
+        begin.put("vectors", file.toString());
+        if (setup.alpha() != null) { // An earlier package, in a process that was there already, does not know it.
+            begin.put("alpha", setup.alpha());
+        }
+        JsonNode begun = ask(begin, JsonChannel.NO_BYTES);
+        long dimension = begun.get("dimension").longValue();
+        long state = begun.get("state").longValue();
+        if (Math.max(dimension, state) > ModelDescription.DIMENSION_MAX) {
+            throw new IOException("the model has " + dimension + " parameters and a state of " + state
+                    + " numbers: at most " + ModelDescription.DIMENSION_MAX + " are possible");
+        }
+        int range = begun.path("range").intValue();
+        memory = new SharedMemory(file, range > 0 ? 2L * range : 2 * dimension + state);
+        transfer = range > 0
+                ? new VectorTransfer.ByRanges(memory, (int) dimension, range)
+                : new VectorTransfer.Whole(
+                        memory, (int) dimension, (int) Math.max(setup.range(), dimension / ScriptSetup.RANGES_MAX));
+        model = ModelDescription.of(begun, first ? transfer.start(this) : null);
+    }
+
+    JsonChannel lines() {
+        return lines;
+    }
+
+    ModelDescription model() {
+        return model;
+    }
+
+    JsonNode ask(Map<String, Object> question, byte[] bytes) throws ProcessGoneException {
+        return lines.ask(question, bytes).fields();
+    }
+
+    /**
+     * As {@link ModelProcess#ask}.
+     *
+     * @param further fields of the question
+     */
+    Map<String, Double> ask(
+            ScriptRequest question, Map<String, Object> further, Parameters x, float[] state, float[] into)
+            throws ProcessGoneException {
+        transfer.offer(x, state, into);
+        Map<String, Object> fields = new LinkedHashMap<>(question.fields());
+        fields.putAll(further);
+        JsonNode answer = ask(fields, question.bytes());
+        transfer.collect(state, into);
+        if (answer.path("left").isInt()) {
+            return Map.of(LEFT, 1.0);
+        }
+        Map<String, Double> measured = new LinkedHashMap<>();
+        answer.properties()
+                .forEach(each -> measured.put(each.getKey(), each.getValue().doubleValue()));
+        return measured;
+    }
+
+    /** Has a loop save what it needs from its past, beside a checkpoint of the run. */
+    void keep() throws ProcessGoneException {
+        ask(Map.of("do", "keep"), JsonChannel.NO_BYTES);
+    }
+
+    /** Has the process compute with so many threads at most. */
+    void share(int threads) throws ProcessGoneException {
+        ask(Map.of("do", "share", "threads", threads), JsonChannel.NO_BYTES);
+    }
+
+    /** Tells a loop that the run is over with this model, and waits until its script has ended. */
+    void release(Parameters x, byte[] buffers) throws ProcessGoneException {
+        transfer.offer(x, NONE, NONE);
+        ask(Map.of("do", "end"), buffers);
+        origin.awaitEnd();
+    }
+
+    /** Hangs up, and sees to it that the process ends. */
+    void close(boolean atOnce) {
+        try (SharedMemory mapped = memory) {
+            lines.close();
+            if (origin.end(atOnce)) {
+                mapped.free();
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,212 @@
+package laconic.process;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.net.StandardProtocolFamily;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import laconic.process.channel.ProcessGoneException;
+import laconic.process.channel.ProcessSource;
+import laconic.process.channel.SocketPath;
+import laconic.process.channel.Watchdog;
+import laconic.store.TemporaryFolder;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Processes that run a script, one after the other. */
+final class ChildProcesses implements ProcessSource {
+
+    private static final int LINES = 10;
+    private static final int LINES_BYTES = 1 << 13;
+    private static final long FAREWELL_SECONDS = 10;
+    /** Each of {@link #FAREWELL_SECONDS}: an hour at most, and two minutes without a sign of life. */
+    private static final int LAST_LOOKS = 360;
+
+    private static final int STILL_LOOKS = 12;
+    private static final int SIGNALS = 128;
+    private static final Logger LOG = LoggerFactory.getLogger("laconic.process");
+    private static final String ANOTHER = "LACONIC_PYTHON can name another Python";
+
+    private final Script script;
+    private final Path output;
+    private long printedBefore;
+    private boolean killed;
+    private Process process;
+
+    ChildProcesses(Script script) throws IOException {
+        this.script = script;
+        output = script.output() == null
+                ? Files.createTempFile(TemporaryFolder.onDisk(), "output-", ".txt")
+                : script.output();
+    }
+
+    @Override
+    public Path folder() throws IOException {
+        return TemporaryFolder.inMemory();
+    }
+
+    @Override
+    public SocketChannel connect(Path own, Watchdog timeout) throws IOException, ProcessGoneException {
+        Path socket = own.resolve("socket");
+        try (SocketPath way = SocketPath.of(socket);
+                ServerSocketChannel address = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+            address.bind(way.address());
+            address.configureBlocking(false);
+            printedBefore = Files.exists(output) ? Files.size(output) : 0;
+            killed = false;
+            process = started(way.path());
+            process.onExit().thenRun(timeout::look);
+            awaitCall(address, timeout);
+            return address.accept();
+        } finally {
+            Files.deleteIfExists(socket);
+            Files.deleteIfExists(own.resolve(Script.LAUNCHER));
+        }
+    }
+
+    private Process started(Path socket) throws ProcessGoneException {
+        try {
+            return script.start(socket, output);
+        } catch (IOException e) {
+            throw new ProcessGoneException(this + " cannot be started: " + e.getMessage() + "; " + ANOTHER);
+        }
+    }
+
+    private void awaitCall(ServerSocketChannel address, Watchdog timeout) throws IOException, ProcessGoneException {
+        try {
+            timeout.await(address, SelectionKey.OP_ACCEPT, this);
+        } catch (ProcessGoneException e) {
+            if (killed) {
+                throw new ProcessGoneException(
+                        e.getMessage() + " before it called laconic.sync, laconic.steps or laconic.serve");
+            }
+            List<String> output = output();
+            boolean failed = !process.isAlive() && process.exitValue() != 0 && !output.isEmpty();
+            String why = failed
+                    ? output.get(output.size() - 1)
+                    : "put its training loop into a block of laconic.sync(model, optimizer)";
+            throw new ProcessGoneException(
+                    e.getMessage() + " and had not called laconic.sync, laconic.steps or laconic.serve: " + why
+                            + (why.startsWith("ModuleNotFoundError")
+                                    ? " for " + String.join(" ", script.python()) + "; " + ANOTHER
+                                    : why.contains("MASTER_ADDR")
+                                            ? "; leave out init_process_group, whose place Laconic takes, or give --processes-per-worker"
+                                            : ""));
+        }
+    }
+
+    @Override
+    public boolean alive() {
+        return process.isAlive();
+    }
+
+    @Override
+    public long signs() {
+        long processor = family().flatMap(each -> each.info().totalCpuDuration().stream())
+                .mapToLong(Duration::toMillis)
+                .sum();
+        return processor + output.toFile().length();
+    }
+
+    @Override
+    public boolean killed() {
+        return killed;
+    }
+
+    @Override
+    public int exitCode() {
+        return process == null || process.isAlive() ? 0 : process.exitValue();
+    }
+
+    @Override
+    public Path outputFile() {
+        return output;
+    }
+
+    @Override
+    public boolean storesOutput() {
+        return script.output() != null;
+    }
+
+    private Stream<ProcessHandle> family() {
+        return Stream.concat(Stream.of(process.toHandle()), process.descendants());
+    }
+
+    @Override
+    public String ending() {
+        end(false);
+        int code = process.exitValue();
+        killed = code > SIGNALS;
+        String how = !killed
+                ? " ended with exit code " + code
+                : " was killed by signal " + (code - SIGNALS)
+                        + (code - SIGNALS == 9 ? " (was there enough memory?)" : "");
+        return this + how;
+    }
+
+    @Override
+    public List<String> output() {
+        try (RandomAccessFile file = new RandomAccessFile(output.toFile(), "r")) {
+            file.seek(Math.max(printedBefore, file.length() - LINES_BYTES));
+            byte[] last = new byte[(int) (file.length() - file.getFilePointer())];
+            file.readFully(last);
+            List<String> lines = new String(last, StandardCharsets.UTF_8)
+                    .lines()
+                    .filter(line -> !line.isBlank())
+                    .toList();
+            return lines.subList(Math.max(0, lines.size() - LINES), lines.size());
+        } catch (IOException e) {
+            return List.of("(" + output + " cannot be read: " + e.getMessage() + ")");
+        }
+    }
+
+    @Override
+    public boolean end(boolean atOnce) {
+        if (process == null || !atOnce && endsWithin(FAREWELL_SECONDS)) {
+            return true;
+        }
+        family().toList().forEach(ProcessHandle::destroyForcibly);
+        return endsWithin(FAREWELL_SECONDS);
+    }
+
+    @Override
+    public void awaitEnd() {
+        long signs = -1;
+        int still = 0;
+        for (int looks = 0; looks < LAST_LOOKS && still < STILL_LOOKS && !endsWithin(FAREWELL_SECONDS); looks++) {
+            if (looks == 0) {
+                LOG.warn("the training is over; waiting for {} to end", this);
+            }
+            long now = signs();
+            still = now == signs ? still + 1 : 0;
+            signs = now;
+        }
+    }
+
+    private boolean endsWithin(long seconds) {
+        return process.onExit()
+                .thenApply(ended -> true)
+                .completeOnTimeout(false, seconds, TimeUnit.SECONDS)
+                .join();
+    }
+
+    @Override
+    public void discard() {
+        if (script.output() == null) {
+            output.toFile().delete();
+        }
+    }
+
+    @Override
+    public String toString() {
+        return script.file().getFileName().toString();
+    }
+}

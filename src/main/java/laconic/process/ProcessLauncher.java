@@ -1,0 +1,109 @@
+package laconic.process;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import laconic.store.TemporaryFolder;
+
+/**
+ * Starts the processes of one script, each in its place.
+ *
+ * @param workers of this machine; empty for all, or where that is not known yet
+ * @param states where loops save what they need from their past
+ */
+record ProcessLauncher(Script script, ScriptSetup setup, Duration timeout, List<Integer> workers, Path states) {
+
+    ProcessLauncher(Script script, ScriptSetup setup, Duration timeout, List<Integer> workers) throws IOException {
+        this(
+                script,
+                setup,
+                timeout,
+                workers,
+                script.output() == null
+                        ? TemporaryFolder.onDisk().resolve("states-" + UUID.randomUUID())
+                        : script.output().resolveSibling(Script.STATES));
+    }
+
+    /** Whether it is a script; else a process waits at the file, which is a socket. */
+    boolean starts() {
+        return Files.isRegularFile(script.file());
+    }
+
+    /** The one that says what the model is. A training loop is that of this machine's first worker. */
+    ModelProcess first() throws IOException {
+        if (!starts()) {
+            return ModelProcess.attach(script.file(), setup, timeout);
+        }
+        ProcessRank place = new ProcessRank(0, workers.isEmpty() ? setup.workers() : workers.size());
+        return firstLoop() < 0 ? serving(new ProcessRank(0, 1)) : loop(firstLoop(), place, null);
+    }
+
+    /** The worker whose training loop the {@link #first} process is; -1 if it is started to serve. */
+    int firstLoop() {
+        return !setup.steps() || script.seemsToServe() ? -1 : workers.isEmpty() ? 0 : workers.get(0);
+    }
+
+    /** One more that serves the model. */
+    ModelProcess serving(ProcessRank place) throws IOException {
+        return ModelProcess.start(script.with(place.environment()), setup, timeout);
+    }
+
+    /**
+     * The one that has a worker's loop. What it prints has a file of its own, and so has what it saves.
+     *
+     * @param place among the workers of this machine
+     * @param model that it must have; null for the first process
+     */
+    ModelProcess loop(int worker, ProcessRank place, ModelDescription model) throws IOException {
+        Map<String, String> variables =
+                new HashMap<>(new ProcessRank(place.number(), place.processes(), script.groupSize()).loopEnvironment());
+        variables.put(Script.RANK, Integer.toString(worker));
+        variables.put("LACONIC_WORKERS", Integer.toString(setup.workers()));
+        variables.put("LACONIC_RANGE", Integer.toString(setup.range()));
+        variables.put("LACONIC_SEED", Long.toString(setup.seed()));
+        variables.put(
+                "LACONIC_LOOP_STATE",
+                states.resolve("worker-" + worker + ".state").toString());
+        Path output = script.output();
+        if (output != null && worker > 0) {
+            String name = output.getFileName().toString();
+            output = output.resolveSibling(name.replaceFirst("(\\.[^.]*)?$", "-" + worker + "$1"));
+        }
+        return ModelProcess.startLoop(script.with(variables).printingTo(output), setup, timeout, model);
+    }
+
+    /**
+     * How many processes may serve the model here.
+     *
+     * @param workers that they answer for
+     * @param asked as many as the user said; 0 for as many as this machine has processors and memory for
+     */
+    int room(ModelDescription model, int workers, int asked) {
+        if (!starts()) {
+            return 1;
+        }
+        if (asked > 0) {
+            return Math.min(asked, workers);
+        }
+        long fit = model.memory() == 0 ? workers : MachineResources.MEMORY / 2 / model.memory();
+        return (int)
+                Math.max(1, Math.min(fit, Math.min(workers, Runtime.getRuntime().availableProcessors())));
+    }
+
+    /** Nobody will be started any more: what loops saved is not needed, unless it lies with the run. */
+    void discard() {
+        File[] saved = script.output() == null ? states.toFile().listFiles() : null;
+        for (File each : saved == null ? new File[0] : saved) {
+            each.delete();
+        }
+        if (saved != null) {
+            states.toFile().delete();
+        }
+    }
+}

@@ -1,0 +1,97 @@
+package laconic.process;
+
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * A process's place among those that answer on this machine. They share its processors and its accelerators.
+ *
+ * @param number 0 … processes − 1
+ * @param group of how many processes each of these is the first
+ */
+record ProcessRank(int number, int processes, int group) {
+
+    ProcessRank(int number, int processes) {
+        this(number, processes, 1);
+    }
+
+    private static final String CUDA = "CUDA_VISIBLE_DEVICES";
+    private static final String HIP = "HIP_VISIBLE_DEVICES";
+    private static final String ROCR = "ROCR_VISIBLE_DEVICES";
+    private static final String THREADS = "OMP_NUM_THREADS";
+
+    /** The threads with which it may compute. */
+    int threads() {
+        return Math.max(1, Runtime.getRuntime().availableProcessors() / (processes * group));
+    }
+
+    /** What tells it so. One that is alone has all, as it finds it. */
+    Map<String, String> environment() {
+        return environment(System.getenv(), Path.of("/dev"));
+    }
+
+    /**
+     * @param given this program's own environment
+     * @param devices the directory of device files
+     */
+    Map<String, String> environment(Map<String, String> given, Path devices) {
+        Map<String, String> variables = new HashMap<>();
+        if (processes * group == 1) {
+            return variables;
+        }
+        variables.put(THREADS, Integer.toString(Math.min(threads(), threadsAllowed(given))));
+        String name = given.containsKey(HIP) || given.containsKey(ROCR) && !given.containsKey(CUDA) ? HIP : CUDA;
+        // Both runtimes count the devices that they may use from 0, whatever their files or ROCm's own list call them.
+        List<String> accelerators = given.containsKey(name)
+                ? names(given.get(name))
+                : numbers(name.equals(HIP) ? names(given.get(ROCR)).size() : nvidiaDevices(devices));
+        if (!accelerators.isEmpty()) {
+            variables.put(
+                    name,
+                    IntStream.range(number * group, (number + 1) * group)
+                            .mapToObj(process -> accelerators.get(process % accelerators.size()))
+                            .distinct()
+                            .collect(Collectors.joining(",")));
+        }
+        return variables;
+    }
+
+    /** The same for a training loop, which shares the cores anew when it knows all workers of its machine. */
+    Map<String, String> loopEnvironment() {
+        Map<String, String> variables = environment();
+        // A process that sees one accelerator finds it as number 0.
+        boolean seesOne = variables.containsKey(CUDA) || variables.containsKey(HIP);
+        String allowed = Integer.toString(threadsAllowed(System.getenv()));
+        variables.put("LACONIC_LOCAL_RANK", Integer.toString(seesOne ? 0 : number));
+        variables.put(
+                "LACONIC_CORES",
+                Integer.toString(Math.max(1, Runtime.getRuntime().availableProcessors() / group)));
+        variables.put("LACONIC_THREADS", variables.getOrDefault(THREADS, allowed));
+        variables.put("LACONIC_THREADS_MAX", allowed);
+        return variables;
+    }
+
+    private static int threadsAllowed(Map<String, String> given) {
+        String threads = given.getOrDefault(THREADS, "");
+        return threads.matches("[1-9][0-9]{0,5}")
+                ? Integer.parseInt(threads)
+                : Runtime.getRuntime().availableProcessors();
+    }
+
+    private static List<String> names(String visible) {
+        return visible.isBlank() ? List.of() : List.of(visible.strip().split("\\s*,\\s*"));
+    }
+
+    private static List<String> numbers(int count) {
+        return IntStream.range(0, count).mapToObj(Integer::toString).toList();
+    }
+
+    private static int nvidiaDevices(Path devices) {
+        String[] files = devices.toFile().list((directory, name) -> name.matches("nvidia[0-9]+"));
+        return files == null ? 0 : files.length;
+    }
+}

@@ -1,0 +1,253 @@
+package laconic.process;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentSkipListMap;
+import laconic.coding.Chunks;
+import laconic.math.Ranges;
+import laconic.node.AsyncEvaluator;
+import laconic.node.Column;
+import laconic.node.Evaluator;
+import laconic.node.Message;
+import laconic.process.channel.JsonChannel;
+import laconic.process.vector.Parameters;
+import laconic.process.vector.StoredVector;
+import laconic.store.OpenFile;
+import laconic.store.TemporaryFolder;
+
+/** What the hub wants to know of a model in a process, and only that process can say. */
+public final class ScriptEvaluator {
+
+    private static final float[] NONE = {};
+    private static final String BATCH_LOSS = "batch_loss";
+
+    /** What has a column already. */
+    private static final Set<String> OWN = Set.of("loss", "accuracy", "rows");
+
+    private final ModelProcesses processes;
+    private final ModelDescription model;
+    private final int rows;
+    private final boolean peers;
+    private final boolean attaches;
+    private final Map<Integer, Newest> newest = new ConcurrentSkipListMap<>();
+
+    /** The last answer to a worker: where it was asked, what it left as state, and what was measured. */
+    private record Newest(Parameters x, float[] state, Map<String, Double> measured) {}
+
+    /**
+     * @param processes of which the first has begun
+     * @param rows of the training and of the test set that a look takes at most
+     * @param peers whether each of its workers has a model of its own, which is measured, too
+     * @param attaches whether each answer takes the model's file along
+     */
+    public ScriptEvaluator(ModelProcesses processes, int rows, boolean peers, boolean attaches) {
+        this.processes = processes;
+        model = processes.begun().join();
+        this.rows = rows;
+        this.peers = peers;
+        this.attaches = attaches;
+    }
+
+    /** Whether it keeps the points at which workers ask. */
+    boolean keeps() {
+        return peers;
+    }
+
+    /** A worker has had an answer. */
+    void answered(int worker, Parameters x, float[] state, Map<String, Double> measured) {
+        newest.put(worker, peers ? new Newest(x, state, measured) : new Newest(null, NONE, measured));
+    }
+
+    /** Begins with the answer to a look, which concerns x and the state of a worker's; its process answers. */
+    AsyncEvaluator.Pending at(int worker, Message.EvaluationRequest request, Ranges held, float[] state) {
+        long round = request.round() < 0 ? ~request.round() : request.round();
+        CompletableFuture<Asker> asker = processes
+                .start(worker)
+                .thenCompose(started -> processes.buffers(worker, round))
+                .thenApply(buffers -> {
+                    StoredVector start = processes.runStart();
+                    Parameters x = held == null ? start.plus(Parameters.of(request.x())) : start.plus(held);
+                    processes.sees(x);
+                    return question ->
+                            processes.ask(worker, new ScriptRequest.WithBuffers(question, buffers), x, state, NONE);
+                });
+        return new Answer(request.round(), asker.thenCompose(each -> result(request.round(), each))) {
+            private CompletableFuture<Chunks> file;
+
+            @Override
+            public AsyncEvaluator.Pending chunk(int index) {
+                file = file == null ? asker.thenCompose(each -> exported(processes.range(), each)) : file;
+                return new Answer(
+                        request.round(),
+                        file.thenApply(chunks -> new Message.FileChunk(
+                                request.round(),
+                                index,
+                                chunks.all().size(),
+                                chunks.all().get(index))));
+            }
+        };
+    }
+
+    /** A message for the hub, or why there is none. */
+    private static class Answer implements AsyncEvaluator.Pending {
+
+        private final CompletableFuture<Message> answer;
+
+        Answer(long round, CompletableFuture<Message> message) {
+            answer = message.exceptionally(e -> new Message.EvaluationFailure(round, cause(e).getMessage()));
+        }
+
+        @Override
+        public Message answer() {
+            return answer.getNow(null);
+        }
+
+        @Override
+        public void whenDone(Runnable callback) {
+            answer.thenRun(callback);
+        }
+
+        @Override
+        public void await() {
+            answer.join();
+        }
+    }
+
+    private CompletableFuture<Message> result(long round, Asker asker) {
+        CompletableFuture<Map<String, Double>> train = asker.ask(request(ScriptRequest.Evaluate.Part.TRAIN));
+        CompletableFuture<Map<String, Double>> test =
+                model.test() == 0 ? train : asker.ask(request(ScriptRequest.Evaluate.Part.TEST));
+        CompletableFuture<Map<String, Double>> own = ofPeers();
+        CompletableFuture<byte[]> file = attaches
+                ? exported(processes.range(), asker).thenApply(Chunks::toBytes)
+                : CompletableFuture.completedFuture(JsonChannel.NO_BYTES);
+        return CompletableFuture.allOf(train, test, own)
+                .thenApply(done -> evaluation(train.join(), test.join(), own.join()))
+                .thenCombine(file, (at, bytes) -> new Message.EvaluationResult(round, at, bytes));
+    }
+
+    /** Asks a process about one model. */
+    @FunctionalInterface
+    interface Asker {
+        CompletableFuture<Map<String, Double>> ask(ScriptRequest question);
+    }
+
+    private static Throwable cause(Throwable e) {
+        return e instanceof CompletionException && e.getCause() != null ? e.getCause() : e;
+    }
+
+    private ScriptRequest request(ScriptRequest.Evaluate.Part part) {
+        return new ScriptRequest.Evaluate(part, OptionalInt.empty(), rows);
+    }
+
+    /**
+     * The training set's loss, and what else the process says of the test set or, without one, of the training set; accuracy is
+     * called so only where it is of a test set. A loop says itself what its numbers are.
+     */
+    private Evaluator.Evaluation evaluation(
+            Map<String, Double> train, Map<String, Double> test, Map<String, Double> own) {
+        SortedMap<String, Double> further = new TreeMap<>(logged());
+        test.forEach((name, value) -> further.put(checked(name), value));
+        further.putAll(own);
+        further.keySet().removeAll(List.of("loss", "accuracy", "rows"));
+        if (model.loop()) {
+            double accuracy = test.getOrDefault("accuracy", Double.NaN);
+            Double loss = test.getOrDefault("loss", further.get(BATCH_LOSS));
+            return loss == null
+                    ? Evaluator.Evaluation.withoutLoss(accuracy, further)
+                    : new Evaluator.Evaluation(loss, Double.NaN, accuracy, further);
+        }
+        boolean tested = model.test() > 0;
+        if (tested) {
+            further.put("test_loss", test.get("loss"));
+        } else if (test.containsKey("accuracy")) {
+            further.put("train_accuracy", test.get("accuracy"));
+        }
+        return new Evaluator.Evaluation(
+                train.get("loss"),
+                Double.NaN,
+                tested ? test.getOrDefault("accuracy", Double.NaN) : Double.NaN,
+                further);
+    }
+
+    private static String checked(String name) {
+        if (!OWN.contains(name) && !Column.isFree(name)) {
+            throw new IllegalArgumentException("the script measures \"" + name
+                    + "\", which cannot be a column: take another name, of letters, digits and _ . / -");
+        }
+        return name;
+    }
+
+    /** What the workers of this JVM said with their newest answers: means, and rates of all workers together. */
+    private Map<String, Double> logged() {
+        Map<String, List<Double>> values = new TreeMap<>();
+        newest.values()
+                .forEach(each -> each.measured.forEach((name, value) -> values.computeIfAbsent(
+                                name.equals("loss") ? BATCH_LOSS : checked(name), key -> new ArrayList<>())
+                        .add(value)));
+        Map<String, Double> means = new TreeMap<>();
+        values.forEach(
+                (name, each) -> means.put(name, mean(each) * (name.endsWith("_per_s") ? processes.workers() : 1)));
+        return means;
+    }
+
+    /** The means over the peers' own models, as they were at their last gradients; nothing before these. */
+    private CompletableFuture<Map<String, Double>> ofPeers() {
+        ScriptRequest.Evaluate.Part part =
+                model.test() == 0 ? ScriptRequest.Evaluate.Part.TRAIN : ScriptRequest.Evaluate.Part.TEST;
+        List<CompletableFuture<Map<String, Double>>> all = new ArrayList<>();
+        if (peers) {
+            newest.forEach((worker, own) -> all.add(processes.ask(worker, request(part), own.x, own.state, NONE)));
+        }
+        return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new)).thenApply(done -> {
+            Map<String, Double> means = new TreeMap<>();
+            for (String name : all.isEmpty() ? List.<String>of() : List.of("loss", "accuracy")) {
+                if (all.get(0).join().containsKey(name)) {
+                    means.put(
+                            "peers_" + name,
+                            mean(all.stream().map(own -> own.join().get(name)).toList()));
+                }
+            }
+            return means;
+        });
+    }
+
+    private static double mean(Collection<Double> values) {
+        return values.stream().reduce(0.0, Double::sum) / values.size();
+    }
+
+    /** The model as a file for its users, in chunks as long as a range. */
+    static CompletableFuture<Chunks> exported(int range, Asker asker) {
+        try {
+            Path file = Files.createTempFile(TemporaryFolder.onDisk(), "model-", ".safetensors");
+            return asker.ask(new ScriptRequest.Export(file)).handle((measured, e) -> {
+                try {
+                    if (e != null) {
+                        throw new CompletionException(cause(e));
+                    }
+                    Chunks chunks = OpenFile.of(file).chunks(Float.BYTES * range);
+                    return chunks.all().size() == 1 ? Chunks.of(chunks.arrays()) : chunks;
+                } catch (IOException disk) {
+                    throw new UncheckedIOException("the model file cannot be read: " + disk, disk);
+                } finally {
+                    file.toFile().delete();
+                }
+            });
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(
+                    new UncheckedIOException("the model file cannot be written: " + e, e));
+        }
+    }
+}

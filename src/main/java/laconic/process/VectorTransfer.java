@@ -1,0 +1,157 @@
+package laconic.process;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.util.Map;
+import laconic.process.channel.JsonChannel;
+import laconic.process.channel.ProcessGoneException;
+import laconic.process.vector.Parameters;
+import laconic.process.vector.SharedMemory;
+import laconic.process.vector.StoredVector;
+
+/** How vectors cross the border between a process and this end. One thread uses it, for one question at a time. */
+sealed interface VectorTransfer {
+
+    /** Coordinates that are copied at a time. They stay in the processor's second cache. */
+    int BLOCK = 1 << 15;
+
+    /** Before a question. */
+    void offer(Parameters x, float[] state, float[] answer);
+
+    /** After its answer. */
+    default void collect(float[] state, float[] answer) {}
+
+    /** Takes a line that the process says before its answer. Returns the reply. */
+    default byte[] hears(JsonNode line) throws IOException {
+        throw new IOException("a process that maps whole vectors has said " + line);
+    }
+
+    /** The parameters of a process that has just begun. */
+    StoredVector start(ChannelSession session) throws ProcessGoneException;
+
+    /** A served model computes in the shared memory: that holds all of x, the answer, and the state. */
+    record Whole(SharedMemory memory, int dimension, int range) implements VectorTransfer {
+
+        @Override
+        public void offer(Parameters x, float[] state, float[] answer) {
+            float[] block = new float[Math.min(dimension, BLOCK)];
+            for (long from = 0; from < dimension; from += BLOCK) {
+                int count = (int) Math.min(BLOCK, dimension - from);
+                x.read((int) from, count, block, 0);
+                memory.put(from, block, 0, count);
+            }
+            memory.put(2L * dimension, state, 0, state.length);
+        }
+
+        @Override
+        public void collect(float[] state, float[] answer) {
+            if (answer.length > 0) {
+                memory.get(dimension, answer, 0, dimension);
+                memory.get(2L * dimension, state, 0, state.length);
+            }
+        }
+
+        @Override
+        public StoredVector start(ChannelSession session) {
+            StoredVector start = new StoredVector(dimension, range);
+            float[] numbers = new float[Math.min(dimension, range)];
+            for (long from = 0; from < dimension; from += range) {
+                int count = (int) Math.min(range, dimension - from);
+                memory.get(from, numbers, 0, count);
+                start.append(numbers, count);
+            }
+            return start;
+        }
+    }
+
+    /**
+     * A training loop has its own parameters. The shared memory holds two ranges, so that one is copied here while the other is copied
+     * there. The array of the answer first takes x, and then x minus the parameters after the steps.
+     */
+    final class ByRanges implements VectorTransfer {
+
+        private final SharedMemory memory;
+        private final int dimension;
+        private final int range;
+        private final float[] block = new float[BLOCK];
+        private final float[] other = new float[BLOCK];
+        private Parameters x;
+        private float[] answer;
+        private StoredVector start;
+
+        ByRanges(SharedMemory memory, int dimension, int range) {
+            this.memory = memory;
+            this.dimension = dimension;
+            this.range = range;
+        }
+
+        @Override
+        public void offer(Parameters point, float[] state, float[] into) {
+            x = point;
+            answer = into;
+        }
+
+        @Override
+        public StoredVector start(ChannelSession session) throws ProcessGoneException {
+            StoredVector taken = new StoredVector(dimension, range);
+            start = taken;
+            session.ask(Map.of("do", "start"), JsonChannel.NO_BYTES);
+            start = null;
+            return taken;
+        }
+
+        @Override
+        public byte[] hears(JsonNode line) throws IOException {
+            int index = line.get("range").intValue();
+            long first = (long) index * range;
+            if (index < 0 || first >= dimension || x == null && start == null) {
+                throw new IOException("a process has said " + line + " out of turn");
+            }
+            int count = (int) Math.min(range, dimension - first);
+            long slot = index % 2 * (long) range;
+            switch (line.path("copy").asText()) {
+                case "read" -> read((int) first, count, slot);
+                case "write" -> write((int) first, count, slot);
+                default -> {
+                    if (answer.length > 0) { // The parameters have rounded x, and the steps begin there.
+                        memory.get(slot, answer, (int) first, count);
+                    }
+                }
+            }
+            return JsonChannel.NO_BYTES;
+        }
+
+        private void read(int first, int count, long slot) {
+            for (int done = 0; done < count; done += BLOCK) {
+                int some = Math.min(BLOCK, count - done);
+                float[] into = answer.length > 0 ? answer : block;
+                int at = answer.length > 0 ? first + done : 0;
+                x.read(first + done, some, into, at);
+                memory.put(slot + done, into, at, some);
+            }
+        }
+
+        private void write(int first, int count, long slot) {
+            if (start != null) {
+                float[] numbers = new float[count];
+                memory.get(slot, numbers, 0, count);
+                start.append(numbers, count);
+                return;
+            }
+            for (int done = 0; done < count && answer.length > 0; done += BLOCK) {
+                int some = Math.min(BLOCK, count - done);
+                memory.get(slot + done, block, 0, some);
+                // The compiler takes several numbers at a time only where all arrays have the same index.
+                System.arraycopy(answer, first + done, other, 0, some);
+                subtract(other, block, some);
+                System.arraycopy(other, 0, answer, first + done, some);
+            }
+        }
+
+        private static void subtract(float[] x, float[] y, int count) {
+            for (int j = 0; j < count; j++) {
+                x[j] -= y[j];
+            }
+        }
+    }
+}

@@ -1,0 +1,72 @@
+package laconic.process.channel;
+
+import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Path;
+import java.util.List;
+
+/** A process that somebody else starts and ends, and that waits at a named socket. */
+public record AttachedProcess(Path socket) implements ProcessSource {
+
+    private static final int PAUSE_MILLIS = 500;
+
+    @Override
+    public Path folder() {
+        return socket.toAbsolutePath().getParent();
+    }
+
+    @Override
+    public SocketChannel connect(Path own, Watchdog timeout) throws IOException, ProcessGoneException {
+        try (SocketPath way = SocketPath.of(socket)) {
+            for (long left = timeout.limitMillis(); left > 0; left -= PAUSE_MILLIS) {
+                SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX);
+                try {
+                    channel.connect(way.address());
+                    return channel;
+                } catch (IOException e) {
+                    channel.close();
+                    timeout.ready(PAUSE_MILLIS);
+                }
+            }
+        }
+        throw new ProcessGoneException("nobody waits at " + socket + ": start the script with LACONIC_ATTACH=" + socket
+                + " in its environment");
+    }
+
+    @Override
+    public boolean renews() {
+        return false;
+    }
+
+    @Override
+    public boolean alive() {
+        return true;
+    }
+
+    /** Nobody here can tell, so it always seems to do something. */
+    @Override
+    public long signs() {
+        return System.nanoTime();
+    }
+
+    @Override
+    public String ending() {
+        return this + " hung up";
+    }
+
+    @Override
+    public List<String> output() {
+        return List.of();
+    }
+
+    @Override
+    public boolean end(boolean atOnce) {
+        return false; // it is not ours, and may go on
+    }
+
+    @Override
+    public String toString() {
+        return "the process at " + socket;
+    }
+}

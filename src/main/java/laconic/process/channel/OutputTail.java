@@ -1,0 +1,67 @@
+package laconic.process.channel;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+
+/** Reads the lines that a script adds to its output file. Of a line that a progress bar rewrites it keeps the last state. */
+public final class OutputTail implements Closeable {
+
+    private static final int READ_BYTES = 1 << 16;
+
+    private final FileChannel file;
+    /** One character for each byte, so that a letter may be split between two reads. */
+    private final StringBuilder line = new StringBuilder();
+
+    private boolean returned;
+
+    /** Begins at the file's present end. It can be read to its end even after it was deleted. */
+    public OutputTail(Path path) throws IOException {
+        file = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.READ);
+        file.position(file.size());
+    }
+
+    /**
+     * The next complete lines; null where nothing was added.
+     *
+     * @param last whether the script has ended, so that a line without an end counts
+     */
+    public synchronized String next(boolean last) throws IOException {
+        ByteBuffer bytes = ByteBuffer.allocate(READ_BYTES);
+        if (!file.isOpen() || file.read(bytes) <= 0 && (!last || line.isEmpty())) {
+            return null;
+        }
+        StringBuilder lines = new StringBuilder();
+        if (!bytes.flip().hasRemaining()) {
+            end(lines);
+        }
+        while (bytes.hasRemaining()) {
+            char next = (char) (bytes.get() & 0xFF);
+            if (next == '\n') {
+                end(lines);
+            } else if (next != '\r') {
+                line.setLength(returned ? 0 : line.length());
+                line.append(next);
+            }
+            returned = next == '\r';
+        }
+        if (line.length() > READ_BYTES) {
+            end(lines);
+        }
+        return new String(lines.toString().getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
+    }
+
+    private void end(StringBuilder lines) {
+        lines.append(line).append('\n');
+        line.setLength(0);
+    }
+
+    @Override
+    public synchronized void close() throws IOException {
+        file.close();
+    }
+}

@@ -1,0 +1,299 @@
+package laconic.process.loop;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import laconic.coding.Chunks;
+import laconic.coding.DecodeException;
+import laconic.coding.SavedState;
+import laconic.node.ForwardingOutbox;
+import laconic.node.Message;
+import laconic.node.Node;
+import laconic.node.Outbox;
+import laconic.node.Plan;
+import laconic.node.Report;
+import laconic.node.Row;
+import laconic.node.Timer;
+import laconic.process.RemoteCalls;
+import laconic.process.channel.JsonChannel;
+import laconic.process.channel.ScriptExit;
+import laconic.process.vector.Float32Bytes;
+import laconic.store.OpenFile;
+
+/**
+ * The hub of a run with training loops, around a server or coordinator. It passes the workers' {@link RemoteCalls} on, and it ends their scripts:
+ * the run is finished when every script has had the final model and has exited.
+ */
+public final class LoopHub implements Node {
+
+    /** A call to the hub, for a range of the final model as float32: its first coordinate, and its length. */
+    static final String MODEL = "model";
+
+    /** A call to the hub: the scripts cannot be trained, for the reason in the argument. */
+    static final String REFUSE = "refuse";
+
+    /**
+     * A call to a worker, with the round of the last model file and the number of rounds: it is to write a file of its
+     * newest model. The result has the model's round, and the file's number of chunks.
+     */
+    static final String EXPORT = "export";
+
+    /** A call to that worker, for the chunk with this number. */
+    static final String CHUNK = "chunk";
+
+    /**
+     * A call to a worker, with the number of rounds and whether its replica is the final model: its script is to
+     * finish. The result is an {@link ScriptExit}.
+     */
+    static final String END = "end";
+
+    /** Likewise for a run without a result: the script is to exit at once. */
+    static final String ABORT = "abort";
+
+    private final Node hub;
+    private final Plan plan;
+    private final RemoteCalls calls;
+    private final LinkClock link = new LinkClock();
+    private final TimeMeter meter;
+    private final boolean everyModel;
+    private long rounds;
+    private long modelRound;
+    private long thinRounds;
+    private Report.RoundClosed firstThin;
+    private Report.Finished end;
+    /** Whether the newest evaluation was of a worker's replica. */
+    private boolean held;
+
+    private Outbox host;
+
+    /**
+     * @param process a number that no other hub of this run has
+     * @param everyModel whether each evaluation has left a model file
+     */
+    public LoopHub(Node hub, Plan plan, long process, boolean everyModel) {
+        this.everyModel = everyModel;
+        this.hub = hub;
+        this.plan = plan;
+        calls = new RemoteCalls(plan, plan.hub(), process, this::answer);
+        meter = new TimeMeter(plan.n(), link, (worker, topic) -> calls.call(worker, topic, JsonChannel.NO_BYTES));
+    }
+
+    private CompletableFuture<byte[]> answer(String topic, byte[] argument) {
+        if (topic.equals(REFUSE)) {
+            finish(new Report.Finished(
+                    Report.Outcome.FAILED, new String(argument, StandardCharsets.UTF_8), new double[0]));
+        }
+        String[] words = topic.split(" ");
+        if (!words[0].equals(MODEL) || end == null || end.ranges().length() == 0) {
+            return CompletableFuture.completedFuture(null);
+        }
+        int from = Integer.parseInt(words[1]);
+        int count = Integer.parseInt(words[2]);
+        return CompletableFuture.completedFuture(Float32Bytes.bytes(end.ranges().floats(from, from + count), count));
+    }
+
+    @Override
+    public void onStart(Outbox out) {
+        calls.onStart(out);
+        meter.onStart(out);
+        on(out, () -> hub.onStart(watched));
+    }
+
+    @Override
+    public void onMessage(int from, Message message, Outbox out) {
+        on(out, () -> {
+            if (!calls.onMessage(from, message, out) && end == null) {
+                link.note(from, message, false, out.nanos());
+                hub.onMessage(from, message, watched);
+            }
+        });
+    }
+
+    @Override
+    public void onTimer(Timer timer, Outbox out) {
+        on(out, () -> {
+            if (timer.equals(TimeMeter.POLL) && end == null) {
+                meter.onTimer(rounds, out);
+            } else if (!calls.onTimer(timer, out) && end == null) {
+                hub.onTimer(timer, watched);
+            }
+        });
+    }
+
+    @Override
+    public void onPeers(BitSet reachable, Outbox out) {
+        on(out, () -> {
+            calls.onPeers(reachable);
+            if (end == null) {
+                hub.onPeers(reachable, watched);
+            }
+        });
+    }
+
+    private void on(Outbox out, Runnable event) {
+        host = out;
+        event.run();
+        calls.flush(out);
+    }
+
+    private void hears(Report report) {
+        if (report instanceof Report.Finished finished) {
+            finish(finished);
+            return;
+        }
+        if (report instanceof Report.ModelFile file) {
+            modelRound = file.round();
+        } else if (report instanceof Report.Evaluated evaluated) {
+            meter.fill(evaluated.row());
+        } else if (report instanceof Report.RoundClosed closed) {
+            rounds = closed.round() + 1;
+            if (closed.missed()
+                    && 2 * Arrays.stream(closed.responders()).distinct().count() <= closed.participants()) {
+                thinRounds++;
+                firstThin = firstThin == null ? closed : firstThin;
+            }
+        }
+        host.report(report);
+    }
+
+    private void finish(Report.Finished finished) {
+        if (end != null) {
+            return;
+        }
+        end = finished;
+        meter.report(rounds, host);
+        if (thinRounds > 0) {
+            warn(
+                    "At most half of the workers trained in " + thinRounds + " of " + rounds
+                            + " rounds, first in round "
+                            + firstThin.round() + " (only " + Arrays.toString(firstThin.responders())
+                            + "), so the model follows their data."
+                            + " The others were lost or late, or had ended: by break, or because only they call run.average().");
+        }
+        if (end.outcome() == Report.Outcome.STOPPED) {
+            endScripts(END + " " + modelRound + " " + held);
+        } else if (end.outcome() == Report.Outcome.FAILED) {
+            saveNewestModel(0);
+        } else {
+            endScripts(ABORT);
+        }
+    }
+
+    /** Asks one worker after the other. Any of them may know a round that this hub was not told of, as with slices. */
+    private void saveNewestModel(int worker) {
+        if (worker == plan.n()) {
+            endScripts(ABORT);
+            return;
+        }
+        calls.call(worker, EXPORT + " " + modelRound + " " + rounds, JsonChannel.NO_BYTES)
+                .thenAccept(bytes -> {
+                    if (bytes == null) {
+                        saveNewestModel(worker + 1);
+                    } else {
+                        ByteBuffer offer = ByteBuffer.wrap(bytes);
+                        fetch(worker, offer.getLong(), 0, offer.getInt(), OpenFile.temporary());
+                    }
+                });
+    }
+
+    private void fetch(int worker, long round, int index, int count, Chunks.Spool file) {
+        if (index == count) {
+            host.report(new Report.ModelFile(round, file.chunks()));
+            endScripts(ABORT);
+            return;
+        }
+        calls.call(worker, CHUNK + " " + index, JsonChannel.NO_BYTES).thenAccept(chunk -> {
+            if (chunk == null) {
+                saveNewestModel(worker + 1);
+            } else {
+                file.append(chunk);
+                fetch(worker, round, index + 1, count, file);
+            }
+        });
+    }
+
+    private void endScripts(String topic) {
+        List<CompletableFuture<byte[]>> endings = IntStream.range(0, plan.n())
+                .mapToObj(worker -> calls.call(worker, topic, JsonChannel.NO_BYTES))
+                .toList();
+        CompletableFuture.allOf(endings.toArray(CompletableFuture[]::new)).thenRun(() -> {
+            List<String> errors = new ArrayList<>();
+            for (int worker = 0; worker < plan.n(); worker++) {
+                conclude(worker, endings.get(worker).join(), errors);
+            }
+            boolean failed = end.outcome() == Report.Outcome.STOPPED && !errors.isEmpty();
+            host.report(failed ? end.failed(errors.get(0)) : end);
+        });
+    }
+
+    private void conclude(int worker, byte[] answer, List<String> errors) {
+        if (answer == null) {
+            if (end.outcome() == Report.Outcome.STOPPED
+                    && end.absent().stream().noneMatch(each -> each.node() == worker)) {
+                warn("Worker " + worker + " was missing at the end, and its script did not get the final model.");
+            }
+            return;
+        }
+        ScriptExit ending = ScriptExit.of(answer);
+        if (ending.code() != 0) {
+            host.report(new Report.Script(Report.Script.Kind.EXIT, worker, rounds, ending.code(), ending.error()));
+        }
+        if (!ending.error().isEmpty()) {
+            errors.add("worker " + worker + ": " + ending.error());
+        }
+    }
+
+    private void warn(String text) {
+        host.report(new Report.Script(Report.Script.Kind.WARNING, plan.hub(), rounds, 0, text));
+    }
+
+    @Override
+    public SavedState save() {
+        return hub.save();
+    }
+
+    @Override
+    public void restore(SavedState snapshot, List<SavedState> entries) throws DecodeException {
+        hub.restore(snapshot, entries);
+    }
+
+    @Override
+    public void recall(List<Row> rows) {
+        rounds = rows.isEmpty() ? 0 : rows.get(rows.size() - 1).round();
+        modelRound = everyModel ? rounds : 0;
+        hub.recall(rows);
+    }
+
+    @Override
+    public BitSet lost() {
+        return hub.lost();
+    }
+
+    /** The host's outbox, whose reports this hub sees first. */
+    private final Outbox watched = new ForwardingOutbox() {
+        @Override
+        protected Outbox host() {
+            return host;
+        }
+
+        @Override
+        public void send(int to, Message message) {
+            if (message instanceof Message.EvaluationRequest request) {
+                held = request.x().length == 0;
+                meter.poll(); // The answers come while the worker evaluates, in time for the row.
+            }
+            link.note(to, message, true, host.nanos());
+            host.send(to, message);
+        }
+
+        @Override
+        public void report(Report report) {
+            hears(report);
+        }
+    };
+}

@@ -1,0 +1,230 @@
+package laconic.process.loop;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import laconic.coding.Chunks;
+import laconic.coding.DecodeException;
+import laconic.coding.SavedState;
+import laconic.math.Ranges;
+import laconic.node.ForwardingOutbox;
+import laconic.node.Message;
+import laconic.node.Node;
+import laconic.node.NodeFuture;
+import laconic.node.Outbox;
+import laconic.node.Plan;
+import laconic.node.Report;
+import laconic.node.Timer;
+import laconic.process.LoopSettings;
+import laconic.process.ModelProcesses;
+import laconic.process.RemoteCalls;
+import laconic.process.TrainingLoop;
+import laconic.process.channel.JsonChannel;
+import laconic.process.channel.ScriptExit;
+import laconic.process.vector.Parameters;
+
+/** A worker or peer with a training loop. Beside its rounds it carries the loop's {@link RemoteCalls} and reports, and ends the script. */
+public final class LoopNode implements Node {
+
+    private static final long FINAL_MODEL_MINUTES = 10;
+
+    private final Node node;
+    private final ModelProcesses processes;
+    private final int worker;
+    private final Plan plan;
+    private final LoopSettings terms;
+    private final RemoteCalls calls;
+    /** Work of the script for which the hub waits, and of which the host has not been told. */
+    private final List<CompletableFuture<?>> work = new ArrayList<>();
+
+    private final LinkClock link = new LinkClock();
+
+    private Outbox host;
+    private TrainingLoop loop;
+    private boolean refused;
+    private volatile Chunks exported;
+    /** Runs after each event. */
+    private Runnable lookForFinalModel = () -> {};
+
+    public LoopNode(Node node, ModelProcesses processes, int worker, Plan plan, LoopSettings terms) {
+        this.node = node;
+        this.processes = processes;
+        this.worker = worker;
+        this.plan = plan;
+        this.terms = terms;
+        calls = new RemoteCalls(plan, worker, terms.process(), this::answer);
+    }
+
+    private CompletableFuture<byte[]> answer(String topic, byte[] argument) {
+        String[] words = topic.split(" ");
+        return switch (words[0]) {
+            case LoopHub.END ->
+                finalModel(Long.parseLong(words[1]), Boolean.parseBoolean(words[2]))
+                        .thenCompose(x -> awaited(
+                                x == null
+                                        ? loop.abort("the final model did not arrive")
+                                        : loop.end(x, Long.parseLong(words[1]), terms.keepsEnd())))
+                        .thenApply(ScriptExit::bytes);
+            case LoopHub.ABORT -> awaited(loop.abort("")).thenApply(ScriptExit::bytes);
+            case LoopHub.EXPORT ->
+                awaited(newestModel(Long.parseLong(words[1]), Long.parseLong(words[2])))
+                        .thenApply(this::offer);
+            case LoopHub.CHUNK ->
+                CompletableFuture.completedFuture(
+                        exported == null
+                                ? null
+                                : exported.all().get(Integer.parseInt(words[1])).bytes());
+            case TimeMeter.SPENT ->
+                CompletableFuture.completedFuture(link.answer(loop.takeTimeSpent(), Long.parseLong(words[1])));
+            default -> loop.answer(topic, argument);
+        };
+    }
+
+    /**
+     * The run's model, from this worker's replica or from the hub; null if it does not arrive.
+     *
+     * @param held whether the model file was made from a replica
+     */
+    private CompletableFuture<Parameters> finalModel(long rounds, boolean held) {
+        CompletableFuture<Ranges> own = new CompletableFuture<>();
+        lookForFinalModel = () -> {
+            Ranges replica = held && !own.isDone() ? node.heldModel(rounds) : null;
+            if (replica != null || !held || !terms.sliced()) { // Else it is on its way from the slices.
+                own.complete(replica);
+            }
+        };
+        return own.orTimeout(FINAL_MODEL_MINUTES, TimeUnit.MINUTES)
+                .thenCombine(processes.start(worker), (replica, started) -> replica)
+                .thenCompose(replica -> replica != null
+                        ? CompletableFuture.completedFuture(processes.runStart().plus(replica))
+                        : loop.fetch(which -> calls.call(plan.hub(), LoopHub.MODEL + " " + which, JsonChannel.NO_BYTES))
+                                .thenApply(z ->
+                                        z == null ? null : processes.runStart().plus(z)))
+                .exceptionally(e -> null);
+    }
+
+    private <T> CompletableFuture<T> awaited(CompletableFuture<T> result) {
+        work.add(result);
+        return result;
+    }
+
+    /** A file of this worker's newest model, if that is later than a round. The replica has it if the hub's last round has arrived. */
+    private CompletableFuture<Report.ModelFile> newestModel(long after, long rounds) {
+        Ranges replica = rounds > after && loop.hasTrained() ? node.heldModel(rounds) : null;
+        return replica == null || replica.length() == 0
+                ? loop.newestModel(after)
+                : loop.export(rounds, processes.runStart().plus(replica));
+    }
+
+    /** The result of {@link LoopHub#EXPORT}. */
+    private byte[] offer(Report.ModelFile model) {
+        if (model == null) {
+            return null;
+        }
+        exported = model.content();
+        return ByteBuffer.allocate(Long.BYTES + Integer.BYTES)
+                .putLong(model.round())
+                .putInt(exported.all().size())
+                .array();
+    }
+
+    @Override
+    public void onStart(Outbox out) {
+        calls.onStart(out);
+        on(out, () -> node.onStart(watched));
+    }
+
+    @Override
+    public void onMessage(int from, Message message, Outbox out) {
+        on(out, () -> {
+            if (!calls.onMessage(from, message, out)) {
+                link.note(from, message, false, out.nanos());
+                node.onMessage(from, message, watched);
+            }
+        });
+    }
+
+    @Override
+    public void onTimer(Timer timer, Outbox out) {
+        on(out, () -> {
+            if (!calls.onTimer(timer, out)) {
+                node.onTimer(timer, watched);
+            }
+        });
+    }
+
+    @Override
+    public void onPeers(BitSet reachable, Outbox out) {
+        on(out, () -> node.onPeers(reachable, watched));
+    }
+
+    /** Reports go first: the event may send what ends the run. */
+    private void on(Outbox out, Runnable event) {
+        host = out;
+        if (loop == null) {
+            loop = processes.loop(worker);
+            loop.joins(calls, terms);
+        }
+        report(out);
+        String refusal = loop.refusal();
+        if (refusal != null && !refused) {
+            refused = true;
+            calls.call(plan.hub(), LoopHub.REFUSE, refusal.getBytes(StandardCharsets.UTF_8));
+            calls.flush(out);
+        }
+        event.run();
+        lookForFinalModel.run();
+        work.forEach(each -> out.wakeWhenDone(callback(each), RemoteCalls.FLUSH));
+        work.clear();
+        report(out);
+        calls.flush(out);
+    }
+
+    private void report(Outbox out) {
+        for (Report.Script report = loop.nextReport(); report != null; report = loop.nextReport()) {
+            out.report(report);
+        }
+    }
+
+    private static NodeFuture callback(CompletableFuture<?> work) {
+        return new NodeFuture() {
+            @Override
+            public void whenDone(Runnable callback) {
+                work.whenComplete((result, e) -> callback.run());
+            }
+
+            @Override
+            public void await() {
+                work.handle((result, e) -> result).join();
+            }
+        };
+    }
+
+    @Override
+    public SavedState save() {
+        return node.save();
+    }
+
+    @Override
+    public void restore(SavedState snapshot, List<SavedState> entries) throws DecodeException {
+        node.restore(snapshot, entries);
+    }
+
+    /** The host's outbox, whose messages the link's clock notes. */
+    private final Outbox watched = new ForwardingOutbox() {
+        @Override
+        protected Outbox host() {
+            return host;
+        }
+
+        @Override
+        public void send(int to, Message message) {
+            link.note(to, message, true, host.nanos());
+            host.send(to, message);
+        }
+    };
+}

@@ -1,0 +1,228 @@
+package laconic.process.loop;
+
+import static laconic.node.LoopProgress.Field.DONE;
+import static laconic.node.LoopProgress.Field.EPOCH;
+import static laconic.node.LoopProgress.Field.LINK_BUSY_SHARE;
+import static laconic.node.LoopProgress.Field.LINK_WAIT_SHARE;
+import static laconic.node.LoopProgress.Field.PEER_WAIT_SHARE;
+import static laconic.node.LoopProgress.Field.SAMPLES_PER_S;
+import static laconic.node.LoopProgress.Field.STEP;
+import static laconic.node.LoopProgress.Field.STEP_S;
+import static laconic.node.LoopProgress.Field.TIME_S;
+import static laconic.node.LoopProgress.Field.TOKENS_PER_S;
+import static laconic.node.LoopProgress.Field.TRAIN_LOSS;
+import static laconic.node.LoopProgress.Field.TRAIN_SHARE;
+import static laconic.node.LoopProgress.Field.VALIDATION_LOSS;
+import static laconic.node.LoopProgress.Field.WINDOW_S;
+import static laconic.node.LoopProgress.Field.WORKER;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import laconic.node.LoopProgress;
+import laconic.node.Outbox;
+import laconic.node.Report;
+import laconic.node.Row;
+import laconic.node.Timer;
+import laconic.process.TimeSpent;
+
+/**
+ * The hub's meter of the training loops: where they are, and in which shares of their time they train, wait for the link, and wait for other
+ * workers.
+ *
+ * <p>The slowest worker has the shortest exchange, because it waits for nobody. What the slowest link does not explain of that is Laconic's own
+ * work. A worker waits for others as far as its exchange takes longer than this work and its own link. The rest of its wait counts as the link's.
+ */
+final class TimeMeter {
+
+    /** A call to a worker, with a round. The result is {@link LinkClock#answer}, for the time since the last such call. */
+    static final String SPENT = "spent";
+
+    static final Timer POLL = new Timer(Timer.Cause.CALL, 2);
+
+    private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long POLL_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
+
+    /** A server stores its reports, so they get rarer: the interval is this part of the run's age. */
+    private static final int POLLS = 200;
+
+    /** What is known of one worker. */
+    private static final class Worker {
+        private TimeSpent total = TimeSpent.NONE;
+        private TimeSpent unreported = TimeSpent.NONE;
+        private TimeSpent reported = TimeSpent.NONE;
+        private Map<Integer, LinkClock.Sum> links = Map.of();
+        /** For one message in each direction. */
+        private double linkSeconds = Double.NaN;
+
+        private long round = -1;
+        /** Whether its last call has ended. Never in virtual time. */
+        private boolean idle;
+    }
+
+    private final BiFunction<Integer, String, CompletableFuture<byte[]>> call;
+    private final LinkClock link;
+    private final List<Worker> workers;
+    /** The hub's end of the workers' {@link Worker#links}. */
+    private Map<Integer, LinkClock.Sum> links = Map.of();
+
+    private boolean started;
+
+    /**
+     * @param link the hub's
+     * @param call gets a worker and a topic; completes on the hub's thread
+     */
+    TimeMeter(int workers, LinkClock link, BiFunction<Integer, String, CompletableFuture<byte[]>> call) {
+        this.call = call;
+        this.link = link;
+        this.workers = Stream.generate(Worker::new).limit(workers).toList();
+    }
+
+    /** An alarm has no effect in virtual time, so a simulation measures nothing and sends nothing. */
+    void onStart(Outbox out) {
+        out.alarm(POLL).run();
+    }
+
+    /** Reports the newest answers, and asks for the next. */
+    void onTimer(long rounds, Outbox out) {
+        if (started) {
+            report(rounds, out);
+            // All have been in this round, so the messages of earlier ones have arrived.
+            long end = workers.stream()
+                    .mapToLong(each -> each.round)
+                    .filter(round -> round >= 0)
+                    .min()
+                    .orElse(-1);
+            links = link.takeBefore(end);
+            poll(end);
+        } else {
+            started = true;
+            workers.forEach(each -> each.idle = true);
+        }
+        out.wakeAfter(Math.max(POLL_NANOS, Math.min(POLL_NANOS_MAX, out.nanos() / POLLS)), POLL);
+    }
+
+    /** Asks all workers that have answered the last call. */
+    void poll() {
+        poll(-1);
+    }
+
+    private void poll(long end) {
+        for (int number = 0; number < workers.size(); number++) {
+            Worker worker = workers.get(number);
+            if (worker.idle) {
+                worker.idle = false;
+                call.apply(number, SPENT + " " + end).thenAccept(bytes -> add(worker, bytes));
+            }
+        }
+    }
+
+    /** @param bytes null from a worker that is lost, or of an earlier release */
+    private static void add(Worker worker, byte[] bytes) {
+        worker.idle = true;
+        if (bytes == null) {
+            worker.unreported = TimeSpent.NONE;
+            worker.reported = TimeSpent.NONE;
+            worker.round = -1;
+            return;
+        }
+        ByteBuffer in = ByteBuffer.wrap(bytes);
+        TimeSpent spent = TimeSpent.read(in);
+        worker.unreported = worker.unreported.plus(spent);
+        worker.total = worker.total.plus(spent);
+        worker.round = in.getLong();
+        worker.links = in.hasRemaining() ? LinkClock.read(in) : worker.links;
+    }
+
+    /** Reports each worker's newest rounds, and where it is. */
+    void report(long rounds, Outbox out) {
+        IntStream.range(0, workers.size()).forEach(this::measureLink);
+        workers.forEach(each ->
+                each.reported = each.unreported.isEmpty() ? each.reported.plus(each.unreported) : each.unreported);
+        List<LoopProgress.Line> lines = lines(each -> each.reported);
+        for (LoopProgress.Line line : lines) {
+            line.set(TIME_S, out.nanos() / 1e9);
+            if (workers.get(line.worker()).unreported.isEmpty()) {
+                line.set(WINDOW_S, 0);
+            }
+        }
+        workers.forEach(each -> each.unreported = TimeSpent.NONE);
+        if (!lines.isEmpty()) {
+            out.report(new Report.Script(
+                    Report.Script.Kind.PROGRESS, workers.size(), rounds, 0, new LoopProgress(lines).text()));
+        }
+    }
+
+    /** With slices a worker has a link to each other one. The slow link of one of those must not count as its own. */
+    private void measureLink(int number) {
+        Worker worker = workers.get(number);
+        double[] seconds = worker.links.entrySet().stream()
+                .filter(each -> each.getKey() != number)
+                .mapToDouble(each ->
+                        each.getValue().secondsWith(linksOf(each.getKey()).get(number)))
+                .sorted()
+                .toArray();
+        double median = seconds.length == 0 ? Double.NaN : seconds[(seconds.length - 1) / 2];
+        worker.linkSeconds = Double.isNaN(median) ? worker.linkSeconds : median;
+    }
+
+    private Map<Integer, LinkClock.Sum> linksOf(int node) {
+        return node < workers.size() ? workers.get(node).links : links;
+    }
+
+    /** Sets the columns for all rounds so far, if a worker has measured one. */
+    void fill(Row row) {
+        LoopProgress all = new LoopProgress(lines(each -> each.total));
+        if (!all.lines().isEmpty()) {
+            row.set("train_share", all.mean(TRAIN_SHARE))
+                    .set("train_share_min", all.min(TRAIN_SHARE))
+                    .set("link_wait_share", all.mean(LINK_WAIT_SHARE))
+                    .set("peer_wait_share", all.mean(PEER_WAIT_SHARE));
+        }
+    }
+
+    private List<LoopProgress.Line> lines(Function<Worker, TimeSpent> time) {
+        double shortest = workers.stream()
+                .map(time)
+                .filter(spent -> !spent.isEmpty())
+                .mapToDouble(spent -> spent.exchange() / spent.rounds())
+                .min()
+                .orElse(0);
+        return IntStream.range(0, workers.size())
+                .filter(number -> !time.apply(workers.get(number)).isEmpty())
+                .mapToObj(number -> line(time.apply(workers.get(number)), workers.get(number).linkSeconds, shortest)
+                        .set(WORKER, number))
+                .toList();
+    }
+
+    private LoopProgress.Line line(TimeSpent spent, double linkSeconds, double shortest) {
+        double slowestLink = workers.stream()
+                .mapToDouble(each -> each.linkSeconds)
+                .filter(Double::isFinite)
+                .max()
+                .orElse(0);
+        double all = spent.train() + spent.waiting();
+        double own = Double.isNaN(linkSeconds) ? shortest : linkSeconds + Math.max(0, shortest - slowestLink);
+        double peers = Math.max(0, Math.min(spent.waiting(), spent.exchange() - own * spent.rounds()));
+        return new LoopProgress.Line()
+                .set(STEP, spent.get("step"))
+                .set(EPOCH, spent.get("epoch"))
+                .set(DONE, spent.get("done"))
+                .set(TRAIN_LOSS, spent.get("loss_sum") / spent.get("loss_steps"))
+                .set(VALIDATION_LOSS, spent.get("validation_loss"))
+                .set(SAMPLES_PER_S, spent.get("samples") / all)
+                .set(TOKENS_PER_S, spent.get("tokens") / all)
+                .set(STEP_S, spent.train() / spent.get("steps"))
+                .set(TRAIN_SHARE, spent.train() / all)
+                .set(LINK_WAIT_SHARE, (spent.waiting() - peers) / all)
+                .set(PEER_WAIT_SHARE, peers / all)
+                .set(LINK_BUSY_SHARE, Math.min(1, linkSeconds * spent.rounds() / all))
+                .set(WINDOW_S, all);
+    }
+}

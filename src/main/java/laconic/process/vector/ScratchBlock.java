@@ -1,0 +1,59 @@
+package laconic.process.vector;
+
+import java.util.Arrays;
+import laconic.math.Kernels;
+import laconic.math.ParallelPasses;
+
+/**
+ * One thread's arrays for some coordinates of a long vector. They stay in the processor's second cache. The processor takes several numbers
+ * at a time only where all arrays have the same index, so a pass copies its operands here first.
+ */
+public final class ScratchBlock {
+
+    static final int LENGTH = 1 << 13;
+
+    private static final ThreadLocal<ScratchBlock> OWN = ThreadLocal.withInitial(ScratchBlock::new);
+
+    /** Work on the coordinates from {@code from} to {@code from + count} − 1. */
+    @FunctionalInterface
+    public interface Pass {
+        void over(ScratchBlock block, int from, int count);
+    }
+
+    public final double[] wide = new double[LENGTH];
+    public final float[] narrow = new float[LENGTH];
+    public final float[] other = new float[LENGTH];
+
+    private ScratchBlock() {}
+
+    /** Goes through the coordinates from {@code from} to {@code to} − 1 in this thread. */
+    static void each(int from, int to, Pass pass) {
+        ScratchBlock block = OWN.get();
+        for (int at = from; at < to; at += LENGTH) {
+            pass.over(block, at, Math.min(LENGTH, to - at));
+        }
+    }
+
+    /** The same on all cores. */
+    public static void inParallel(int length, Pass pass) {
+        ParallelPasses.each(length, (from, to) -> each(from, to, pass));
+    }
+
+    /** narrow := narrow + wide, rounded to float32. */
+    void addWide(Kernels kernels, int count) {
+        kernels.narrow(narrow, wide, narrow, 0, count);
+    }
+
+    /** narrow := wide, rounded to float32. */
+    public void round(Kernels kernels, int count) {
+        Arrays.fill(narrow, 0, count, 0);
+        addWide(kernels, count);
+    }
+
+    /** narrow := narrow − other. */
+    public void subtractOther(int count) {
+        for (int j = 0; j < count; j++) {
+            narrow[j] -= other[j];
+        }
+    }
+}

@@ -1,0 +1,80 @@
+package laconic.process.vector;
+
+import laconic.coding.DecodeException;
+import laconic.coding.StateReader;
+import laconic.coding.StateWriter;
+import laconic.replica.Local;
+
+/**
+ * What a worker's step needs of its last one, such as momentum: a {@link Local} of float32, which is what the process works with. It is
+ * kept in the same format.
+ */
+public final class StepState {
+
+    private float[] now;
+    private float[] next;
+    private boolean written;
+    private boolean known;
+
+    public StepState(int length) {
+        now = new float[length];
+        next = new float[length];
+    }
+
+    /** Writes the value that counts to {@code into}, which is returned. */
+    public float[] now(float[] into) {
+        System.arraycopy(now, 0, into, 0, now.length);
+        return into;
+    }
+
+    /** Sets the value after this step. */
+    public void next(float[] state) {
+        System.arraycopy(state, 0, next, 0, next.length);
+        written = true;
+    }
+
+    /** Ends the transaction: the step counted, or it never happened. */
+    public void settle(boolean counts) {
+        if (counts && written) {
+            float[] held = now;
+            now = next;
+            next = held;
+            known = true;
+        }
+        written = false;
+    }
+
+    public void save(StateWriter out) {
+        out.flag(known).vector(doubles(now)).flag(written);
+        if (written) {
+            out.vector(doubles(next));
+        }
+    }
+
+    public void load(StateReader in) throws DecodeException {
+        known = in.flag();
+        now = read(in);
+        written = in.flag();
+        if (written) {
+            next = read(in);
+        }
+    }
+
+    private static double[] doubles(float[] numbers) {
+        double[] exact = new double[numbers.length];
+        for (int j = 0; j < exact.length; j++) {
+            exact[j] = numbers[j];
+        }
+        return exact;
+    }
+
+    private float[] read(StateReader in) throws DecodeException {
+        double[] numbers = new double[now.length];
+        in.vector(numbers);
+        float[] read = new float[numbers.length];
+        for (int j = 0; j < read.length; j++) {
+            read[j] = (float) numbers[j];
+        }
+        return read;
+    }
+}

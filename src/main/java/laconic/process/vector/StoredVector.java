@@ -1,0 +1,100 @@
+package laconic.process.vector;
+
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import laconic.math.Kernels;
+import laconic.math.ParallelPasses;
+import laconic.math.Ranges;
+import laconic.math.Vectors;
+import laconic.store.OpenFile;
+
+/**
+ * A vector of float32 that never changes, such as a model's start x⁰. If it has several ranges it lies in a temporary file, which the
+ * system's file cache holds as far as there is memory.
+ */
+public final class StoredVector implements Parameters {
+
+    /** Coordinates that are read at a time. They stay in the processor's second cache. */
+    private static final int BLOCK = 1 << 15;
+
+    private static final ThreadLocal<ByteBuffer> BUFFER = ThreadLocal.withInitial(
+            () -> ByteBuffer.allocateDirect(Float.BYTES * BLOCK).order(ByteOrder.LITTLE_ENDIAN));
+
+    /** Null where the file has it. */
+    private final float[] small;
+
+    private final OpenFile file;
+    private int length;
+    private long digest;
+
+    /** An empty one, to which {@link #append} adds the ranges. */
+    public StoredVector(int dimension, int range) {
+        small = dimension <= range ? new float[dimension] : null;
+        file = small == null ? OpenFile.temporary() : null;
+    }
+
+    public StoredVector append(float[] range, int count) {
+        for (int j = 0; j < count; j++) {
+            digest += Vectors.digest(range[j], length + j);
+        }
+        if (small == null) {
+            file.append(Float32Bytes.bytes(range, count));
+        } else {
+            System.arraycopy(range, 0, small, length, count);
+        }
+        length += count;
+        return this;
+    }
+
+    /** As {@link Vectors#digest(double[])}. */
+    public long digest() {
+        return digest;
+    }
+
+    @Override
+    public void read(int from, int count, float[] into, int at) {
+        if (small != null) {
+            System.arraycopy(small, from, into, at, count);
+            return;
+        }
+        ByteBuffer bytes = BUFFER.get();
+        for (int done = 0; done < count; done += BLOCK) {
+            int some = Math.min(BLOCK, count - done);
+            file.read((long) Float.BYTES * (from + done), bytes.clear().limit(Float.BYTES * some));
+            bytes.flip().asFloatBuffer().get(into, at + done, some);
+        }
+    }
+
+    /** This vector plus z. It reads z when it is read itself. */
+    public Parameters plus(Ranges z) {
+        return (from, count, into, at) -> ParallelPasses.each(count, (start, end) -> {
+            read(from + start, end - start, into, at + start);
+            z.each(
+                    from + start,
+                    from + end,
+                    (array, first, some, coordinate) -> add(array, first, into, at + coordinate - from, some));
+        });
+    }
+
+    private void add(double[] z, int first, float[] x, int at, int length) {
+        Kernels kernels = Kernels.of(this.length);
+        ScratchBlock.each(0, length, (block, from, count) -> {
+            System.arraycopy(z, first + from, block.wide, 0, count);
+            System.arraycopy(x, at + from, block.narrow, 0, count);
+            block.addWide(kernels, count);
+            System.arraycopy(block.narrow, 0, x, at + from, count);
+        });
+    }
+
+    /** The same for a z of float32. */
+    public Parameters plus(Parameters z) {
+        return (from, count, into, at) -> {
+            float[] way = new float[count];
+            z.read(from, count, way, 0);
+            read(from, count, into, at);
+            for (int j = 0; j < count; j++) {
+                into[at + j] += way[j];
+            }
+        };
+    }
+}

@@ -1,0 +1,137 @@
+package laconic.report.directory;
+
+import java.io.BufferedWriter;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.Writer;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import laconic.node.Report;
+
+/**
+ * {@code participation.csv}: the rounds in which not everybody who was asked counted, before whose end a worker had lost its
+ * memory, or from which on a worker is lost. In all others everybody counted, so that method, seed and this file give the run again.
+ */
+public final class ParticipationCsv implements Closeable {
+
+    /** The file's name in a run directory. */
+    public static final String NAME = "participation.csv";
+
+    private static final String HEADER = "round,responders,joined,lost";
+
+    /**
+     * One row.
+     *
+     * @param responders whose uplinks counted, ascending, possibly with repeats
+     * @param joined who had lost its memory
+     * @param lost who could not be reached any more when it closed
+     */
+    public record Round(int[] responders, List<Integer> joined, List<Integer> lost) {}
+
+    private final FileChannel channel;
+    private final Writer out;
+    private final List<Integer> joined = new ArrayList<>();
+    private final List<Integer> lost = new ArrayList<>();
+
+    /** @param kept lines, the header first */
+    private ParticipationCsv(Path file, List<String> kept) throws IOException {
+        AtomicFile.write(file, String.join("\n", kept) + "\n");
+        channel = FileChannel.open(file, StandardOpenOption.APPEND);
+        out = new BufferedWriter(Channels.newWriter(channel, StandardCharsets.UTF_8));
+    }
+
+    /** A new file with its header. */
+    public static ParticipationCsv create(Path file) throws IOException {
+        return new ParticipationCsv(file, List.of(HEADER));
+    }
+
+    /**
+     * The file of an interrupted run that goes on after {@code round}: later rows are dropped.
+     *
+     * @throws InvalidRunException if there is no such file, or a line that stays is not a row
+     */
+    public static ParticipationCsv continueAfter(Path file, long round) throws IOException {
+        List<String> kept = new ArrayList<>(List.of(HEADER));
+        read(file).headMap(round, true).forEach((number, row) -> kept.add(line(number, row)));
+        return new ParticipationCsv(file, kept);
+    }
+
+    /** Waits until all rows are on the disk. */
+    public void force() throws IOException {
+        channel.force(true);
+    }
+
+    /** Takes note of what a run reports. */
+    public void append(Report report) throws IOException {
+        if (report instanceof Report.Incident incident && incident.kind() == Report.Incident.Kind.JOINED) {
+            joined.add(incident.node());
+        } else if (report instanceof Report.Incident incident && incident.kind() == Report.Incident.Kind.WORKER_LOST) {
+            lost.add(incident.node());
+        } else if (report instanceof Report.RoundClosed closed
+                && (closed.missed() || !joined.isEmpty() || !lost.isEmpty())) {
+            out.write(line(closed.round(), new Round(closed.responders(), joined, lost)) + "\n");
+            out.flush();
+            joined.clear();
+            lost.clear();
+        }
+    }
+
+    private static String line(long round, Round row) {
+        List<Integer> responders = Arrays.stream(row.responders).boxed().toList();
+        return round + "," + spaced(responders) + "," + spaced(row.joined) + "," + spaced(row.lost);
+    }
+
+    private static String spaced(List<Integer> numbers) {
+        return numbers.stream().map(String::valueOf).collect(Collectors.joining(" "));
+    }
+
+    @Override
+    public void close() throws IOException {
+        out.close();
+    }
+
+    /**
+     * The rounds of a file, by number.
+     *
+     * @throws InvalidRunException with one sentence naming the file and line that is wrong
+     */
+    public static NavigableMap<Long, Round> read(Path file) throws IOException {
+        if (!Files.isRegularFile(file)) {
+            throw new InvalidRunException(file + " does not exist: its run recorded no participation");
+        }
+        NavigableMap<Long, Round> rounds = new TreeMap<>();
+        String text = Files.readString(file);
+        List<String> lines =
+                text.substring(0, text.lastIndexOf('\n') + 1).lines().toList();
+        for (int k = 1; k < lines.size(); k++) {
+            String[] cells = lines.get(k).split(",", -1);
+            try {
+                rounds.put(
+                        Long.parseLong(cells[0]),
+                        new Round(
+                                numbers(cells[1]),
+                                Arrays.stream(numbers(cells[2])).boxed().toList(),
+                                Arrays.stream(numbers(cells[3])).boxed().toList()));
+            } catch (NumberFormatException | ArrayIndexOutOfBoundsException e) {
+                throw new InvalidRunException(file + ", line " + (k + 1) + " is not a row of " + HEADER);
+            }
+        }
+        return rounds;
+    }
+
+    private static int[] numbers(String cell) {
+        return cell.isEmpty()
+                ? new int[0]
+                : Arrays.stream(cell.split(" ")).mapToInt(Integer::parseInt).toArray();
+    }
+}

@@ -1,0 +1,267 @@
+package laconic.report.directory;
+
+import de.siegmar.fastcsv.reader.CsvParseException;
+import de.siegmar.fastcsv.reader.CsvReader;
+import de.siegmar.fastcsv.reader.CsvRecord;
+import de.siegmar.fastcsv.reader.FieldMismatchStrategy;
+import java.io.BufferedWriter;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.io.Writer;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import laconic.experiment.Decimal;
+import laconic.node.Column;
+import laconic.node.Row;
+
+/**
+ * The file {@code rounds.csv} while a run writes it: the header appears at once and complete, then one line per
+ * evaluated round, handed to the operating system row by row, so that a killed process keeps every finished row.
+ * Columns that the problem brings follow those of the table; the header has them from the first row that does.
+ */
+public final class RoundsCsv implements Closeable {
+    private static final List<String> TABLE =
+            Column.ALL.stream().map(Column::key).toList();
+    private static final String HEADER = String.join(",", TABLE);
+
+    private final Path file;
+    private final List<String> columns;
+    private FileChannel channel;
+    private Writer out;
+    private long lastRound;
+
+    private RoundsCsv(Path file, List<String> columns, long lastRound) throws IOException {
+        this.file = file;
+        this.columns = new ArrayList<>(columns);
+        this.lastRound = lastRound;
+        open();
+    }
+
+    private void open() throws IOException {
+        channel = FileChannel.open(file, StandardOpenOption.APPEND);
+        out = new BufferedWriter(Channels.newWriter(channel, StandardCharsets.UTF_8));
+    }
+
+    /** The cells of a row by the keys of their columns; unknown values are empty. */
+    public static Map<String, String> cells(Row row) {
+        Map<String, String> cells = new LinkedHashMap<>();
+        for (Column column : Column.ALL) {
+            double value = row.get(column);
+            cells.put(
+                    column.key(),
+                    switch (column.kind()) {
+                        case TIME, NUMBER -> Decimal.exact(value);
+                        case NUMBER_IF_KNOWN -> known(value);
+                        case COUNT, COUNT_IF_KNOWN -> Double.isNaN(value) ? "" : Long.toString((long) value);
+                    });
+        }
+        row.further().forEach((name, value) -> cells.put(name, known(value)));
+        return cells;
+    }
+
+    private static String known(double value) {
+        return Double.isNaN(value) ? "" : Decimal.exact(value);
+    }
+
+    /**
+     * Starts a new file that holds the header only.
+     *
+     * @throws FileAlreadyExistsException if there is one: another run's rows are never overwritten
+     */
+    public static RoundsCsv create(Path file) throws IOException {
+        if (Files.exists(file)) {
+            throw new FileAlreadyExistsException(file.toString());
+        }
+        AtomicFile.write(file, HEADER + "\n");
+        return new RoundsCsv(file, TABLE, -1);
+    }
+
+    /**
+     * Opens the file of an interrupted run to go on after {@code round}: later rows, and a last line cut short by the
+     * interruption, are dropped.
+     *
+     * @throws InvalidRunException if a line that stays is not a row
+     */
+    public static RoundsCsv continueAfter(Path file, long round) throws IOException {
+        String text = Files.readString(file);
+        List<String> lines =
+                text.substring(0, text.lastIndexOf('\n') + 1).lines().toList();
+        if (lines.isEmpty() || !(lines.get(0) + ",").startsWith(HEADER + ",")) {
+            throw new InvalidRunException(file + ", line 1: the header differs from \"" + HEADER + "\"");
+        }
+        List<String> kept = new ArrayList<>(lines.subList(0, 1));
+        long last = -1;
+        for (int i = 1; i < lines.size(); i++) {
+            String cell = lines.get(i).substring(0, Math.max(0, lines.get(i).indexOf(',')));
+            try {
+                long number = Long.parseLong(cell);
+                if (number > round) {
+                    break;
+                }
+                last = number;
+            } catch (NumberFormatException notANumber) {
+                throw new InvalidRunException(
+                        file + ", line " + (i + 1) + ", column round: \"" + cell + "\" is not a whole number");
+            }
+            kept.add(lines.get(i));
+        }
+        AtomicFile.write(file, String.join("\n", kept) + "\n");
+        return new RoundsCsv(file, List.of(lines.get(0).split(",")), last);
+    }
+
+    /** Adds columns that the file lacks; they are empty in the rows so far. Who forces the file waits. */
+    private synchronized void widen(List<String> names) throws IOException {
+        out.close();
+        List<String> lines = new ArrayList<>(Files.readAllLines(file));
+        lines.replaceAll(line -> line + ",".repeat(names.size()));
+        columns.addAll(names);
+        lines.set(0, String.join(",", columns));
+        AtomicFile.write(file, String.join("\n", lines) + "\n");
+        open();
+    }
+
+    /**
+     * The round of a file's last whole row; -1 where there is none.
+     *
+     * @throws InvalidRunException if a line is not a row
+     */
+    public static long lastRound(Path file) throws IOException {
+        try (RoundsCsv rows = continueAfter(file, Long.MAX_VALUE)) {
+            return rows.lastRound();
+        }
+    }
+
+    /** The round of the last row; -1 where there is none. */
+    public long lastRound() {
+        return lastRound;
+    }
+
+    /** Waits until all rows are on the disk. */
+    public synchronized void force() throws IOException {
+        channel.force(true);
+    }
+
+    /**
+     * Appends one row.
+     *
+     * @throws IllegalArgumentException if its round is not above the last one
+     */
+    public void append(Row row) throws IOException {
+        if (row.round() <= lastRound) {
+            throw new IllegalArgumentException("round " + row.round() + " after round " + lastRound);
+        }
+        Map<String, String> cells = cells(row);
+        List<String> missing =
+                cells.keySet().stream().filter(key -> !columns.contains(key)).toList();
+        if (!missing.isEmpty()) {
+            widen(missing);
+        }
+        out.write(columns.stream().map(key -> cells.getOrDefault(key, "")).collect(Collectors.joining(",")) + "\n");
+        out.flush();
+        lastRound = row.round();
+    }
+
+    @Override
+    public void close() throws IOException {
+        out.close();
+    }
+
+    /**
+     * Reads a file; unknown values are NaN.
+     *
+     * @throws InvalidRunException naming file, line and column of the first thing that is wrong
+     */
+    public static List<Row> read(Path file) throws IOException {
+        List<Row> rows = new ArrayList<>();
+        try (CsvReader<CsvRecord> csv = CsvReader.builder()
+                .extraFieldStrategy(FieldMismatchStrategy.IGNORE)
+                .missingFieldStrategy(FieldMismatchStrategy.IGNORE)
+                .ofCsvRecord(file)) {
+            List<String> header = null;
+            for (CsvRecord line : csv) {
+                String where = file + ", line " + line.getStartingLineNumber();
+                if (header == null) {
+                    header = line.getFields();
+                    checkHeader(header, where);
+                } else if (line.getFieldCount() != header.size()) {
+                    throw new InvalidRunException(where + ": " + line.getFieldCount() + " cells where the header has "
+                            + header.size() + " columns");
+                } else {
+                    Row row = row(header, line.getFields(), where);
+                    double before =
+                            rows.isEmpty() ? -1 : rows.get(rows.size() - 1).get(Column.ROUND);
+                    checkRound(row.get(Column.ROUND), before, where);
+                    rows.add(row);
+                }
+            }
+        } catch (CsvParseException broken) {
+            throw new InvalidRunException(file + ": " + rootMessage(broken));
+        } catch (UncheckedIOException failed) {
+            throw failed.getCause();
+        }
+        if (rows.isEmpty()) {
+            throw new InvalidRunException(file + ": there is no row; a run has at least the row of round 0");
+        }
+        return rows;
+    }
+
+    private static void checkHeader(List<String> header, String where) throws InvalidRunException {
+        for (Column column : Column.ALL.subList(0, Column.LIVE_PEERS.ordinal())) { // Older files lack what follows.
+            if (!header.contains(column.key())) {
+                throw new InvalidRunException(where + ": column " + column.key() + " is missing; needed are " + HEADER);
+            }
+        }
+    }
+
+    private static Row row(List<String> header, List<String> cells, String where) throws InvalidRunException {
+        Row row = new Row();
+        for (int i = 0; i < cells.size(); i++) {
+            String key = header.get(i);
+            Column column = Column.of(key);
+            if (column != null) {
+                row.set(column, value(cells.get(i), key, where));
+            } else if (Column.isFree(key)) {
+                row.set(key, value(cells.get(i), key, where));
+            }
+        }
+        return row;
+    }
+
+    private static double value(String cell, String column, String where) throws InvalidRunException {
+        if (cell.isBlank()) {
+            return Double.NaN;
+        }
+        try {
+            return Double.parseDouble(cell);
+        } catch (NumberFormatException notANumber) {
+            throw new InvalidRunException(where + ", column " + column + ": \"" + cell
+                    + "\" is not a number; a number or an empty cell is allowed");
+        }
+    }
+
+    private static void checkRound(double round, double before, String where) throws InvalidRunException {
+        if (!(round > before) || round != Math.rint(round)) {
+            throw new InvalidRunException(where + ", column round: " + NumberText.number(round, 17)
+                    + " is not a whole number above " + NumberText.number(before, 17) + ", the round before");
+        }
+    }
+
+    private static String rootMessage(Throwable error) {
+        Throwable root = error;
+        while (root.getCause() != null) {
+            root = root.getCause();
+        }
+        return root.getMessage();
+    }
+}

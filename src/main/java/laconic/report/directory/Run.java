@@ -1,0 +1,158 @@
+package laconic.report.directory;
+
+import java.math.BigDecimal;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import laconic.experiment.Decimal;
+import laconic.node.Column;
+import laconic.node.Row;
+
+/**
+ * A finished run as its directory tells it.
+ *
+ * @param name the experiment's name
+ * @param method the method's name
+ * @param seed the experiment's seed
+ * @param rounds those that were evaluated, at least one
+ * @param summary the fields of {@code summary.json} in file order
+ * @param experiment the resolved experiment file, empty where there is none
+ * @param marks what happened to it, in no order
+ * @param peers who mixes with whom; null where there is a server or it is not known
+ */
+public record Run(
+        String name,
+        String method,
+        long seed,
+        List<Row> rounds,
+        Map<String, Object> summary,
+        String experiment,
+        List<IncidentMark> marks,
+        TopologyFile peers) {
+
+    public static final String TOTAL_BITS = "total_bits";
+    public static final String BITS_PER_WORKER = "bits_per_worker";
+    public static final String EPOCHS = "epochs";
+
+    private static final Pattern SCRIPT = Pattern.compile("\\btype = process\\b");
+
+    /** A run to which nothing happened, and of whose peers nothing is known. */
+    public Run(
+            String name, String method, long seed, List<Row> rounds, Map<String, Object> summary, String experiment) {
+        this(name, method, seed, rounds, summary, experiment, List.of(), null);
+    }
+
+    /** The same run under another name. */
+    public Run named(String other) {
+        return new Run(other, method, seed, rounds, summary, experiment, marks, peers);
+    }
+
+    /** What is left of it where only its end is kept. */
+    public Run ended() {
+        return new Run(name, method, seed, List.of(rounds.get(rows() - 1)), summary, "");
+    }
+
+    /** One value per evaluated round; NaN where unknown. */
+    public double[] column(Column column) {
+        return rounds.stream().mapToDouble(row -> row.get(column)).toArray();
+    }
+
+    /** The column of this key, of the table, further, or one that pages compute. */
+    public double[] column(String key) {
+        Column column = Column.of(key);
+        IntStream all = IntStream.range(0, rows());
+        if (key.equals(TOTAL_BITS)) {
+            return all.mapToDouble(this::totalBits).toArray();
+        }
+        if (key.equals(BITS_PER_WORKER)) {
+            return all.mapToDouble(row -> totalBits(row) / number("workers")).toArray();
+        }
+        if (key.equals(EPOCHS)) {
+            return all.mapToDouble(row -> rounds.get(row).round() * number("epochs_per_round"))
+                    .toArray();
+        }
+        return column == null ? rounds.stream().mapToDouble(row -> row.get(key)).toArray() : column(column);
+    }
+
+    /** The names of the columns that the problem brought. */
+    public Set<String> further() {
+        return rounds.get(rows() - 1).further().keySet();
+    }
+
+    /** Whether its model is a script's. */
+    public boolean hasScript() {
+        return SCRIPT.matcher(experiment).find();
+    }
+
+    /** The number of evaluated rounds. */
+    public int rows() {
+        return rounds.size();
+    }
+
+    /** The value in the last row; NaN where unknown. */
+    public double last(Column column) {
+        return rounds.get(rows() - 1).get(column);
+    }
+
+    /** The last value of a column, or of a quantity that pages compute, such as {@code total_bits}; NaN where unknown. */
+    public double last(String key) {
+        return column(key)[rows() - 1];
+    }
+
+    /** Whether the column holds a finite value anywhere. */
+    public boolean knows(Column column) {
+        return knows(column.key());
+    }
+
+    public boolean knows(String key) {
+        return rounds.stream().anyMatch(row -> Double.isFinite(row.get(key)));
+    }
+
+    /** Whether the column is above zero anywhere. */
+    public boolean everPositive(Column column) {
+        return rounds.stream().anyMatch(row -> row.get(column) > 0 && Double.isFinite(row.get(column)));
+    }
+
+    /** Payload bits up, down and between peers together, up to and including a row; unknown parts count nothing. */
+    public double totalBits(int row) {
+        return rounds.get(row).totalBits();
+    }
+
+    /** The first row whose gap is at most {@code target}. */
+    public OptionalInt firstRowWithGap(double target) {
+        double[] gap = column(Column.GAP);
+        return IntStream.range(0, gap.length).filter(i -> gap[i] <= target).findFirst();
+    }
+
+    /** A field of the summary as text, a dash where it is absent. */
+    public String text(String key) {
+        Object value = summary.get(key);
+        if (value instanceof BigDecimal number) {
+            return Decimal.exact(number.doubleValue());
+        }
+        if (value instanceof Map<?, ?> fields) {
+            return fields.entrySet().stream()
+                    .map(field -> field.getKey() + " " + field.getValue())
+                    .collect(Collectors.joining(", "));
+        }
+        return value == null ? "–" : value.toString();
+    }
+
+    /** A field of the summary as a number, NaN where it is absent or no number. */
+    public double number(String key) {
+        return summary.get(key) instanceof Number number ? number.doubleValue() : Double.NaN;
+    }
+
+    /** The texts of the warnings of the summary; directories of earlier builds have texts alone. */
+    public List<String> warnings() {
+        return summary.get("warnings") instanceof List<?> list
+                ? list.stream()
+                        .map(each -> String.valueOf(each instanceof Map<?, ?> warning ? warning.get("text") : each))
+                        .toList()
+                : List.of();
+    }
+}

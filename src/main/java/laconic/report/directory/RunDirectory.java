@@ -1,0 +1,66 @@
+package laconic.report.directory;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import laconic.node.LoopProgress;
+import laconic.node.Row;
+
+/** The reader of run directories. */
+public final class RunDirectory {
+
+    /** What a script prints; of training loops, what worker 0 prints. */
+    public static final String SCRIPT_OUTPUT = "script.txt";
+
+    public static final String PROGRESS = "progress.csv";
+
+    private RunDirectory() {}
+
+    /** Whether a run has begun there, and is under way or was killed. */
+    public static boolean isUnfinished(Path directory) {
+        return Files.exists(directory.resolve("experiment.conf")) && !Files.exists(directory.resolve("summary.json"));
+    }
+
+    /** Of the run's training loops; without lines for any other run. */
+    public static LoopProgress progress(Path directory) throws IOException {
+        Path file = directory.resolve(PROGRESS);
+        return Files.exists(file) ? LoopProgress.parse(Files.readString(file)) : LoopProgress.NONE;
+    }
+
+    /**
+     * Reads {@code rounds.csv}, {@code summary.json} and, where they exist, {@code experiment.conf}, {@code incidents.csv} and
+     * {@code topology.json}.
+     *
+     * @throws InvalidRunException with one sentence naming the file and what is wrong in it
+     */
+    public static Run read(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            throw new InvalidRunException(directory + " is not a run directory: there is no such directory");
+        }
+        List<Row> rounds = RoundsCsv.read(existing(directory, "rounds.csv", "the rows of the run"));
+        Map<String, Object> summary =
+                SummaryJson.read(existing(directory, "summary.json", "written when a run ends: has this one?"));
+        Path experiment = directory.resolve("experiment.conf");
+        Path incidents = directory.resolve("incidents.csv");
+        Path topology = directory.resolve("topology.json");
+        return new Run(
+                (String) summary.get("name"),
+                (String) summary.get("method"),
+                ((Number) summary.get("seed")).longValue(),
+                rounds,
+                summary,
+                Files.exists(experiment) ? Files.readString(experiment) : "",
+                Files.exists(incidents) ? IncidentMark.read(incidents) : List.of(),
+                Files.exists(topology) ? TopologyFile.read(topology) : null);
+    }
+
+    private static Path existing(Path directory, String name, String what) throws InvalidRunException {
+        Path file = directory.resolve(name);
+        if (!Files.isRegularFile(file)) {
+            throw new InvalidRunException(directory + " has no " + name + " (" + what + ")");
+        }
+        return file;
+    }
+}

@@ -1,0 +1,245 @@
+package laconic.report.page;
+
+import static laconic.report.page.Page.escape;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import laconic.node.Column;
+import laconic.report.directory.NumberText;
+import laconic.report.directory.Run;
+
+/** Several runs side by side: one page with their curves overlaid, and a table for the terminal. */
+public final class Comparison {
+    private static final String TIME = "time";
+    private static final String ENDED = "ended";
+    /** Directories of earlier builds do not say. */
+    private static final Set<String> ENDS_AS_ASKED = Set.of("stopped", "–");
+    /** What least values of one function may differ in. */
+    private static final double SAME = 1e-6;
+
+    /** The columns of the table of runs, shared by the page and the terminal. */
+    private static final Map<String, Function<Run, String>> FIELDS = new LinkedHashMap<>();
+
+    static {
+        FIELDS.put("method", Run::method);
+        FIELDS.put("seed", run -> Long.toString(run.seed()));
+        FIELDS.put("rounds", run -> NumberText.number(run.last(Column.ROUND), 15));
+        FIELDS.put(ENDED, Comparison::end);
+        FIELDS.put("loss", run -> NumberText.number(run.last(Column.LOSS), 8));
+        FIELDS.put("gap", run -> NumberText.number(run.last(Column.GAP), 3));
+        FIELDS.put("total bits", run -> NumberText.quantity(run.totalBits(run.rows() - 1), "bit"));
+        FIELDS.put(TIME, run -> NumberText.duration(run.last(Column.TIME_S)));
+        FIELDS.put("rounds/s", run -> NumberText.number(run.number("rounds_per_second"), 4));
+    }
+
+    private Comparison() {}
+
+    /** stopped where a run came to its end; else diverged, interrupted or failed. */
+    private static String end(Run run) {
+        boolean interrupted = run.text("stop_reason").equals("interrupted");
+        return interrupted ? "interrupted" : run.text("outcome");
+    }
+
+    /** Those of some runs: without the time where none is modelled. */
+    private static Map<String, Function<Run, String>> fields(List<Run> runs) {
+        Map<String, Function<Run, String>> fields = new LinkedHashMap<>(FIELDS);
+        if (!Tables.timed(runs)) {
+            fields.remove(TIME);
+        }
+        if (runs.stream().allMatch(run -> ENDS_AS_ASKED.contains(end(run)))) {
+            fields.remove(ENDED);
+        }
+        return fields;
+    }
+
+    /**
+     * Writes the page, whole or not at all; it needs nothing but itself to be read.
+     *
+     * @throws IllegalArgumentException if there is no run
+     */
+    public static void write(List<Run> runs, Path file) throws IOException {
+        String head = "<header>\n<p class=\"eyebrow\">Laconic comparison</p>\n<h1>" + runs.size()
+                + (runs.size() == 1 ? " run" : " runs") + "</h1>\n<p class=\"meta\">"
+                + escape(String.join(
+                        " · ", runs.stream().map(Run::method).distinct().toList())) + "</p>\n</header>\n<main>\n";
+        write("Comparison of " + runs.size() + " runs – Laconic", head, List.of(), runs, file);
+    }
+
+    /**
+     * Writes a page of runs side by side that begins in its own way.
+     *
+     * @param head as HTML, up to what goes first within {@code main}
+     * @param plots of the figures in it
+     */
+    static void write(String title, String head, List<Plot> plots, List<Run> runs, Path file) throws IOException {
+        List<String> labels = labels(runs);
+        StringBuilder experiments = new StringBuilder();
+        for (int i = 0; i < runs.size(); i++) {
+            experiments.append(Tables.experiment(labels.get(i), runs.get(i).experiment(), false));
+        }
+        String body = head
+                + "<section id=\"explorer\" aria-label=\"Convergence\"></section>\n"
+                + Tables.noScript()
+                + (remark(runs).isEmpty() ? "" : "<p class=\"note\">" + escape(remark(runs)) + "</p>\n")
+                + Tables.targets(runs, labels)
+                + runTable(runs, labels)
+                + "<section><h2>At a glance</h2>\n"
+                + Page.charts(RunReport.convergence(runs), RunReport.glance(runs))
+                + "</section>\n<section><h2>Traffic and participation</h2>\n"
+                + Page.charts(operations(runs), List.of(Column.ROUND.key()))
+                + "</section>\n"
+                + (experiments.isEmpty() ? "" : "<section><h2>Experiments</h2>\n" + experiments + "</section>\n")
+                + "</main>\n";
+        Page.write(file, title, body, runs, labels, plots, Run.TOTAL_BITS);
+    }
+
+    /** The runs as plain text: final numbers, then rounds, bits and time to each target gap. */
+    public static String table(List<Run> runs) {
+        List<String> labels = labels(runs);
+        Map<String, Function<Run, String>> targets = new LinkedHashMap<>();
+        for (String target : Tables.TARGETS) {
+            targets.put("gap <= " + target, run -> reached(run, Double.parseDouble(target), Tables.timed(runs)));
+        }
+        boolean gaps = runs.stream().anyMatch(run -> run.knows(Column.GAP));
+        // A terminal may know nothing beyond ASCII.
+        String remark = gaps ? remark(runs) : "";
+        return (aligned(rows(runs, labels, fields(runs)))
+                        + (gaps ? "\n" + aligned(rows(runs, labels, targets)) : "")
+                        + (remark.isEmpty() ? "" : "\n" + remark + "\n"))
+                .replace('–', '-');
+    }
+
+    /** That gaps are of different functions; empty where they are not. */
+    public static String remark(List<Run> runs) {
+        double[] optima = runs.stream()
+                .mapToDouble(run -> run.number("optimum"))
+                .filter(Double::isFinite)
+                .sorted()
+                .toArray();
+        if (optima.length == 0 || isSame(optima[0], optima[optima.length - 1])) {
+            return "";
+        }
+        boolean seedsDiffer =
+                SeedGroup.of(runs).stream().anyMatch(group -> group.members().size() > 1)
+                        && runs.stream().allMatch(run -> runs.stream()
+                                .filter(other -> other.seed() == run.seed())
+                                .allMatch(other -> isSame(other.number("optimum"), run.number("optimum"))));
+        return "These runs do not minimise one function: its least value goes from " + NumberText.number(optima[0], 4)
+                + " to " + NumberText.number(optima[optima.length - 1], 4)
+                + (seedsDiffer
+                        ? ". The seed also draws the data or their split; data-seed = 1 gives all seeds the same."
+                        : ".");
+    }
+
+    private static boolean isSame(double one, double other) {
+        return Math.abs(one - other) <= SAME * Math.max(1, Math.abs(one));
+    }
+
+    /**
+     * The runs' names, with the methods where one name has several; and these alone where all runs have one name. Settings tell
+     * the rest apart.
+     */
+    static List<String> names(List<Run> runs) {
+        List<String> names = runs.stream().map(Run::name).toList();
+        List<String> methods = runs.stream().map(Run::method).toList();
+        boolean methodsSay = names.stream().distinct().count() == 1
+                && methods.stream().distinct().count() > 1;
+        return RunDifferences.added(runs, methodsSay ? methods : distinguished(names, methods::get));
+    }
+
+    /** Names that tell the runs apart, by the seed or a number where nothing else does. */
+    public static List<String> labels(List<Run> runs) {
+        if (runs.isEmpty()) {
+            throw new IllegalArgumentException("a comparison needs at least one run");
+        }
+        List<String> labels =
+                distinguished(names(runs), i -> "seed " + runs.get(i).seed());
+        return distinguished(labels, i -> "no. " + (i + 1));
+    }
+
+    /** Adds something to labels that repeat, where it differs among them. */
+    private static List<String> distinguished(List<String> labels, IntFunction<String> by) {
+        return IntStream.range(0, labels.size())
+                .mapToObj(i -> {
+                    String label = labels.get(i);
+                    boolean differs = IntStream.range(0, labels.size())
+                            .anyMatch(j ->
+                                    labels.get(j).equals(label) && !by.apply(j).equals(by.apply(i)));
+                    return differs ? label + ", " + by.apply(i) : label;
+                })
+                .toList();
+    }
+
+    private static List<String> operations(List<Run> runs) {
+        List<String> charts = new ArrayList<>();
+        if (runs.stream().anyMatch(run -> run.totalBits(run.rows() - 1) > 0)) {
+            charts.add(Run.TOTAL_BITS);
+        }
+        for (Column column : List.of(Column.TIME_S, Column.RESPONDERS, Column.RESYNCS, Column.STALENESS_MAX)) {
+            if (runs.stream().anyMatch(run -> run.everPositive(column))) {
+                charts.add(column.key());
+            }
+        }
+        return charts;
+    }
+
+    private static String runTable(List<Run> runs, List<String> labels) {
+        Map<String, Function<Run, String>> fields = fields(runs);
+        fields.put("digest", run -> run.text("digest"));
+        return "<section><h2>Final numbers</h2>\n" + Tables.table(rows(runs, labels, fields), r -> false)
+                + "</section>\n";
+    }
+
+    /** The names of the columns, then a row for each run. */
+    private static List<List<String>> rows(
+            List<Run> runs, List<String> labels, Map<String, Function<Run, String>> fields) {
+        List<List<String>> rows = new ArrayList<>();
+        rows.add(Stream.concat(Stream.of("run"), fields.keySet().stream()).toList());
+        for (int i = 0; i < runs.size(); i++) {
+            Run run = runs.get(i);
+            Stream<String> cells = fields.values().stream().map(field -> field.apply(run));
+            rows.add(Stream.concat(Stream.of(labels.get(i)), cells).toList());
+        }
+        return rows;
+    }
+
+    private static String reached(Run run, double target, boolean timed) {
+        OptionalInt row = run.firstRowWithGap(target);
+        if (row.isEmpty()) {
+            return "–";
+        }
+        int i = row.getAsInt();
+        return "round " + NumberText.number(run.column(Column.ROUND)[i], 15) + ", "
+                + NumberText.quantity(run.totalBits(i), "bit")
+                + (timed ? ", " + NumberText.duration(run.column(Column.TIME_S)[i]) : "");
+    }
+
+    static String aligned(List<List<String>> rows) {
+        StringBuilder text = new StringBuilder();
+        for (List<String> row : rows) {
+            StringBuilder line = new StringBuilder();
+            for (int c = 0; c < row.size(); c++) {
+                int column = c;
+                int width = rows.stream()
+                        .mapToInt(other -> other.get(column).length())
+                        .max()
+                        .orElse(0);
+                String pad = " ".repeat(width - row.get(c).length());
+                // Names on the left, numbers on the right.
+                line.append(c == 0 ? row.get(c) + pad : "  " + pad + row.get(c));
+            }
+            text.append(line.toString().stripTrailing()).append('\n');
+        }
+        return text.toString();
+    }
+}

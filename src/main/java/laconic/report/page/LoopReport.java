@@ -1,0 +1,118 @@
+package laconic.report.page;
+
+import static laconic.report.page.Page.escape;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.DoubleFunction;
+import java.util.stream.IntStream;
+import laconic.node.LoopProgress;
+import laconic.node.LoopProgress.Field;
+import laconic.report.directory.NumberText;
+
+/** The part of a run's report about its training loops. All of it is empty for a run without them. */
+final class LoopReport {
+
+    private static final int POINTS_MAX = 2000;
+
+    /** With more workers the plot has only the first ones. */
+    private static final int CURVES_MAX = 8;
+
+    private final LoopProgress progress;
+    private final LoopProgress workers;
+
+    LoopReport(LoopProgress progress) {
+        this.progress = progress;
+        workers = progress.merged();
+    }
+
+    boolean isEmpty() {
+        return workers.lines().isEmpty();
+    }
+
+    String tiles() {
+        return tile("Training loss", workers.mean(Field.TRAIN_LOSS), value -> NumberText.number(value, 4))
+                + tile("Validation loss", workers.mean(Field.VALIDATION_LOSS), value -> NumberText.number(value, 4))
+                + tile("Steps", workers.max(Field.STEP), value -> NumberText.number(value, 15))
+                + tile("Epochs", workers.max(Field.EPOCH), value -> NumberText.number(value, 3))
+                + tile("Samples per second", workers.sum(Field.SAMPLES_PER_S), value -> NumberText.quantity(value, ""))
+                + tile("Tokens per second", workers.sum(Field.TOKENS_PER_S), value -> NumberText.quantity(value, ""))
+                + tile("Workers train", workers.mean(Field.TRAIN_SHARE), value -> percent(value) + " of the time")
+                + tile("Fullest link, busy", workers.max(Field.LINK_BUSY_SHARE), LoopReport::percent);
+    }
+
+    private static String tile(String label, double value, DoubleFunction<String> text) {
+        return Double.isNaN(value) ? "" : Tables.tile(label, text.apply(value));
+    }
+
+    private static String percent(double share) {
+        return Double.isNaN(share) ? "–" : Math.round(100 * share) + " %";
+    }
+
+    /** The table of the workers, and the {@link #plots}. */
+    String sections() {
+        if (isEmpty()) {
+            return "";
+        }
+        StringBuilder html = new StringBuilder("<section id=\"workers\"><h2>Workers</h2>\n");
+        workers.findings().forEach(each -> html.append("<p class=\"finding\">%s</p>\n".formatted(escape(each))));
+        html.append("""
+                <div class="scroll"><table>
+                <thead><tr><th>worker</th><th>steps</th><th>time of a step</th>\
+                <th class="shares"><i class="train"></i>trains <i class="link"></i>waits for the exchange \
+                <i class="peers"></i>waits for others</th><th>trains</th><th>link busy</th></tr></thead>
+                <tbody>
+                """);
+        workers.lines().forEach(line -> html.append(row(line)));
+        html.append("</tbody></table></div></section>\n");
+        return html + (plots().isEmpty() ? "" : "<section><h2>Training</h2>\n" + Page.plot(0) + "</section>\n");
+    }
+
+    private String row(LoopProgress.Line line) {
+        return """
+                <tr><th scope="row">%d</th><td>%s</td>%s<td><div class="bar">%s%s%s</div></td><td>%s</td>%s</tr>
+                """.formatted(
+                        line.worker(),
+                        NumberText.number(line.get(Field.STEP), 15),
+                        cell(NumberText.duration(line.get(Field.STEP_S)), workers.isSlow(line)),
+                        bar("train", line.get(Field.TRAIN_SHARE)),
+                        bar("link", line.get(Field.LINK_WAIT_SHARE)),
+                        bar("peers", line.get(Field.PEER_WAIT_SHARE)),
+                        percent(line.get(Field.TRAIN_SHARE)),
+                        cell(percent(line.get(Field.LINK_BUSY_SHARE)), workers.hasSlowLink(line)));
+    }
+
+    private static String cell(String text, boolean slow) {
+        return (slow ? "<td class=\"slow\">slow: " : "<td>") + text + "</td>";
+    }
+
+    private static String bar(String kind, double share) {
+        return "<i class=\"" + kind + "\" style=\"width:" + NumberText.number(100 * share, 3) + "%\"></i>";
+    }
+
+    /** Each worker's training loss, if the script logs it. */
+    List<Plot> plots() {
+        List<Plot.Curve> curves = new ArrayList<>();
+        progress.byWorker().forEach((worker, lines) -> {
+            List<LoopProgress.Line> known = lines.stream()
+                    .filter(line -> line.get(Field.WINDOW_S) > 0 && !Double.isNaN(line.get(Field.TRAIN_LOSS)))
+                    .toList();
+            int stride = known.size() / POINTS_MAX + 1;
+            List<LoopProgress.Line> drawn = IntStream.range(0, known.size())
+                    .filter(k -> (known.size() - 1 - k) % stride == 0)
+                    .mapToObj(known::get)
+                    .toList();
+            if (!drawn.isEmpty() && curves.size() < CURVES_MAX) {
+                curves.add(Plot.curve(
+                        "worker " + worker, drawn, line -> line.get(Field.STEP), line -> line.get(Field.TRAIN_LOSS)));
+            }
+        });
+        return curves.isEmpty()
+                ? List.of()
+                : List.of(new Plot(
+                        "Training loss against steps",
+                        new Plot.Axis("steps", false),
+                        new Plot.Axis("training loss", false),
+                        curves));
+    }
+}

@@ -1,0 +1,323 @@
+package laconic.report.page;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import laconic.node.Column;
+import laconic.report.directory.AtomicFile;
+import laconic.report.directory.IncidentMark;
+import laconic.report.directory.NumberText;
+import laconic.report.directory.Run;
+import laconic.report.directory.SummaryJson;
+
+/**
+ * One self-contained HTML page: a body of text and tables, the runs' columns as JSON, and the style and script that
+ * draw every {@code figure.chart} of the body from them. The page forbids itself every request and every script but
+ * its own.
+ */
+public final class Page {
+    /** Rows of data that a page carries at most; keeps the file below about 2 MB. */
+    private static final int ROWS_MAX = 8_000;
+
+    /** Marks that a page carries of a run. */
+    private static final int MARKS_MAX = 1_000;
+
+    /** What papers write on an axis, where it is not the column's label. */
+    private static final Map<Column, String> WRITTEN = Map.of(
+            Column.GAP, "f(x) − f*",
+            Column.LOSS, "f(x)",
+            Column.GRAD_NORM_SQ, "‖∇f(x)‖²",
+            Column.ROUND, "rounds");
+
+    private static final List<Column> Y_AXES =
+            List.of(Column.GAP, Column.LOSS, Column.GRAD_NORM_SQ, Column.ACCURACY, Column.CONSENSUS_DISTANCE);
+    private static final List<Column> X_AXES = List.of(
+            Column.UP_BITS, Column.DOWN_BITS, Column.GOSSIP_BITS, Column.THEORY_BITS, Column.WIRE_BYTES, Column.TIME_S);
+
+    private Page() {}
+
+    /**
+     * Writes a page, whole or not at all.
+     *
+     * @param labels of the runs
+     * @param plots of the figures of class plot, in the order of their numbers
+     * @param first what the explorer is open on: the key of the quantity to plot against
+     */
+    static void write(
+            Path file, String title, String body, List<Run> runs, List<String> labels, List<Plot> plots, String first)
+            throws IOException {
+        String script = resource("report/axes.js")
+                + resource("report/chart.js")
+                + resource("report/seeds.js")
+                + resource("web/graph.js").replace("'use strict';\n", "")
+                + resource("report/page.js");
+        String html = """
+                <!DOCTYPE html>
+                <html lang="en">
+                <head>
+                <meta charset="utf-8">
+                <meta name="viewport" content="width=device-width, initial-scale=1">
+                <meta name="color-scheme" content="light dark">
+                <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'; \
+                img-src data: blob:; script-src 'sha256-%s'">
+                <title>%s</title>
+                <style>%s</style>
+                </head>
+                <body>
+                %s
+                <script id="data" type="application/json">%s</script>
+                <script>%s</script>
+                </body>
+                </html>
+                """.formatted(
+                        sha256(script),
+                        escape(title),
+                        resource("report/report.css"),
+                        body,
+                        data(runs, labels, plots, first),
+                        script);
+        AtomicFile.write(file, html);
+    }
+
+    /** Text as HTML, safe between tags and inside double quotes. */
+    public static String escape(String text) {
+        return text.replace("&", "&amp;")
+                .replace("<", "&lt;")
+                .replace(">", "&gt;")
+                .replace("\"", "&quot;")
+                .replace("'", "&#39;");
+    }
+
+    /** Quantities to plot against, that at least one of the runs has. */
+    public static List<String> xAxes(List<Run> runs) {
+        List<String> keys = new ArrayList<>(List.of(Column.ROUND.key()));
+        if (runs.stream().anyMatch(run -> run.totalBits(run.rows() - 1) > 0)) {
+            keys.add(Run.TOTAL_BITS);
+            if (runs.stream().anyMatch(run -> run.number("workers") > 0)) {
+                keys.add(Run.BITS_PER_WORKER);
+            }
+        }
+        if (runs.stream().anyMatch(run -> run.number("epochs_per_round") > 0)) {
+            keys.add(Run.EPOCHS);
+        }
+        X_AXES.stream()
+                .filter(column -> runs.stream().anyMatch(run -> run.everPositive(column)))
+                .forEach(column -> keys.add(column.key()));
+        return keys;
+    }
+
+    /** Quantities to plot, that at least one of the runs has. */
+    public static List<String> yAxes(List<Run> runs) {
+        return Stream.concat(Y_AXES.stream().map(Column::key), further(runs))
+                .filter(key -> runs.stream().anyMatch(run -> run.knows(key)))
+                .toList();
+    }
+
+    private static Stream<String> further(List<Run> runs) {
+        return runs.stream().flatMap(run -> run.further().stream()).distinct().sorted();
+    }
+
+    /** A grid of charts, one per pair of a quantity to plot (rows) and one to plot against (columns). */
+    static String charts(List<String> ys, List<String> xs) {
+        StringBuilder html = new StringBuilder("<div class=\"grid\">\n");
+        for (String y : ys) {
+            for (String x : xs) {
+                html.append("<figure class=\"chart\" data-x=\"%s\" data-y=\"%s\"></figure>\n".formatted(x, y));
+            }
+        }
+        return html.append("</div>\n").toString();
+    }
+
+    /** A figure that shows one of the page's plots. */
+    static String plot(int number) {
+        return "<figure class=\"plot\" data-plot=\"" + number + "\"></figure>\n";
+    }
+
+    private static String data(List<Run> runs, List<String> labels, List<Plot> plots, String first) throws IOException {
+        List<int[]> kept = Downsampling.rows(runs, ROWS_MAX);
+        StringWriter text = new StringWriter();
+        try (JsonGenerator json = SummaryJson.JSON.getFactory().createGenerator(text)) {
+            json.writeStartObject();
+            json.writeObjectFieldStart("columns");
+            for (Column column : Column.ALL) {
+                boolean plain = column == Column.LOSS && runs.stream().allMatch(Run::hasScript);
+                writeColumn(
+                        json,
+                        column.key(),
+                        column.label(),
+                        plain ? new Plot.Axis(column.label(), false) : axis(column.key()));
+            }
+            for (String name : further(runs).toList()) {
+                writeColumn(json, name, axis(name).label(), axis(name));
+            }
+            for (String name : List.of(Run.TOTAL_BITS, Run.BITS_PER_WORKER, Run.EPOCHS)) {
+                writeColumn(json, name, axis(name).label(), axis(name));
+            }
+            json.writeEndObject();
+            json.writeStringField("first", first);
+            json.writeFieldName("markers");
+            json.writePOJO(CurveStyle.MARKERS);
+            json.writeFieldName("dashes");
+            json.writePOJO(CurveStyle.DASHES);
+            json.writeFieldName("plots");
+            json.writeStartArray();
+            for (Plot plot : plots) {
+                writePlot(json, plot);
+            }
+            json.writeEndArray();
+            json.writeFieldName("x");
+            json.writePOJO(xAxes(runs));
+            json.writeFieldName("y");
+            json.writePOJO(yAxes(runs));
+            json.writeArrayFieldStart("runs");
+            for (int i = 0; i < runs.size(); i++) {
+                writeRun(json, runs.get(i), labels.get(i), kept.get(i));
+            }
+            json.writeEndArray();
+            json.writeArrayFieldStart("groups");
+            for (SeedGroup group : SeedGroup.of(runs)) {
+                json.writeStartObject();
+                json.writeStringField("label", group.label());
+                json.writeFieldName("members");
+                json.writePOJO(group.members());
+                json.writeNumberField("style", group.style().number());
+                json.writeEndObject();
+            }
+            json.writeEndArray();
+            if (runs.size() == 1 && runs.get(0).peers() != null) {
+                json.writeFieldName("peers");
+                json.writeRawValue(runs.get(0).peers().json().toString());
+            }
+            json.writeEndObject();
+        }
+        // Inside a script element only "<" could end the element.
+        return text.toString().replace("<", "\\u003c");
+    }
+
+    /** What is written on the axis of a quantity: a column of the table, one that a problem brings, or one of those above. */
+    public static Plot.Axis axis(String key) {
+        Column column = Column.of(key);
+        return column != null
+                ? new Plot.Axis(WRITTEN.getOrDefault(column, column.label()), column.unit(), false)
+                : new Plot.Axis(key.replace('_', ' '), key.contains("bits") ? "bit" : "", false);
+    }
+
+    private static void writeColumn(JsonGenerator json, String key, String label, Plot.Axis axis) throws IOException {
+        json.writeObjectFieldStart(key);
+        json.writeStringField("label", label);
+        json.writeStringField("axis", axis.label());
+        json.writeStringField("unit", axis.unit());
+        json.writeBooleanField("geometric", SeedMean.isGeometric(key));
+        json.writeEndObject();
+    }
+
+    private static void writePlot(JsonGenerator json, Plot plot) throws IOException {
+        json.writeStartObject();
+        json.writeStringField("title", plot.title());
+        writeAxis(json, "x", plot.x());
+        writeAxis(json, "y", plot.y());
+        json.writeArrayFieldStart("curves");
+        for (Plot.Curve curve : plot.curves()) {
+            json.writeStartObject();
+            json.writeStringField("label", curve.label());
+            writeNumbers(json, "xs", curve.x());
+            writeNumbers(json, "ys", curve.y());
+            if (curve.low().length > 0) {
+                writeNumbers(json, "lo", curve.low());
+                writeNumbers(json, "hi", curve.high());
+            }
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+        json.writeEndObject();
+    }
+
+    private static void writeAxis(JsonGenerator json, String name, Plot.Axis axis) throws IOException {
+        json.writeObjectFieldStart(name);
+        json.writeStringField("key", axis.label().replaceAll("\\W+", "_"));
+        json.writeStringField("label", axis.label());
+        json.writeStringField("unit", axis.unit());
+        json.writeBooleanField("log", axis.log());
+        json.writeEndObject();
+    }
+
+    private static void writeNumbers(JsonGenerator json, String name, double[] values) throws IOException {
+        json.writeArrayFieldStart(name);
+        for (double value : values) {
+            writeNumber(json, value);
+        }
+        json.writeEndArray();
+    }
+
+    private static void writeRun(JsonGenerator json, Run run, String label, int[] rows) throws IOException {
+        json.writeStartObject();
+        json.writeStringField("label", label);
+        json.writeNumberField("rows", run.rows());
+        json.writeObjectFieldStart("columns");
+        for (String key : Stream.concat(Column.ALL.stream().map(Column::key), run.further().stream())
+                .toList()) {
+            if (run.knows(key)) {
+                json.writeArrayFieldStart(key);
+                for (int row : rows) {
+                    writeNumber(json, run.rounds().get(row).get(key));
+                }
+                json.writeEndArray();
+            }
+        }
+        writeNumbers(
+                json,
+                Run.TOTAL_BITS,
+                Arrays.stream(rows).mapToDouble(run::totalBits).toArray());
+        json.writeEndObject();
+        json.writeFieldName("workers");
+        writeNumber(json, run.number("workers"));
+        json.writeFieldName("epochs");
+        writeNumber(json, run.number("epochs_per_round"));
+        json.writeArrayFieldStart("marks");
+        for (IncidentMark mark :
+                run.marks().subList(0, Math.min(MARKS_MAX, run.marks().size()))) {
+            json.writeStartArray();
+            writeNumber(json, mark.round());
+            writeNumber(json, mark.timeS());
+            json.writeString(mark.kind());
+            json.writeNumber(mark.node());
+            json.writeEndArray();
+        }
+        json.writeEndArray();
+        json.writeEndObject();
+    }
+
+    private static void writeNumber(JsonGenerator json, double value) throws IOException {
+        if (Double.isFinite(value)) {
+            json.writeNumber(NumberText.number(value, 9));
+        } else {
+            json.writeNull();
+        }
+    }
+
+    private static String resource(String name) throws IOException {
+        try (InputStream in = Page.class.getResourceAsStream("/laconic/" + name)) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    private static String sha256(String text) {
+        try {
+            byte[] hash = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
+            return Base64.getEncoder().encodeToString(hash);
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new AssertionError(impossible);
+        }
+    }
+}

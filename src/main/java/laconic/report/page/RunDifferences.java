@@ -1,0 +1,89 @@
+package laconic.report.page;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import laconic.experiment.Experiment;
+import laconic.report.directory.Run;
+
+/** Tells runs of one name apart by the fewest of their settings. */
+final class RunDifferences {
+
+    /** What does not describe an experiment, or follows from the rest of it. */
+    private static final Set<String> PASSED_OVER = Set.of("name", "seed", "optimum");
+
+    /** Digests, and numbers of more digits than a person writes. */
+    private static final Pattern COMPUTED = Pattern.compile("[0-9a-f]{16}|-?[0-9]\\.?[0-9.eE+-]{8,}");
+
+    /** A number that the program computed, with the note above it. */
+    private static final Pattern NOTED = Pattern.compile("(?m)^\\s*# (?:theory|auto): .*\\R.*$");
+
+    private static final Pattern SECTION = Pattern.compile("^(method|problem)\\.");
+
+    private RunDifferences() {}
+
+    /** The names, with settings behind those that stand for different experiments. */
+    static List<String> added(List<Run> runs, List<String> names) {
+        List<String> told = new ArrayList<>(names);
+        for (String name : Set.copyOf(names)) {
+            List<Integer> same = IntStream.range(0, names.size())
+                    .filter(i -> names.get(i).equals(name))
+                    .boxed()
+                    .toList();
+            List<Map<String, String>> settings =
+                    same.stream().map(i -> settings(runs.get(i))).toList();
+            for (String key : telling(settings)) {
+                for (int k = 0; k < same.size(); k++) {
+                    told.set(
+                            same.get(k),
+                            told.get(same.get(k)) + ", "
+                                    + SECTION.matcher(key).replaceFirst("") + " "
+                                    + settings.get(k).getOrDefault(key, "unset"));
+                }
+            }
+        }
+        return told;
+    }
+
+    /** An experiment without the numbers that notes say were computed. */
+    static String said(String experiment) {
+        return NOTED.matcher(experiment).replaceAll("");
+    }
+
+    private static Map<String, String> settings(Run run) {
+        Map<String, String> settings = new TreeMap<>(Experiment.values(said(run.experiment())));
+        settings.keySet().removeAll(PASSED_OVER);
+        settings.values().removeIf(value -> COMPUTED.matcher(value).matches());
+        return settings;
+    }
+
+    /** One setting after another, each of which tells most of those apart that the ones before do not. */
+    private static List<String> telling(List<Map<String, String>> settings) {
+        Set<String> keys = settings.stream()
+                .flatMap(each -> each.keySet().stream())
+                .collect(Collectors.toCollection(TreeSet::new));
+        List<String> chosen = new ArrayList<>();
+        long told = 1;
+        while (true) {
+            Function<String, Long> kinds = key -> settings.stream()
+                    .map(each -> each.get(key) + chosen.stream().map(each::get).toList())
+                    .distinct()
+                    .count();
+            String best =
+                    keys.stream().min(Comparator.comparing(kinds).reversed()).orElse(null);
+            if (best == null || kinds.apply(best) == told) {
+                return chosen;
+            }
+            told = kinds.apply(best);
+            chosen.add(best);
+        }
+    }
+}

@@ -1,0 +1,198 @@
+package laconic.report.page;
+
+import static laconic.report.page.Page.escape;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.IntSummaryStatistics;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import laconic.node.Column;
+import laconic.node.LoopProgress;
+import laconic.report.directory.MeanModel;
+import laconic.report.directory.NumberText;
+import laconic.report.directory.Run;
+import laconic.report.directory.TopologyFile;
+
+/** The page {@code report.html} of one run: its numbers, its curves, its summary and its experiment file. */
+public final class RunReport {
+    private RunReport() {}
+
+    /** Writes the page, whole or not at all; it needs nothing but itself to be read. */
+    public static void write(Run run, Path file) throws IOException {
+        write(run, LoopProgress.NONE, file);
+    }
+
+    /** The same for a run that may have training loops. */
+    public static void write(Run run, LoopProgress progress, Path file) throws IOException {
+        List<Run> runs = List.of(run);
+        LoopReport loops = new LoopReport(progress);
+        String body = header(run, loops)
+                + "<main>\n"
+                + warnings(run)
+                + loops.sections()
+                + "<section id=\"explorer\" aria-label=\"Convergence\""
+                + (loops.isEmpty() || isEvaluated(run) ? "" : " hidden") + "></section>\n"
+                + Tables.noScript()
+                + (run.hasScript()
+                        ? ""
+                        : Tables.targets(runs, List.of(run.name()))
+                                + "<section><h2>At a glance</h2>\n"
+                                + Page.charts(convergence(runs), glance(runs))
+                                + "</section>\n")
+                + "<section><h2>Traffic and participation</h2>\n"
+                + Page.charts(operations(run), List.of(Column.ROUND.key()))
+                + "</section>\n"
+                + peers(run)
+                + summary(run)
+                + Tables.experiment("Experiment", run.experiment(), true)
+                + "</main>\n";
+        Page.write(file, run.name() + " – Laconic", body, runs, List.of(run.name()), loops.plots(), Column.ROUND.key());
+    }
+
+    /** Gap, loss and consensus distance, as far as they are known. */
+    static List<String> convergence(List<Run> runs) {
+        return Page.yAxes(runs).stream()
+                .filter(List.of(Column.GAP.key(), Column.LOSS.key(), Column.CONSENSUS_DISTANCE.key())::contains)
+                .toList();
+    }
+
+    /** Rounds, bits and time, as far as they are known. */
+    static List<String> glance(List<Run> runs) {
+        return Page.xAxes(runs).stream()
+                .filter(List.of(Column.ROUND.key(), Run.TOTAL_BITS, Column.TIME_S.key())::contains)
+                .toList();
+    }
+
+    /** The charts about traffic and participation, each a list of columns drawn together. */
+    private static List<String> operations(Run run) {
+        List<String> charts = new ArrayList<>();
+        addChart(charts, run, Column.UP_BITS, Column.DOWN_BITS, Column.GOSSIP_BITS, Column.RESYNC_BITS);
+        addChart(charts, run, Column.PARTICIPANTS, Column.RESPONDERS);
+        addChart(charts, run, Column.RESYNCS);
+        addChart(charts, run, Column.LIVE_PEERS);
+        addChart(charts, run, Column.SUSPENDED_EDGES);
+        addChart(charts, run, Column.STALENESS_MAX);
+        return charts;
+    }
+
+    private static void addChart(List<String> charts, Run run, Column... columns) {
+        List<String> keys = List.of(columns).stream()
+                .filter(run::everPositive)
+                .map(Column::key)
+                .toList();
+        if (!keys.isEmpty()) {
+            charts.add(String.join(" ", keys));
+        }
+    }
+
+    private static String header(Run run, LoopReport loops) {
+        String accuracy = run.knows(Column.ACCURACY)
+                ? Tables.tile("Accuracy", NumberText.number(100 * run.last(Column.ACCURACY), 4) + " %")
+                : "";
+        Optional<String> stopReason =
+                Optional.ofNullable(run.summary().get("stop_reason")).map(String::valueOf);
+        return """
+                <header>
+                <p class="eyebrow">Laconic run</p>
+                <h1>%s</h1>
+                <p class="meta">method <b>%s</b> · seed %s%s · version %s</p>
+                <dl class="tiles">
+                """.formatted(
+                                escape(run.name()),
+                                escape(run.method()),
+                                run.seed(),
+                                stopReason
+                                        .map(reason -> laconic.node.Report.Finished.isTrainedToEnd(reason)
+                                                ? " · finished"
+                                                : " · stopped by " + escape(reason))
+                                        .orElse(""),
+                                escape(run.text("version")))
+                + result(run, loops.isEmpty())
+                + accuracy
+                + loops.tiles()
+                + Tables.tile("Rounds", NumberText.number(run.last(Column.ROUND), 15))
+                + Tables.tile("Total bits", NumberText.quantity(run.totalBits(run.rows() - 1), "bit"))
+                + Tables.tile("Time", NumberText.duration(run.last(Column.TIME_S)))
+                + Tables.tile("Rounds per second", NumberText.number(run.number("rounds_per_second"), 4))
+                + Tables.tile("Digest", run.text("digest"))
+                + "</dl>\n</header>\n";
+    }
+
+    private static String result(Run run, boolean withoutLoops) {
+        boolean peers = run.knows(Column.CONSENSUS_DISTANCE);
+        String of = peers ? " of the peers' mean model" : "";
+        String own = "";
+        if (peers) {
+            double apart = Math.sqrt(run.last(Column.CONSENSUS_DISTANCE));
+            double gap = run.number(MeanModel.FIELD);
+            own = (Double.isNaN(gap) ? "" : Tables.tile("Gap of their own models", "≤ " + NumberText.number(gap, 2)))
+                    + Tables.tile("Their distance from the mean", NumberText.number(apart, 2));
+        }
+        return (run.hasScript() ? "" : Tables.tile("Final gap" + of, NumberText.number(run.last(Column.GAP), 4)))
+                + own
+                + (!withoutLoops && !isEvaluated(run)
+                        ? ""
+                        : Tables.tile("Final loss" + of, NumberText.number(run.last(Column.LOSS), 8)));
+    }
+
+    private static boolean isEvaluated(Run run) {
+        return !Double.isNaN(LoopProgress.evaluatedLoss(run.rounds().get(run.rows() - 1)));
+    }
+
+    /** Who mixes with whom; the picture is drawn by the page's script. */
+    private static String peers(Run run) {
+        TopologyFile peers = run.peers();
+        if (peers == null) {
+            return "";
+        }
+        int[] degrees = new int[peers.n()];
+        for (int[] edge : peers.edges()) {
+            degrees[edge[0]]++;
+            degrees[edge[1]]++;
+        }
+        IntSummaryStatistics degree = Arrays.stream(degrees).summaryStatistics();
+        String neighbours = degree.getMin() == degree.getMax()
+                ? Integer.toString(degree.getMin())
+                : degree.getMin() + " to " + degree.getMax();
+        boolean changed = run.everPositive(Column.SUSPENDED_EDGES) || run.everPositive(Column.EPOCH);
+        return "<section id=\"peers\"><h2>Who talks to whom</h2>\n<dl class=\"tiles\">\n"
+                + Tables.tile("Peers", Integer.toString(peers.n()))
+                + Tables.tile("Edges", Integer.toString(peers.edges().size()))
+                + Tables.tile("Neighbours of a peer", neighbours)
+                + Tables.tile("Spectral gap", NumberText.number(peers.spectralGap(), 4))
+                + (changed
+                        ? Tables.tile("Live peers at the end", NumberText.number(run.last(Column.LIVE_PEERS), 15))
+                                + Tables.tile(
+                                        "Suspended edges", NumberText.number(run.last(Column.SUSPENDED_EDGES), 15))
+                                + Tables.tile("Topology epochs", NumberText.number(run.last(Column.EPOCH), 15))
+                        : "")
+                + "</dl>\n</section>\n";
+    }
+
+    private static String warnings(Run run) {
+        if (run.warnings().isEmpty()) {
+            return "";
+        }
+        StringBuilder html = new StringBuilder("<aside class=\"warnings\"><h2>Please note</h2>\n<ul>\n");
+        run.warnings()
+                .forEach(
+                        sentence -> html.append("<li>").append(escape(sentence)).append("</li>\n"));
+        return html.append("</ul></aside>\n").toString();
+    }
+
+    private static String summary(Run run) {
+        StringBuilder html =
+                new StringBuilder("<section><h2>Summary</h2>\n<div class=\"scroll\"><table class=\"summary\">\n");
+        for (Map.Entry<String, Object> field : run.summary().entrySet()) {
+            if (!field.getKey().equals("warnings")) {
+                html.append("<tr><th scope=\"row\">%s</th><td>%s</td></tr>\n"
+                        .formatted(escape(field.getKey()), escape(run.text(field.getKey()))));
+            }
+        }
+        return html.append("</table></div></section>\n").toString();
+    }
+}

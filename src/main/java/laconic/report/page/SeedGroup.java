@@ -1,0 +1,63 @@
+package laconic.report.page;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import laconic.report.directory.Run;
+
+/**
+ * Runs of one experiment that differ in nothing but the seed.
+ *
+ * @param label what to call them together; different from any other group's
+ * @param members their places in the list of runs, ascending, at least one
+ * @param style of their curve
+ */
+public record SeedGroup(String label, List<Integer> members, CurveStyle style) {
+
+    /** The groups of some runs, in the order of their first members. A run that was repeated is no further seed, and counts once. */
+    public static List<SeedGroup> of(List<Run> runs) {
+        Map<String, List<Integer>> members = new LinkedHashMap<>();
+        for (int i = 0; i < runs.size(); i++) {
+            List<Integer> group = members.computeIfAbsent(identity(runs.get(i)), key -> new ArrayList<>());
+            Run run = runs.get(i);
+            if (group.stream().noneMatch(k -> isRepeat(runs.get(k), run))) {
+                group.add(i);
+            }
+        }
+        List<String> names = Comparison.names(runs);
+        List<CurveStyle> styles = CurveStyle.ofMethods(members.values().stream()
+                .map(group -> runs.get(group.get(0)).method())
+                .toList());
+        List<SeedGroup> groups = new ArrayList<>();
+        for (List<Integer> group : members.values()) {
+            String name = names.get(group.get(0));
+            String label = name;
+            for (int k = 2; taken(groups, label); k++) {
+                label = name + ", no. " + k;
+            }
+            groups.add(new SeedGroup(label, group, styles.get(groups.size())));
+        }
+        return groups;
+    }
+
+    private static boolean isRepeat(Run one, Run other) {
+        Object digest = one.summary().get("digest");
+        return one.seed() == other.seed()
+                && digest != null
+                && digest.equals(other.summary().get("digest"));
+    }
+
+    private static boolean taken(List<SeedGroup> groups, String label) {
+        return groups.stream().anyMatch(group -> group.label.equals(label));
+    }
+
+    /** Everything but the seed and what was computed from it: digests, and numbers of more digits than a person writes. */
+    private static String identity(Run run) {
+        String text = RunDifferences.said(run.experiment())
+                .replaceAll("#.*|//.*", "")
+                .replaceAll("(?m)^\\s*seed\\s*=.*$", "")
+                .replaceAll("\"[0-9a-f]{16}\"|-?[0-9]\\.?[0-9.eE+-]{8,}", "?");
+        return run.name() + "\n" + run.method() + "\n" + text;
+    }
+}

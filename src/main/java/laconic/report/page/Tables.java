@@ -1,0 +1,168 @@
+package laconic.report.page;
+
+import static laconic.report.page.Page.escape;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.function.DoubleFunction;
+import java.util.function.IntPredicate;
+import java.util.function.IntToDoubleFunction;
+import java.util.function.ToDoubleFunction;
+import laconic.node.Column;
+import laconic.report.directory.NumberText;
+import laconic.report.directory.Run;
+
+/** The parts that both pages share: tiles, the table of targets, experiment files. */
+public final class Tables {
+    /** Gaps whose first reaching is told. */
+    static final List<String> TARGETS = List.of("1e-2", "1e-4", "1e-6");
+
+    private static final String SEEDS_NOTE = "<p class=\"note\">Of several seeds: their mean, ± half of its confidence"
+            + " interval of 95 % in per cent of it.</p>\n";
+
+    private Tables() {}
+
+    static String tile(String label, String value) {
+        return "<div><dt>%s</dt><dd>%s</dd></div>\n".formatted(escape(label), escape(value));
+    }
+
+    static String noScript() {
+        return "<noscript><p class=\"note\">The charts need JavaScript; the tables below hold the numbers.</p>"
+                + "</noscript>\n";
+    }
+
+    static String experiment(String title, String text, boolean open) {
+        return text.isBlank()
+                ? ""
+                : "<details%s><summary>%s</summary>\n<pre>%s</pre></details>\n"
+                        .formatted(open ? " open" : "", escape(title), escape(text));
+    }
+
+    /**
+     * A table.
+     *
+     * @param rows the names of the columns, then rows that begin with theirs
+     * @param best which rows are marked, from 0 below the names
+     */
+    static String table(List<List<String>> rows, IntPredicate best) {
+        StringBuilder html = new StringBuilder("<div class=\"scroll\"><table>\n<thead><tr>");
+        rows.get(0).forEach(name -> html.append("<th>%s</th>".formatted(escape(name))));
+        html.append("</tr></thead>\n<tbody>\n");
+        for (int r = 1; r < rows.size(); r++) {
+            String tag = best.test(r - 1) ? "<td class=\"best\">%s</td>" : "<td>%s</td>";
+            html.append(
+                    "<tr><th scope=\"row\">%s</th>".formatted(escape(rows.get(r).get(0))));
+            rows.get(r).stream().skip(1).forEach(cell -> html.append(tag.formatted(escape(cell))));
+            html.append("</tr>\n");
+        }
+        return html.append("</tbody></table></div>").toString();
+    }
+
+    /** Whether time is modelled or real in any run; else it stands at 0. */
+    public static boolean timed(List<Run> runs) {
+        return runs.stream().anyMatch(run -> run.everPositive(Column.TIME_S));
+    }
+
+    /** For each run and target: rounds, bits and time until the gap is first at most it; the least is marked. */
+    static String targets(List<Run> runs, List<String> labels) {
+        if (runs.stream().noneMatch(run -> run.knows(Column.GAP))) {
+            return "";
+        }
+        boolean timed = timed(runs);
+        StringBuilder html = new StringBuilder("<section><h2>Rounds")
+                .append(timed ? ", bits and time" : " and bits")
+                .append(" to a gap</h2>\n")
+                .append("<div class=\"scroll\"><table>\n<thead><tr><th rowspan=\"2\">run</th>");
+        for (String target : TARGETS) {
+            html.append("<th colspan=\"%d\" class=\"group\">gap ≤ %s</th>".formatted(timed ? 3 : 2, target));
+        }
+        html.append("</tr>\n<tr>");
+        for (int i = 0; i < TARGETS.size(); i++) {
+            html.append("<th class=\"group\">rounds</th><th>total bits</th>" + (timed ? "<th>time</th>" : ""));
+        }
+        html.append("</tr></thead>\n<tbody>\n");
+        List<List<String>> cells = new ArrayList<>();
+        runs.forEach(run -> cells.add(new ArrayList<>()));
+        for (String target : TARGETS) {
+            List<OptionalInt> rows = runs.stream()
+                    .map(run -> run.firstRowWithGap(Double.parseDouble(target)))
+                    .toList();
+            addColumn(cells, rows, i -> at(runs.get(i), rows.get(i), Column.ROUND), v -> NumberText.number(v, 15));
+            addColumn(
+                    cells,
+                    rows,
+                    i -> runs.get(i).totalBits(rows.get(i).getAsInt()),
+                    v -> NumberText.quantity(v, "bit"));
+            if (timed) {
+                addColumn(cells, rows, i -> at(runs.get(i), rows.get(i), Column.TIME_S), NumberText::duration);
+            }
+        }
+        for (int i = 0; i < runs.size(); i++) {
+            html.append("<tr><th scope=\"row\">").append(escape(labels.get(i))).append("</th>");
+            cells.get(i).forEach(html::append);
+            html.append("</tr>\n");
+        }
+        List<SeedGroup> groups = SeedGroup.of(runs).stream()
+                .filter(group -> group.members().size() > 1)
+                .toList();
+        groups.forEach(group -> html.append(seeds(group, runs, timed)));
+        return html.append("</tbody></table></div>\n")
+                .append(groups.isEmpty() ? "" : SEEDS_NOTE)
+                .append("</section>\n")
+                .toString();
+    }
+
+    /** The mean over the seeds of one experiment, ± half a confidence interval of 95 % in per cent of it; or how many get there. */
+    private static String seeds(SeedGroup group, List<Run> runs, boolean timed) {
+        int count = group.members().size();
+        StringBuilder html = new StringBuilder("<tr class=\"seeds\"><th scope=\"row\">%s, mean of %d seeds</th>"
+                .formatted(escape(group.label()), count));
+        for (String target : TARGETS) {
+            double gap = Double.parseDouble(target);
+            List<Run> there = group.members().stream()
+                    .map(runs::get)
+                    .filter(run -> run.firstRowWithGap(gap).isPresent())
+                    .toList();
+            if (there.size() < count) {
+                html.append("<td colspan=\"%d\">%s</td>"
+                        .formatted(timed ? 3 : 2, there.isEmpty() ? "–" : there.size() + " of " + count));
+                continue;
+            }
+            html.append(estimate(there, run -> run.column(Column.ROUND)[row(run, gap)], v -> NumberText.number(v, 4)));
+            html.append(estimate(there, run -> run.totalBits(row(run, gap)), v -> NumberText.quantity(v, "bit")));
+            if (timed) {
+                html.append(estimate(there, run -> run.column(Column.TIME_S)[row(run, gap)], NumberText::duration));
+            }
+        }
+        return html.append("</tr>\n").toString();
+    }
+
+    private static int row(Run run, double gap) {
+        return run.firstRowWithGap(gap).getAsInt();
+    }
+
+    private static String estimate(List<Run> runs, ToDoubleFunction<Run> value, DoubleFunction<String> text) {
+        SeedMean mean = SeedMean.arithmetic(runs.stream().mapToDouble(value).toArray());
+        String share = NumberText.number(100 * (mean.high() / mean.value() - 1), 2);
+        return "<td>%s ± %s %%</td>".formatted(escape(text.apply(mean.value())), share);
+    }
+
+    private static double at(Run run, OptionalInt row, Column column) {
+        return run.column(column)[row.getAsInt()];
+    }
+
+    private static void addColumn(
+            List<List<String>> cells, List<OptionalInt> rows, IntToDoubleFunction value, DoubleFunction<String> text) {
+        double best = Double.POSITIVE_INFINITY;
+        for (int i = 0; i < rows.size(); i++) {
+            best = rows.get(i).isPresent() ? Math.min(best, value.applyAsDouble(i)) : best;
+        }
+        for (int i = 0; i < rows.size(); i++) {
+            boolean reached = rows.get(i).isPresent();
+            double own = reached ? value.applyAsDouble(i) : Double.NaN;
+            String mark = rows.size() > 1 && own == best ? " class=\"best\"" : "";
+            cells.get(i).add("<td%s>%s</td>".formatted(mark, reached ? escape(text.apply(own)) : "–"));
+        }
+    }
+}

@@ -1,0 +1,88 @@
+package laconic.trial;
+
+import laconic.coding.DecodeException;
+import laconic.coding.StateReader;
+import laconic.coding.StateWriter;
+import laconic.method.LocalDescent;
+import laconic.method.Oracle;
+import laconic.node.Gradients;
+import laconic.replica.Local;
+
+/** A node's local steps in the place of its gradient, see {@link LocalDescent}. */
+public final class LocalSteps implements Gradients {
+
+    private final LocalData data;
+    private final int steps;
+    private final double step;
+    private final LocalDescent descent;
+    private final double[] noShift;
+    private final Oracle oracle;
+    private final int delay;
+
+    /** Where the last round ended; null without a delay. */
+    private final Local end;
+
+    private int first;
+
+    /**
+     * @param steps H ≥ 1
+     * @param step η &gt; 0
+     */
+    public LocalSteps(LocalData data, int steps, double step) {
+        this(data, steps, step, 0);
+    }
+
+    /** @param delay τ, from 0 to H */
+    public LocalSteps(LocalData data, int steps, double step, int delay) {
+        this.delay = delay;
+        end = delay == 0 ? null : new Local(new double[data.dimension()]);
+        this.data = data;
+        this.steps = steps;
+        this.step = step;
+        descent = new LocalDescent(data.dimension());
+        noShift = new double[data.dimension()];
+        oracle = (y, h, into) -> {
+            data.batch(first + h);
+            data.gradient(y, into);
+        };
+    }
+
+    @Override
+    public void begin(long round) {
+        data.begin(round);
+        first = 0;
+    }
+
+    /** Every answer has mini-batches of its own. */
+    @Override
+    public void batch(int h) {
+        first = h * steps;
+    }
+
+    @Override
+    public boolean gradient(double[] x, double[] into) {
+        descent.from(x, end, delay, noShift, steps, step, oracle, into);
+        return true;
+    }
+
+    @Override
+    public void settle(boolean counted) {
+        if (end != null) {
+            end.settle(counted);
+        }
+    }
+
+    @Override
+    public void save(StateWriter out) {
+        if (end != null) {
+            end.save(out);
+        }
+    }
+
+    @Override
+    public void load(StateReader in) throws DecodeException {
+        if (end != null) {
+            end.load(in);
+        }
+    }
+}

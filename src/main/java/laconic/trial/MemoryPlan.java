@@ -1,0 +1,229 @@
+package laconic.trial;
+
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import laconic.compress.Payload;
+import laconic.experiment.BadInputException;
+import laconic.experiment.Experiment;
+import laconic.experiment.Recipe;
+import laconic.math.Draw;
+import laconic.math.SeededRandomness;
+import laconic.method.Method;
+import laconic.method.RangedMethod;
+import laconic.method.ServerMethod;
+import laconic.node.Plan;
+import laconic.node.server.ServerStreams;
+import laconic.node.server.WorkerStreams;
+import laconic.objective.Problem;
+import laconic.replica.Stream;
+import laconic.topology.Mixing;
+
+/**
+ * The memory that the nodes of a script's model need, computed from the method's vectors and messages.
+ *
+ * @param server a server, or the coordinator of peers; with slices, all of them together
+ */
+record MemoryPlan(int dimension, int slices, int n, boolean ranged, Need server, Need worker) {
+
+    /**
+     * Bytes for each parameter.
+     *
+     * @param least the node cannot run with less
+     * @param inOneJvm with its messages and scratch arrays
+     * @param onCluster with copies of the messages that it receives, and room for a worker that returns
+     */
+    record Need(double least, double inOneJvm, double onCluster) {
+
+        double planned(boolean alone) {
+            return alone ? inOneJvm : onCluster;
+        }
+    }
+
+    /** Processes of a script, and the bytes that each has taken before it trains. */
+    record Scripts(int count, long bytes) {
+        static final Scripts NONE = new Scripts(0, 0);
+    }
+
+    /** What the JVM takes besides the vectors: a share of them, and a fixed amount. */
+    private static final double OVERHEAD = 1.08;
+
+    private static final long JVM_BYTES = 300_000_000L;
+
+    /** Of a script's memory, so much may be libraries that all scripts share. */
+    private static final long SHARED_BYTES = 500_000_000L;
+
+    /** Of that, the scratch arrays of ranges, and the program's own objects. */
+    private static final long SCRATCH_BYTES = 200_000_000L;
+
+    private static final int SAMPLE = 4096;
+    private static final int STATE = Double.BYTES;
+
+    /** A position and a value, of a sparse message that is decoded. */
+    private static final int ENTRY = Integer.BYTES + Double.BYTES;
+
+    static MemoryPlan of(Experiment experiment, Recipe recipe, Problem problem, Method method, Mixing mixing) {
+        int d = problem.dimension();
+        int n = problem.n();
+        if (!RangeRules.isPossible(experiment)) {
+            int shared = method instanceof ServerMethod server ? copies(server) : n;
+            int replicas = mixing == null ? 1 : mixing.neighbours(0).length + 1;
+            return new MemoryPlan(d, 0, n, false, roughly(shared, 1, n), roughly(replicas, 2, replicas));
+        }
+        ServerMethod sample = RangeRules.whole(experiment, recipe, problem.part(0, Math.min(d, SAMPLE)));
+        Plan plan = new Plan(n, new SeededRandomness(0, n), experiment.wire(), 1);
+        ServerStreams ofServer = new ServerStreams(plan, sample.streams());
+        sample.server(ofServer);
+        WorkerStreams ofWorker = new WorkerStreams(plan, sample.streams(), 0);
+        sample.worker(0, ofWorker);
+        double server = STATE * (ofServer.vectorCount() + copies(sample));
+        double worker = STATE * ofWorker.locals().size() + Float.BYTES;
+        double replicas = 0;
+        double up = 0;
+        double down = 0;
+        double downCopies = 0;
+        for (Stream stream : sample.streams()) {
+            Payload message = sample(stream, plan);
+            double bytes =
+                    (message.bytes().length + (message.touched() == null ? 0.0 : ENTRY * message.touched().length))
+                            / stream.width();
+            double before = stream.keepsBefore() && message.touched() == null ? STATE : 0;
+            replicas += stream.mode() == Stream.Mode.MESSAGE ? 0 : STATE;
+            if (stream.way() == Stream.Way.UP) {
+                up += bytes;
+                server += stream.keepsBefore() ? STATE + n * before : 0; // with the mean of the memories
+            } else {
+                down += bytes;
+                downCopies += stream.copies();
+                server += stream.copies() * before;
+                worker += stream.keepsBefore() ? STATE + before : 0; // with the perturbed model
+            }
+        }
+        worker += replicas;
+        // Without ranges scratch arrays have the model's length, and a checkpoint is a copy.
+        boolean whole = !(method instanceof RangedMethod);
+        double ofServerAlone = (whole ? 2 * server + 2 * STATE : server) + downCopies * down;
+        double ofWorkerAlone = (whole ? 2 * worker + 2 * STATE : worker) + up;
+        return new MemoryPlan(
+                d,
+                experiment.slices(),
+                n,
+                !whole,
+                new Need(server, ofServerAlone, ofServerAlone + n * up + downCopies * STATE + replicas),
+                new Need(
+                        whole ? worker + Float.BYTES + STATE : worker,
+                        ofWorkerAlone,
+                        ofWorkerAlone + down + 2 * replicas));
+    }
+
+    private static int copies(ServerMethod method) {
+        return method.streams().stream()
+                .filter(stream -> stream.mode() != Stream.Mode.MESSAGE)
+                .mapToInt(Stream::copies)
+                .sum();
+    }
+
+    /**
+     * For a method that works on whole vectors, and so cannot be tried on a sample.
+     *
+     * @param vectors of float64 that every such node has besides its replicas
+     */
+    private static Need roughly(int replicas, int vectors, int messages) {
+        double planned = 2 * STATE * (replicas + 3) + Float.BYTES * messages;
+        return new Need(STATE * (replicas + vectors), planned, planned + Float.BYTES * messages + 2 * STATE);
+    }
+
+    private static Payload sample(Stream stream, Plan plan) {
+        Draw draw = plan.common(stream.purpose(), 0);
+        double[] vector = new double[stream.width()];
+        Arrays.setAll(vector, draw.part(1)::gaussian);
+        return stream.compressor()
+                .member(0, plan.n())
+                .encoder(vector.length, plan.wire())
+                .encode(vector, draw);
+    }
+
+    /** Bytes for each parameter on a machine. A worker may have the server of a slice. */
+    private double perParameter(ToDoubleFunction<Need> which, boolean hub, int workers) {
+        double servers = slices == 0 ? (hub ? 1 : 0) : (double) Math.min(workers, slices) / slices;
+        return servers * which.applyAsDouble(server) + workers * which.applyAsDouble(worker);
+    }
+
+    private long planned(boolean hub, int workers, boolean alone) {
+        return (long) (OVERHEAD * dimension * perParameter(need -> need.planned(alone), hub, workers)) + JVM_BYTES;
+    }
+
+    /** The share of a machine's need that is no state. */
+    double transientShare(boolean hub, int workers, boolean alone) {
+        double planned = perParameter(need -> need.planned(alone), hub, workers);
+        return planned == 0 ? 1 : 1 - perParameter(Need::least, hub, workers) / planned;
+    }
+
+    /** What the run needs in one JVM. */
+    String inOneJvm() {
+        return "about " + size(planned(true, n, true)) + " besides the scripts; Java may take "
+                + size(Runtime.getRuntime().maxMemory());
+    }
+
+    /** What the machines of a cluster need. */
+    String onCluster() {
+        return "about " + (slices > 0 ? "" : size(planned(true, 0, false)) + " on the server, and ")
+                + size(planned(false, 1, false)) + " for each worker besides its script";
+    }
+
+    /**
+     * Refuses nodes that a machine has no room for.
+     *
+     * @param heap bytes that Java may take
+     * @param machine bytes of the machine or container
+     * @throws BadInputException that says what would fit
+     */
+    void check(boolean hub, int workers, boolean alone, Scripts scripts, long heap, long machine) {
+        // With ranges the plan is exact. Without them it is an upper estimate, which must not refuse a run that would
+        // work.
+        ToDoubleFunction<Need> certain = need -> ranged ? need.inOneJvm : need.least;
+        double each = perParameter(certain, hub, workers);
+        long own = Math.max(0, scripts.bytes - SHARED_BYTES);
+        long need = (long) (each * dimension) + (ranged && dimension > RangeRules.LARGE ? SCRATCH_BYTES : 0);
+        if (need <= heap && need + scripts.count * own <= machine) {
+            return;
+        }
+        long fitting = IntStream.range(1, workers)
+                .filter(fewer -> {
+                    double bytes = OVERHEAD * dimension * perParameter(certain, hub, fewer) + JVM_BYTES;
+                    return bytes <= heap && bytes + Math.min(fewer, scripts.count) * own <= machine;
+                })
+                .count();
+        long planned = planned(hub, workers, alone);
+        boolean heapAlone = planned + scripts.count * own <= machine;
+        // A smaller model makes the scripts smaller, too.
+        double share = Math.min(
+                (double) (heap - JVM_BYTES) / (planned - JVM_BYTES),
+                (double) (machine - JVM_BYTES) / (planned - JVM_BYTES + scripts.count * own));
+        String nodes =
+                (hub ? "the server" : "") + (hub && workers > 0 ? " and " : "") + (workers > 0 ? workers(workers) : "");
+        String limit = heapAlone
+                ? ", but Java may take " + size(heap) + ": JDK_JAVA_OPTIONS=-Xmx" + ((planned >> 30) + 1)
+                        + "g allows enough"
+                : (scripts.count * own == 0 ? "" : ", and " + size(scripts.count * own) + " for the scripts")
+                        + ", but this machine has " + size(machine);
+        long millions = (long) (share * dimension / 1e6);
+        String room = java.util.stream.Stream.of(
+                        fitting > 0 ? workers(fitting) : "",
+                        millions > 0 ? "about " + millions + " million parameters" : "")
+                .filter(what -> !what.isEmpty())
+                .collect(Collectors.joining(", or for "));
+        throw new BadInputException(dimension + " parameters need " + size(planned) + " here for " + nodes + limit
+                + (room.isEmpty() ? "" : "; now there is room for " + room));
+    }
+
+    private static String workers(long count) {
+        return count + (count == 1 ? " worker" : " workers");
+    }
+
+    private static String size(long bytes) {
+        return bytes < 1e9 ? Math.round(bytes / 1e6) + " MB" : String.format(Locale.ROOT, "%.1f GB", bytes / 1e9);
+    }
+}

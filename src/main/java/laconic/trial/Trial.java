@@ -1,0 +1,586 @@
+package laconic.trial;
+
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.OptionalDouble;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import laconic.experiment.BadInputException;
+import laconic.experiment.Entry;
+import laconic.experiment.Experiment;
+import laconic.experiment.ExperimentKeys;
+import laconic.experiment.Extensions;
+import laconic.experiment.KeepConfig;
+import laconic.experiment.LocalConfig;
+import laconic.experiment.MethodKeys;
+import laconic.experiment.MethodMaker;
+import laconic.experiment.ProcessProblem;
+import laconic.experiment.SampleKeys;
+import laconic.experiment.Settings;
+import laconic.experiment.StepConfig;
+import laconic.math.Randomness;
+import laconic.math.SeededRandomness;
+import laconic.math.Vectors;
+import laconic.method.GossipMethod;
+import laconic.method.Method;
+import laconic.method.ServerMethod;
+import laconic.node.AsyncEvaluator;
+import laconic.node.CountingHub;
+import laconic.node.Durable;
+import laconic.node.Epoch;
+import laconic.node.EvaluatingNode;
+import laconic.node.Evaluator;
+import laconic.node.Gradients;
+import laconic.node.ModelRetention;
+import laconic.node.Node;
+import laconic.node.NodeFactory;
+import laconic.node.Plan;
+import laconic.node.RemoteEvaluation;
+import laconic.node.Report;
+import laconic.node.RetryBounds;
+import laconic.node.Schedule;
+import laconic.node.gossip.AsynchronousCoordinatorNode;
+import laconic.node.gossip.AsynchronousPeerNode;
+import laconic.node.gossip.CoordinatorNode;
+import laconic.node.gossip.PeerNode;
+import laconic.node.server.Barrier;
+import laconic.node.server.BufferedRounds;
+import laconic.node.server.RoundPolicy;
+import laconic.node.server.Sampling;
+import laconic.node.server.ServerNode;
+import laconic.node.server.WorkerNode;
+import laconic.node.slice.SliceSetup;
+import laconic.node.slice.SlicedHubNode;
+import laconic.node.slice.SlicedNode;
+import laconic.node.slice.Slices;
+import laconic.objective.Layer;
+import laconic.objective.Problem;
+import laconic.process.LoopSettings;
+import laconic.process.MachineResources;
+import laconic.process.ScriptModel;
+import laconic.process.Scripts;
+import laconic.process.loop.LoopHub;
+import laconic.process.loop.LoopNode;
+import laconic.store.OpenFile;
+import laconic.topology.Mixing;
+import laconic.topology.MixingMatrix;
+
+/**
+ * An experiment that is ready to run: the problem with its data, the method, and a factory of the run's nodes. Every {@code theory} of
+ * the file is a number here. One trial can make any number of runs, also at the same time, because nodes share immutable data only.
+ */
+public final class Trial implements NodeFactory {
+
+    private final Experiment experiment;
+    private final Problem problem;
+    private final ScriptModel script;
+    private final int[][] rows;
+    private final Method method;
+    private final Slices slices;
+    private final Mixing mixing;
+    private final Randomness randomness;
+    private final String optimumNote;
+    /** Null for a built-in problem. */
+    private final MemoryPlan memory;
+
+    private final AtomicBoolean cancelled;
+    private final RetryBounds retry;
+    private final Durable.Policy durability;
+    private final WorkerStorage storage;
+
+    Trial(
+            Experiment experiment,
+            Problem problem,
+            ScriptModel script,
+            int[][] rows,
+            Method method,
+            Slices slices,
+            Mixing mixing,
+            Randomness randomness,
+            String optimumNote,
+            MemoryPlan memory,
+            RetryBounds retry,
+            Durable.Policy durability,
+            AtomicBoolean cancelled,
+            WorkerStorage storage) {
+        this.storage = storage;
+        this.memory = memory;
+        this.cancelled = cancelled;
+        this.experiment = experiment;
+        this.problem = problem;
+        this.script = script;
+        this.rows = rows;
+        this.method = method;
+        this.slices = slices;
+        this.mixing = mixing;
+        this.randomness = randomness;
+        this.optimumNote = optimumNote;
+        this.retry = retry;
+        this.durability = durability;
+    }
+
+    /** Assembles an experiment without a cache of optima. */
+    public static Trial of(Experiment experiment) {
+        return of(experiment, null);
+    }
+
+    /** Assembles an experiment whose script, if it has one, is beside its file. */
+    public static Trial of(Experiment experiment, Path cache) {
+        return of(experiment, cache, experiment.hasScript() ? experiment.scripts() : null);
+    }
+
+    /**
+     * Assembles an experiment: reads the data, computes the numbers that are left to theory, and finds the optimum.
+     *
+     * @param cache the directory of optima that earlier runs have computed; null for none
+     * @param scripts the scripts that may run here; null for none: a trial of a script's model then has a hub only
+     * @throws BadInputException if data or settings cannot be used
+     */
+    public static Trial of(Experiment experiment, Path cache, Scripts scripts) {
+        return TrialAssembler.of(experiment, cache, scripts);
+    }
+
+    /** The same trial with a fixed time-out for retries, for a host that knows how long an answer takes at most. */
+    public Trial retryingAfter(long nanos) {
+        return with(RetryBounds.every(nanos), durability);
+    }
+
+    /** The same trial whose hub stores its state as {@code durability} says, for hosts with a disk. */
+    public Trial withCheckpoints() {
+        return with(retry, experiment.durability(Durable.Mode.RELAXED));
+    }
+
+    /** The same for one JVM, where a checkpoint has all nodes. {@code strict} then means a checkpoint as often as the disk allows. */
+    public Trial withSnapshots() {
+        return withSnapshots(() -> false);
+    }
+
+    /** @param now whether the next round is to be kept in any case */
+    public Trial withSnapshots(BooleanSupplier now) {
+        Durable.Policy said = experiment.durability(Durable.Mode.RELAXED);
+        return with(
+                retry,
+                said.mode() == Durable.Mode.STRICT
+                        ? new Durable.Policy(Durable.Mode.RELAXED, 1, now)
+                        : new Durable.Policy(said.mode(), said.every(), now));
+    }
+
+    /**
+     * The same for a cluster's server, where {@code strict} is the default. The hub of peers or slices is always strict: its state is small,
+     * and they cannot return to an earlier one.
+     */
+    public Trial withLog() {
+        Durable.Policy said = experiment.durability(Durable.Mode.STRICT);
+        return with(
+                retry,
+                experiment.gossips() || slices != null ? new Durable.Policy(Durable.Mode.STRICT, said.every()) : said);
+    }
+
+    /** The same trial whose workers keep what their next processes need. */
+    public Trial storing(WorkerStorage where) {
+        return with(retry, durability, where);
+    }
+
+    private Trial with(RetryBounds again, Durable.Policy policy) {
+        return with(again, policy, storage);
+    }
+
+    private Trial with(RetryBounds again, Durable.Policy policy, WorkerStorage where) {
+        return new Trial(
+                experiment,
+                problem,
+                script,
+                rows,
+                method,
+                slices,
+                mixing,
+                randomness,
+                optimumNote,
+                memory,
+                again,
+                policy,
+                cancelled,
+                where);
+    }
+
+    /** Whether the state at the run's end is to be kept, if the host can do so. */
+    public boolean keepsEnd() {
+        return KeepConfig.keepsEnd(experiment.settings().get(ExperimentKeys.KEEP), (n() + 1L) * dimension());
+    }
+
+    /** When the hub stores its state. */
+    public Durable.Policy durability() {
+        return durability;
+    }
+
+    /** The experiment with every number that was computed. Its {@link Experiment#text} gives the same bits elsewhere. */
+    public Experiment experiment() {
+        return experiment;
+    }
+
+    /** The 64-bit hash of the samples as 16 hexadecimal digits; empty where the problem has none. */
+    public String dataDigest() {
+        Settings settings = experiment.problem().settings();
+        return settings.has(SampleKeys.DATA_DIGEST) ? settings.get(SampleKeys.DATA_DIGEST) : "";
+    }
+
+    /** A hash of an extension method's classes; empty for the catalogue's methods, which the program's version identifies. */
+    public String methodCode() {
+        Entry<MethodMaker> entry = experiment.method().entry();
+        return Extensions.all().has(entry) ? ExtensionHash.hash(entry) : "";
+    }
+
+    /** The same for all classes of all extensions that the experiment uses. */
+    public String extensionCode() {
+        return Extensions.all()
+                .usedBy(experiment.text())
+                .map(ExtensionHash::hash)
+                .collect(Collectors.joining(" "));
+    }
+
+    /** For each node the numbers of its training samples, in its order; read only. Null if this process has no data. */
+    public int[][] rows() {
+        return rows;
+    }
+
+    /** What is minimised, with the data of all nodes. */
+    public Problem problem() {
+        return problem.copy();
+    }
+
+    /** n: workers or peers; node n is the hub. */
+    public int n() {
+        return problem.n();
+    }
+
+    /** d. */
+    public int dimension() {
+        return problem.dimension();
+    }
+
+    /** The named parts of the model in their order, without gaps. */
+    public List<Layer> layers() {
+        return problem.layers();
+    }
+
+    /** The data's labels of the classes, as {@link Problem#classes} gives them. */
+    public List<String> classes() {
+        return problem.classes();
+    }
+
+    /** The names of the data's features, as {@link Problem#features} gives them. */
+    public List<String> features() {
+        return problem.features();
+    }
+
+    /** Warnings about the data or the file, one sentence each: what makes training slow, or its result meaningless. */
+    public List<String> warnings() {
+        return TrialNotes.warnings(experiment, problem, method);
+    }
+
+    public Method method() {
+        return method;
+    }
+
+    /** The servers that share the coordinates; null if there is one server, or none. */
+    public Slices slices() {
+        return slices;
+    }
+
+    /** The mixing weights of a method without a server; null if there is one. */
+    public Mixing mixing() {
+        return mixing;
+    }
+
+    /** f*, or NaN if it is unknown. */
+    public double optimum() {
+        return experiment.optimum().value();
+    }
+
+    /** How exact the optimum is, or why there is none, in one sentence. */
+    public String optimumNote() {
+        return optimumNote;
+    }
+
+    /** The step size; empty if the method has none, or one that changes. */
+    public OptionalDouble step() {
+        Settings settings = experiment.method().settings();
+        StepConfig step = settings.has(MethodKeys.STEP) ? settings.get(MethodKeys.STEP) : null;
+        return step == null || step.changes() ? OptionalDouble.empty() : OptionalDouble.of(step.size());
+    }
+
+    /** Epochs in a round: the samples of its gradients, divided by all samples. Empty without samples, or if another process has them. */
+    public OptionalDouble epochsPerRound() {
+        double all =
+                IntStream.range(0, n()).mapToLong(i -> problem.local(i).rows()).sum();
+        if (script != null || all == 0) {
+            return OptionalDouble.empty();
+        }
+        int batch = SampleKeys.batch(experiment.problem().settings());
+        double taken = batch == 0 ? all : (double) batch * n();
+        int buffer = experiment.buffer();
+        double share =
+                buffer > 0 ? (double) buffer / n() : experiment.participation().fraction();
+        return OptionalDouble.of(taken / all * share * localSteps());
+    }
+
+    /** The numbers that were computed, one sentence each, such as {@code step = 0.21 (theory: 1/L with L = 4.7, n = 20)}. */
+    public List<String> notes() {
+        return TrialNotes.computed(experiment, problem, script, memory, optimumNote);
+    }
+
+    /**
+     * Refuses a script's model if this machine has no room for its nodes. For a large one it sets the heap's policy.
+     *
+     * @param hub whether the hub is in this JVM
+     * @param workers how many are
+     * @throws BadInputException that says what would fit
+     */
+    public void planMemory(boolean hub, int workers) {
+        if (memory != null) {
+            MemoryPlan.Scripts scripts = script == null || workers == 0
+                    ? MemoryPlan.Scripts.NONE
+                    : new MemoryPlan.Scripts(
+                            script.processes().count(workers),
+                            script.description().memory());
+            memory.check(hub, workers, isAlone(), scripts, Runtime.getRuntime().maxMemory(), MachineResources.MEMORY);
+            if (memory.ranged() && dimension() > RangeRules.LARGE) {
+                MachineResources.keepHeapSmall(
+                        memory.transientShare(hub, workers, isAlone()), experiment.localDelay() != 0);
+            }
+        }
+    }
+
+    /** Whether a script's model has all its nodes in this JVM. */
+    private boolean isAlone() {
+        return script != null && script.isAlone();
+    }
+
+    /** The settings that all nodes of a run share. */
+    public Plan plan() {
+        return plan(randomness);
+    }
+
+    private Plan plan(Randomness choices) {
+        return new Plan(
+                n(),
+                choices,
+                experiment.wire(),
+                retry,
+                experiment.participation().lost());
+    }
+
+    /** The mean number of local steps in a round. */
+    public double localSteps() {
+        double own = method instanceof ServerMethod server ? server.localSteps() : 1;
+        return Math.max(own, experiment.localSteps());
+    }
+
+    /** The rule by which workers are sampled; null in asynchronous mode. */
+    public Sampling sampling() {
+        return experiment.buffer() > 0
+                ? null
+                : experiment.participation().of(n(), randomness).sampling();
+    }
+
+    /** A node's gradients, multiplied by its weight in f. */
+    public Gradients data(int number) {
+        return weighed(number, own(number));
+    }
+
+    private Gradients weighed(int number, Gradients own) {
+        double weight = problem.weight(number);
+        return weight == 1 ? own : new WeightedGradients(weight, own);
+    }
+
+    private Gradients own(int number) {
+        if (script != null) {
+            return script.worker(number);
+        }
+        int batch = SampleKeys.batch(experiment.problem().settings());
+        LocalData data = new LocalData(problem.local(number).fresh(), batch, randomness, number);
+        int steps = experiment.localSteps();
+        return steps == 0
+                ? data
+                : new LocalSteps(
+                        data,
+                        steps,
+                        experiment.settings().get(ExperimentKeys.LOCAL).get(LocalConfig.STEP),
+                        experiment.localDelay());
+    }
+
+    @Override
+    public Node start(int number, long process, boolean returning, UnaryOperator<Gradients> watch) {
+        Node node = node(number, process, returning, watch);
+        if (number == n()) {
+            Node hub = experiment.hasLoop()
+                    ? new LoopHub(node, plan(), process, isAlone() || experiment.sendsModel())
+                    : node;
+            return isAlone() || experiment.sendsModel() ? hub : new CountingHub(hub);
+        }
+        if (!experiment.hasLoop()) {
+            return node;
+        }
+        int firstRound = method instanceof ServerMethod server ? server.firstRound() : 0;
+        boolean sampled = experiment.participation().fraction() < 1;
+        return new LoopNode(
+                node,
+                script.processes(),
+                number,
+                plan(),
+                new LoopSettings(
+                        process,
+                        returning,
+                        sampled,
+                        firstRound,
+                        durability.keeps() && keepsEnd(),
+                        slices != null,
+                        storage.folder().get()));
+    }
+
+    private Node node(int number, long process, boolean returning, UnaryOperator<Gradients> watch) {
+        if (number < n()) {
+            Gradients own = own(number);
+            Gradients data = watch.apply(weighed(number, own));
+            Node node = slices != null
+                    ? new SlicedNode(
+                            sliceSetup(),
+                            number,
+                            data,
+                            process,
+                            returning,
+                            storage.disks().apply(number))
+                    : method instanceof ServerMethod server
+                            ? new WorkerNode(server, plan(), number, data, process, returning)
+                            : peer((GossipMethod) method, number, process, returning, data);
+            return own instanceof AsyncEvaluator evaluator ? new EvaluatingNode(node, evaluator, plan()) : node;
+        }
+        Plan plan = plan();
+        if (slices != null) {
+            SliceSetup setup = sliceSetup();
+            return new SlicedHubNode(setup, schedule(), setup.sendsModel() ? problem.start() : new double[0]);
+        }
+        if (method instanceof ServerMethod server) {
+            return server(server, plan, returning ? Math.toIntExact(process) : 0);
+        }
+        GossipMethod gossip = (GossipMethod) method;
+        double[][] starts = problem.starts();
+        return experiment.asynchronous()
+                ? new AsynchronousCoordinatorNode(plan, schedule(), gossip, (MixingMatrix) mixing, starts)
+                : new CoordinatorNode(plan, schedule(), gossip, mixing, experiment.divided(), starts);
+    }
+
+    /** A process of a peer that runs {@code method}: the trial's own method, or a wrapper around it. */
+    public Node peer(GossipMethod method, int number, long process, boolean returning, Gradients data) {
+        long which = returning ? process : Epoch.FIRST;
+        return experiment.asynchronous()
+                ? new AsynchronousPeerNode(
+                        method, plan(), (MixingMatrix) mixing, experiment.lagMax(), number, data, which)
+                : new PeerNode(method, plan(), mixing, number, data, which);
+    }
+
+    /** What the nodes of a run in slices agree on. */
+    public SliceSetup sliceSetup() {
+        boolean held = experiment.participation().fraction() == 1
+                && !slices.methods().get(0).modelStreams().isEmpty();
+        return new SliceSetup(
+                slices,
+                plan(),
+                slice -> plan(new SeededRandomness(SeededRandomness.mix(experiment.seed()) + slice, n())),
+                experiment.participation().of(n(), randomness),
+                experiment.evaluateEvery(),
+                experiment.stop().rounds(),
+                experiment.durability(Durable.Mode.RELAXED).every(),
+                experiment.sendsModel() || !held);
+    }
+
+    private Node server(ServerMethod method, Plan plan, int term) {
+        int buffer = experiment.buffer();
+        RoundPolicy closing = buffer == 0
+                ? new Barrier(experiment.participation().of(n(), randomness), n())
+                : new BufferedRounds(buffer);
+        return new ServerNode(method, plan, closing, schedule(), term);
+    }
+
+    private Schedule schedule() {
+        return new Schedule(
+                evaluator(),
+                experiment.evaluateEvery(),
+                optimum(),
+                experiment.stop(),
+                durability,
+                experiment.keep(),
+                remote());
+    }
+
+    private RemoteEvaluation remote() {
+        return experiment.sendsModel()
+                ? RemoteEvaluation.SENDING
+                : new RemoteEvaluation(
+                        false,
+                        isAlone() ? RemoteEvaluation.Files.ALL : RemoteEvaluation.Files.KEPT,
+                        experiment.gossips()
+                                && dimension() <= RangeRules.LARGE, // The report compares it with the peers' distance.
+                        OpenFile::temporary,
+                        cancelled::get);
+    }
+
+    @Override
+    public ModelRetention keep() {
+        return experiment.keep();
+    }
+
+    @Override
+    public boolean cancelSoon() {
+        return !experiment.sendsModel() && !cancelled.getAndSet(true);
+    }
+
+    /** Null where the nodes measure their model themselves. */
+    private Evaluator evaluator() {
+        if (problem.type().equals(ProcessProblem.NAME)) {
+            return null;
+        }
+        Problem own = problem.copy();
+        return x -> {
+            double[] gradient = new double[own.dimension()];
+            double loss = own.valueAndGradient(x, gradient);
+            double accuracy = own.accuracy().map(test -> test.of(x)).orElse(Double.NaN);
+            SortedMap<String, Double> further =
+                    own.accuracy().map(test -> test.further(x)).orElse(Collections.emptySortedMap());
+            return new Evaluator.Evaluation(loss, Vectors.squaredNorm(gradient), accuracy, further);
+        };
+    }
+
+    /** Whether the scripts run on this machine. */
+    public boolean runsScripts() {
+        return script != null;
+    }
+
+    /** A file of the newest model that a training loop on this machine has; null where none is of a round after this one. */
+    public CompletableFuture<Report.ModelFile> newestModel(long after) {
+        return script == null
+                ? CompletableFuture.completedFuture(null)
+                : script.processes().newestModel(after);
+    }
+
+    @Override
+    public void rest() {
+        if (script != null) {
+            script.processes().rest();
+        }
+    }
+
+    /** Ends the process that has the model, where there is one. */
+    @Override
+    public void close() {
+        if (script != null) {
+            script.processes().close();
+        }
+    }
+}

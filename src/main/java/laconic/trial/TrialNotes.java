@@ -1,0 +1,102 @@
+package laconic.trial;
+
+import java.util.ArrayList;
+import java.util.IntSummaryStatistics;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import laconic.compress.Compressor;
+import laconic.compress.Sparsifier;
+import laconic.experiment.Decimal;
+import laconic.experiment.Experiment;
+import laconic.experiment.ExperimentKeys;
+import laconic.experiment.LocalConfig;
+import laconic.experiment.Settings;
+import laconic.method.GossipMethod;
+import laconic.method.Method;
+import laconic.method.ServerMethod;
+import laconic.objective.Problem;
+import laconic.process.ScriptModel;
+import laconic.replica.Stream;
+
+/** What people are told of a {@link Trial} before it runs, in sentences. */
+final class TrialNotes {
+
+    private TrialNotes() {}
+
+    /** As {@link Trial#notes}. */
+    static List<String> computed(
+            Experiment experiment, Problem problem, ScriptModel script, MemoryPlan memory, String optimumNote) {
+        List<String> notes = new ArrayList<>();
+        for (Settings settings :
+                List.of(experiment.problem().settings(), experiment.method().settings())) {
+            settings.notes().forEach((key, note) -> notes.add(key + " = " + settings.textOf(key) + " (" + note + ")"));
+        }
+        String mode = experiment.settings().notes().get(ExperimentKeys.MODE.name());
+        if (mode != null) {
+            notes.add("mode." + mode);
+        }
+        if (script != null) {
+            notes.add("script = " + script.processes().about());
+        }
+        if (RangeRules.applies(experiment, problem.dimension())) {
+            notes.add("range = " + experiment.range() + " (coordinates that are compressed at a time)");
+        }
+        Optional.ofNullable(RangeRules.note(experiment, problem.dimension())).ifPresent(notes::add);
+        if (memory != null) {
+            notes.add("memory = " + (script != null && script.isAlone() ? memory.inOneJvm() : memory.onCluster()));
+        }
+        IntSummaryStatistics rows = IntStream.range(0, problem.n())
+                .map(i -> problem.local(i).rows())
+                .summaryStatistics();
+        if (rows.getMax() > rows.getMin() + 1) {
+            notes.add("workers hold " + rows.getMin() + " to " + rows.getMax()
+                    + " samples each, and count "
+                    + (IntStream.range(0, problem.n()).allMatch(i -> problem.weight(i) == 1) ? "alike" : "by them")
+                    + " in the loss");
+        }
+        double optimum = experiment.optimum().value();
+        notes.add(
+                "optimum = " + (Double.isNaN(optimum) ? "unknown" : Decimal.exact(optimum)) + " (" + optimumNote + ")");
+        return notes;
+    }
+
+    /** As {@link Trial#warnings}. */
+    static List<String> warnings(Experiment experiment, Problem problem, Method method) {
+        List<String> warnings = new ArrayList<>(problem.cautions());
+        experiment
+                .settings()
+                .gone()
+                .forEach(key -> warnings.add("The key " + key + " of an earlier release has no effect any more."));
+        double gap = experiment.stop().gap();
+        double rounding = Math.ulp(experiment.optimum().value());
+        if (gap > 0 && gap < rounding) {
+            warnings.add(String.format(
+                    Locale.ROOT,
+                    "stop.gap = %.3g is below the rounding error of the loss near the optimum, %.1g.",
+                    gap,
+                    rounding));
+        }
+        String local = LocalConfig.caution(experiment.settings());
+        if (local != null) {
+            warnings.add(local);
+        }
+        List<Stream> streams =
+                method instanceof ServerMethod server ? server.streams() : List.of(((GossipMethod) method).stream());
+        if (streams.stream().anyMatch(TrialNotes::sendsAll)) {
+            warnings.add("A compressor picks all " + problem.dimension()
+                    + " coordinates, so nothing is compressed: its k or ratio is too large.");
+        }
+        return warnings;
+    }
+
+    private static boolean sendsAll(Stream stream) {
+        int all = stream.width();
+        return all > 1
+                && stream.compressor() instanceof Sparsifier picks
+                && (picks instanceof Compressor.Contractive some
+                        ? some.alpha(all) == 1
+                        : ((Compressor.Unbiased) picks).omega(all) == 0);
+    }
+}

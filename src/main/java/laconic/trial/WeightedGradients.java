@@ -1,0 +1,35 @@
+package laconic.trial;
+
+import laconic.math.Ranges;
+import laconic.math.Vectors;
+import laconic.method.Oracle;
+import laconic.node.Gradients;
+import laconic.node.WatchedGradients;
+
+/**
+ * A node's answers times what the node counts in f.
+ *
+ * @param weight 1 on average over the nodes
+ */
+record WeightedGradients(double weight, Gradients source) implements WatchedGradients {
+
+    @Override
+    public boolean gradient(double[] x, double[] into) {
+        boolean there = source.gradient(x, into);
+        if (there) {
+            Vectors.scale(weight, into);
+        }
+        return there;
+    }
+
+    @Override
+    public Oracle.Gradient gradient(Ranges x) {
+        Oracle.Gradient own = source.gradient(x);
+        return own == null
+                ? null
+                : (from, into) -> {
+                    own.read(from, into);
+                    Vectors.scale(weight, into);
+                };
+    }
+}

@@ -1,0 +1,29 @@
+package laconic.cluster.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class PauseDetectorTest {
+
+    private static final long SECOND = 1_000_000_000L;
+
+    private final PauseDetector standstill = new PauseDetector(-7 * SECOND);
+
+    private long at(long second) {
+        return standstill.look(second * SECOND);
+    }
+
+    @Test
+    void isSaidWhileItMayBeWhySomebodyIsSilent() {
+        for (long second = -6; second < 20; second++) {
+            assertThat(at(second)).isZero();
+        }
+        assertThat(at(24)).as("a pause of the collector").isZero();
+        assertThat(at(70)).isEqualTo(46);
+        assertThat(at(71)).isEqualTo(46);
+        assertThat(at(76)).isEqualTo(46);
+        assertThat(at(80)).isEqualTo(46);
+        assertThat(at(85)).isZero();
+    }
+}

@@ -1,0 +1,45 @@
+package laconic.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ProcessRankTest {
+
+    @TempDir
+    private Path devices;
+
+    private Map<String, String> ofSecond(Map<String, String> given) {
+        return new ProcessRank(1, 2).environment(given, devices);
+    }
+
+    @Test
+    void aContainerCountsItsAcceleratorsFromZero() throws IOException {
+        for (String name : List.of("nvidia3", "nvidia6", "nvidiactl", "nvidia-uvm")) {
+            Files.createFile(devices.resolve(name));
+        }
+
+        assertThat(ofSecond(Map.of())).containsEntry("CUDA_VISIBLE_DEVICES", "1");
+        assertThat(new ProcessRank(2, 3).environment(Map.of(), devices)).containsEntry("CUDA_VISIBLE_DEVICES", "0");
+    }
+
+    @Test
+    void aGroupSeesOneAcceleratorForEachOfItsProcesses() {
+        assertThat(new ProcessRank(1, 2, 2).environment(Map.of("CUDA_VISIBLE_DEVICES", "4,5,6,7"), devices))
+                .containsEntry("CUDA_VISIBLE_DEVICES", "6,7");
+    }
+
+    @Test
+    void acceleratorsAreThoseThatTheUserHasChosen() {
+        assertThat(ofSecond(Map.of("CUDA_VISIBLE_DEVICES", "4, 7"))).containsEntry("CUDA_VISIBLE_DEVICES", "7");
+        assertThat(ofSecond(Map.of("HIP_VISIBLE_DEVICES", "4,7"))).containsEntry("HIP_VISIBLE_DEVICES", "7");
+        assertThat(ofSecond(Map.of("ROCR_VISIBLE_DEVICES", "4,7"))).containsEntry("HIP_VISIBLE_DEVICES", "1");
+        assertThat(ofSecond(Map.of("CUDA_VISIBLE_DEVICES", ""))).containsOnlyKeys("OMP_NUM_THREADS");
+    }
+}

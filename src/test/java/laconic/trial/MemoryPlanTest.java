@@ -1,0 +1,73 @@
+package laconic.trial;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.file.Path;
+import java.util.List;
+import laconic.experiment.BadInputException;
+import laconic.experiment.Experiment;
+import org.junit.jupiter.api.Test;
+
+/** What a script's model needs, as a client or a server finds it from the layers alone. */
+class MemoryPlanTest {
+
+    private static final long GB = 1_000_000_000L;
+
+    /** 10 bytes a parameter for the server and 20 for each worker. */
+    private static final MemoryPlan PLAN =
+            new MemoryPlan(100_000_000, 0, 8, true, new MemoryPlan.Need(10, 10, 10), new MemoryPlan.Need(20, 20, 20));
+
+    private static Trial trial(String size, String more) {
+        String text = "workers = 2, local.steps = 4, problem { type = process, script = a.py, layers = [\"w " + size
+                + "\"] }\n" + more;
+        return Trial.of(Experiment.parse(text, "test", Path.of(""), List.of()), null, null);
+    }
+
+    /**
+     * Server: model, replica 16; downlink 4; two uplinks 8; for a worker that is behind 8, and one that returns 8. Worker: replica 8;
+     * displacement 4; messages 8; the state that a returning one receives 16. Then 8 % and 0.3 GB more.
+     */
+    @Test
+    void averagingNeedsWhatItsVectorsAndMessagesTake() {
+        assertThat(trial("1000x100000", "range = 1000000, method.type = sgd").notes())
+                .contains("memory = about 5.1 GB on the server, and 4.2 GB for each worker besides its script");
+    }
+
+    @Test
+    void aRunThatFitsIsNotRefused() {
+        PLAN.check(true, 2, true, new MemoryPlan.Scripts(2, GB), 6 * GB, 8 * GB);
+
+        assertThatThrownBy(() -> PLAN.check(true, 3, true, new MemoryPlan.Scripts(3, GB), 6 * GB, 8 * GB))
+                .isInstanceOf(BadInputException.class);
+    }
+
+    @Test
+    void aSmallHeapIsToldItsOption() {
+        assertThatThrownBy(() -> PLAN.check(true, 2, true, MemoryPlan.Scripts.NONE, 4 * GB, 64 * GB))
+                .hasMessage(
+                        "100000000 parameters need 5.7 GB here for the server and 2 workers, but Java may take 4.0 GB: "
+                                + "JDK_JAVA_OPTIONS=-Xmx6g allows enough; now there is room for 1 worker, or for about 68 million parameters");
+    }
+
+    @Test
+    void aSmallMachineIsToldWhatFits() {
+        assertThatThrownBy(() -> PLAN.check(false, 8, false, new MemoryPlan.Scripts(8, 3 * GB / 2), 13 * GB, 16 * GB))
+                .hasMessage(
+                        "100000000 parameters need 17.6 GB here for 8 workers, and 8.0 GB for the scripts, but this machine has 16.0 GB; now "
+                                + "there is room for 4 workers, or for about 62 million parameters");
+    }
+
+    @Test
+    void aMethodWithoutRangesIsRefusedBeforeItsMessagesAreTooLong() {
+        assertThatThrownBy(() -> trial("1000x600000", "evaluate.send-model = false, method.type = d-psgd"))
+                .hasMessageContaining("range is needed for 600000000 parameters")
+                .hasMessageContaining("contradicts method.type = d-psgd");
+    }
+
+    /** Its experiment.conf has the layers and no range. Nor does it say that workers hold the model. */
+    @Test
+    void aRunOfAnEarlierReleaseStaysAsItWas() {
+        assertThat(trial("1000x10001", "method.type = sgd").experiment().text()).doesNotContain("range", "send-model");
+    }
+}
