@@ -32,8 +32,8 @@ import picocli.CommandLine.Option;
 /** {@code laconic advise}: which method and compressor pay on a link, before the run. */
 @Command(
         name = "advise",
-        description = "Predicts which method and compressor reach a target fastest on a link. It measures computation "
-                + "on this machine and tries some hundred rounds of each.",
+        description =
+                "Predicts which method and compressor reach a target fastest on a link, from trials on this machine.",
         mixinStandardHelpOptions = true)
 final class AdviseCommand extends Subcommand {
 
@@ -60,8 +60,7 @@ final class AdviseCommand extends Subcommand {
     @Option(
             names = "--cluster",
             paramLabel = "HOST:PORT",
-            description = "Measures latency and bandwidth between this machine and each member that hosts workers or "
-                    + "peers, and uses the worst.")
+            description = "Measures the links to all members with workers or peers, and uses the worst.")
     private String cluster;
 
     @Mixin

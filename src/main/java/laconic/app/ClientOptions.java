@@ -11,8 +11,7 @@ final class ClientOptions {
             names = "--tls",
             paramLabel = "DIR",
             description =
-                    "For a cluster with TLS: directory of tls.key, tls.crt and ca.crt. The certificate must name the "
-                            + "address of this machine that the cluster sees.")
+                    "Directory of tls.key, tls.crt and ca.crt. The certificate must name this machine's address in the cluster.")
     private Path tls;
 
     @Option(

@@ -34,8 +34,7 @@ final class ExperimentOptions {
             arity = "0..1",
             paramLabel = "FILE.conf",
             description =
-                    "An experiment file, the name of a built-in experiment, or a Python script with laconic.sync or laconic.prepare; "
-                            + "by default the built-in quickstart.")
+                    "An experiment file, a built-in experiment (by default quickstart), or a Python script with laconic.sync or laconic.prepare.")
     private String file;
 
     @Option(

@@ -36,8 +36,7 @@ final class FigureOptions {
             names = "--width",
             paramLabel = "LENGTH",
             defaultValue = "3.3in",
-            description =
-                    "Width of the figure, in in, cm, mm or pt; ${DEFAULT-VALUE} by default, a column of many papers.")
+            description = "Width of the figure, in in, cm, mm or pt; ${DEFAULT-VALUE} by default.")
     private String width;
 
     @Option(
@@ -64,9 +63,8 @@ final class FigureOptions {
     @Option(
             names = "--legend",
             paramLabel = "LABEL=NAME",
-            description = "Label, and optionally colour, of a curve and its table row, such as 'ef21=EF21 #d55e00'; "
-                    + "repeatable, in the order of the legend. Figures with the same labels use the same colours and "
-                    + "markers.")
+            description =
+                    "Label, and optionally colour, of a curve and table row, such as 'ef21=EF21 #d55e00'; repeatable, in legend order. Equal labels give equal colours and markers.")
     private List<String> legend = new ArrayList<>();
 
     boolean asked() {

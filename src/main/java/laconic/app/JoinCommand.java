@@ -32,8 +32,8 @@ import picocli.CommandLine.Parameters;
  */
 @Command(
         name = "join",
-        description = "Trains on several machines. The same command on each machine starts the cluster and the run, "
-                + "and ends both. After a failure the same command continues the run.",
+        description =
+                "Typed on each machine, starts and ends a cluster and its run. After a failure it continues the run.",
         mixinStandardHelpOptions = true)
 final class JoinCommand extends Subcommand {
 
@@ -59,13 +59,14 @@ final class JoinCommand extends Subcommand {
             names = "--members",
             required = true,
             paramLabel = "N",
-            description = "Number of processes, over all machines. The run starts when all have joined.")
+            description = "Processes on all machines; the run waits for all.")
     private int members;
 
     @Option(
             names = "--tls",
             paramLabel = "DIR",
-            description = "Directory of tls.key, tls.crt and ca.crt. The certificate must name this machine's address.")
+            description =
+                    "Directory of tls.key, tls.crt and ca.crt. The certificate must name this machine's address in the cluster.")
     private Path tls;
 
     @Option(

@@ -55,15 +55,12 @@ final class ReproduceCommand extends Subcommand {
             names = "--seeds",
             paramLabel = "A..B",
             defaultValue = "1..1",
-            description =
-                    "Seeds to average over in the claims named deep; each seed takes minutes; ${DEFAULT-VALUE} by "
-                            + "default.")
+            description = "Seeds of the deep claims, minutes each; ${DEFAULT-VALUE} by " + "default.")
     private String seeds;
 
     @Option(
             names = "--export",
-            description =
-                    "Only writes the experiment files of each claim, into a directory of its name. Nothing is checked.")
+            description = "Only writes each claim's experiment files, into a directory of its name.")
     private boolean export;
 
     @Override

@@ -18,8 +18,8 @@ import picocli.CommandLine.Parameters;
 /** {@code laconic resume}: goes on with a run that was interrupted, of this JVM or on a cluster. */
 @Command(
         name = "resume",
-        description = "Continues an interrupted run from its last saved state. The result is the same as without the "
-                + "interruption; for a training loop, if state= names all that it changes.",
+        description =
+                "Continues an interrupted run, with the same result. A training loop's state= must name all that the loop changes.",
         mixinStandardHelpOptions = true)
 final class ResumeCommand extends Subcommand {
 
@@ -32,15 +32,14 @@ final class ResumeCommand extends Subcommand {
     @Option(
             names = "--set",
             paramLabel = "PATH=VALUE",
-            description = "Changes when the run ends, such as --set stop.rounds=2000, also for a run that has ended. "
-                    + "Accepts the keys of stop and keep, and method.step for later rounds; repeatable.")
+            description =
+                    "Changes a key of stop or keep, or method.step for later rounds, also after the end; repeatable.")
     private List<String> changes = new ArrayList<>();
 
     @Option(
             names = "--script",
             paramLabel = "FILE",
-            description =
-                    "The run's script, if it was moved; by default it is sought in the run directory and two folders above it.")
+            description = "The script, unless it is in the run directory or the two folders above.")
     private Path script;
 
     @Option(

@@ -5,8 +5,7 @@ import picocli.CommandLine.Option;
 /** The options on what a run says and shows. */
 class ShowOptions {
 
-    static final String STRICT =
-            "Exit code 1 if workers or peers were missing at the end, or if the loss ended higher than it started.";
+    static final String STRICT = "Exit code 1 if workers or peers were missing at the end, or the loss rose.";
 
     @Option(names = "--quiet", description = "Prints only warnings and the path of the report.")
     private boolean quiet;

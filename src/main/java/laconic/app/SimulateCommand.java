@@ -48,8 +48,7 @@ final class SimulateCommand extends Subcommand {
             names = "--replay",
             paramLabel = "DIR",
             description =
-                    "Recomputes a recorded run from its participation, without a network, and compares the models' "
-                            + "digests. Not for asynchronous runs, nor for gossip that lost peers.")
+                    "Recomputes a run from its recorded participation, and compares digests. Not for asynchronous runs or gossip that lost peers.")
     private Path replay;
 
     @Override

@@ -33,18 +33,13 @@ final class SubmitCommand extends Subcommand {
     @Option(
             names = "--members",
             paramLabel = "N",
-            description =
-                    "Number of members to use; the run starts when so many are free. By default all that are free, "
-                            + "at least one.")
+            description = "Free members to wait for and use; by default all free ones, at least one.")
     private Integer members;
 
-    @Option(
-            names = "--detach",
-            description = "Prints the run's number and exits once the cluster has the run. laconic runs can follow it "
-                    + "later.")
+    @Option(names = "--detach", description = "Prints the run's number and exits; laconic runs can follow it.")
     private boolean detach;
 
-    @Option(names = "--tied", description = "Cancels the run if this command ends; by default the run continues.")
+    @Option(names = "--tied", description = "Cancels the run if this command ends.")
     private boolean tied;
 
     @Mixin

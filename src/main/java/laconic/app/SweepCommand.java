@@ -59,8 +59,7 @@ final class SweepCommand extends Subcommand {
             names = "--tune",
             paramLabel = "KEY=V,V,…",
             description =
-                    "Values to tune: the best is found for each combination of the --over values. A range of numbers "
-                            + "grows while its end is best; repeatable.")
+                    "Values to tune for each combination of --over. A range of numbers grows while its end is best; repeatable.")
     private List<String> tune = new ArrayList<>();
 
     @Option(
@@ -77,8 +76,7 @@ final class SweepCommand extends Subcommand {
             names = "--seeds",
             paramLabel = "A..B",
             description =
-                    "With --tune: runs the best configurations again with these seeds and reports only those runs, "
-                            + "so that selection does not bias the result.")
+                    "With --tune: reports only new runs of the best configurations with these seeds, to avoid selection bias.")
     private String seeds;
 
     @Mixin

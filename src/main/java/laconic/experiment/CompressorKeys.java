@@ -26,11 +26,8 @@ final class CompressorKeys {
             true,
             "false: the contractive form, which is C/(1 + omega) unless the source defines one");
     static final Key<Double> PROBABILITY = Key.required("probability", Kind.share(), "probability q of being kept");
-    static final Key<Bernoulli.Each> EACH = Key.of(
-            "each",
-            Kind.choice(Bernoulli.Each.class),
-            Bernoulli.Each.COORDINATE,
-            "whether each coordinate, or the vector as a whole, is kept or dropped");
+    static final Key<Bernoulli.Each> EACH =
+            Key.of("each", Kind.choice(Bernoulli.Each.class), Bernoulli.Each.COORDINATE, "what is kept or dropped");
     static final Key<Long> LEVELS =
             Key.of("levels", Kind.whole(1, 1 << 20), 4L, "quantisation levels s between 0 and the norm");
     static final Key<Long> DITHERING_LEVELS =
@@ -46,16 +43,13 @@ final class CompressorKeys {
             Kind.listOf(Kind.number("a number from 1e-30 to 1e30", x -> x >= 1e-30 && x <= 1e30)),
             "one period of magnitudes, ascending; it repeats, scaled by the ratio of its ends");
     static final Key<Long> RANK = Key.of("rank", Kind.whole(1, 64), 2L, "rank of the approximation");
-    static final Key<List<Long>> BLOCKS = Key.optional(
-            "blocks",
-            blocks(),
-            "sizes of blocks that are compressed separately; a single number repeats; layers: one block per "
-                    + "layer");
+    static final Key<List<Long>> BLOCKS =
+            Key.optional("blocks", blocks(), "sizes of separately compressed blocks; a single number repeats");
     static final Key<Blocks.Order> ORDER = Key.of(
             "order",
             Kind.choice(Blocks.Order.class),
             Blocks.Order.IN_TURN,
-            "block that a round sends: the next one, or a random one that is the same for all workers");
+            "order of the blocks; the same for all workers");
     static final Key<Part<Function<Settings, Compressor>>> THEN =
             Key.optional("then", Part.kind(Compressors::entries, part -> {}), "compressor of the selected values");
 

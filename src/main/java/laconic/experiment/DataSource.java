@@ -27,8 +27,7 @@ public record DataSource(String file, Settings options, int rows, int features, 
     static final Key<String> LABEL = Key.optional(
             "label",
             Kind.text("a column's name, or its number from 1", "\\S(.*\\S)?"),
-            "column of the labels in a table, by default one named label, target, class or y, else the last; "
-                    + "in an .npz file their array");
+            "column or array of the labels; by default the column label, target, class or y, else the last");
 
     private static final Kind<List<String>> COLUMNS =
             Kind.listOf(Kind.text("a column's name, or its number from 1", "\\S(.*\\S)?"));
@@ -37,23 +36,17 @@ public record DataSource(String file, Settings options, int rows, int features, 
             Kind.of("the name of an encoding, such as windows-1252 or GB18030", DataSource::charset, Charset::name),
             "encoding of a table's text; by default UTF-8, or UTF-16 with a byte order mark");
     private static final Key<Boolean> HEADER = Key.optional(
-            "header",
-            Kind.flag(),
-            "whether the first line of a table has column names; by default if words stand above numbers");
+            "header", Kind.flag(), "whether a table has column names; by default if words stand above numbers");
     private static final Key<List<String>> LEAVE_OUT = Key.optional(
             "leave-out",
             COLUMNS,
-            "columns of a table to ignore. By default those that name or number the rows; an empty list "
-                    + "keeps them");
-    private static final Key<List<String>> WORDS = Key.optional(
-            "words",
-            COLUMNS,
-            "columns of a table whose numbers are categories, such as regions; each value becomes a feature");
+            "columns to ignore, which may be none; by default those that name or number the rows");
+    private static final Key<List<String>> WORDS =
+            Key.optional("words", COLUMNS, "columns whose numbers are categories; each value becomes a feature");
     private static final Key<ReadOptions.Missing> MISSING = Key.optional(
             "missing",
             Kind.choice(ReadOptions.Missing.class),
-            "empty cells, NA, ? and similar. refuse: an error (default); leave-out: the row is ignored; "
-                    + "word: a category of its own, in columns of words");
+            "empty cells, NA, ? and similar. leave-out: ignores the row; word: a category, in columns of words; default refuse");
     private static final Key<ReadOptions.Decimal> DECIMAL = Key.optional(
             "decimal",
             Kind.choice(ReadOptions.Decimal.class),
@@ -62,8 +55,7 @@ public record DataSource(String file, Settings options, int rows, int features, 
     private static final Key<String> FEATURES_OF = Key.optional(
             "features",
             Kind.text("an array's name, or a number of features", "\\S(.*\\S)?"),
-            "array of the features in an .npz file; number of features in a LIBSVM file, by default as "
-                    + "many as it has");
+            "their array in .npz; their number in LIBSVM, by default the file's");
 
     /** What can be said of a data file: keys of {@code data { file = … }}, and flags of {@code laconic data}. */
     public static final List<Key<?>> READING =

@@ -29,16 +29,12 @@ public final class ExperimentKeys {
             Kind.text("a name of letters, digits and . _ - (at most 100)", "[A-Za-z0-9][A-Za-z0-9._-]{0,99}"),
             "experiment",
             "name of the experiment; by default the file's name");
-    static final Key<Long> SEED = Key.of(
-            "seed",
-            Kind.whole(Long.MIN_VALUE, Long.MAX_VALUE),
-            1L,
-            "seed of all random choices: data, split, mini-batches, compression, sampling, network");
+    static final Key<Long> SEED =
+            Key.of("seed", Kind.whole(Long.MIN_VALUE, Long.MAX_VALUE), 1L, "seed of all random choices");
     public static final Key<Long> DATA_SEED = Key.optional(
             "data-seed",
             Kind.whole(Long.MIN_VALUE, Long.MAX_VALUE),
-            "seed of the problem alone: generated data, held-out samples, split, start. Runs with different "
-                    + "seeds then train on one problem");
+            "seed of the problem alone: generated data, held-out samples, split, start");
     public static final Key<Long> WORKERS =
             Key.required("workers", Kind.whole(1, 1_000_000), "number of workers, or of peers without a server");
     public static final Key<Part<Problems.Builder>> PROBLEM =
@@ -60,14 +56,13 @@ public final class ExperimentKeys {
             "divided",
             Kind.choice(Divided.class),
             Divided.STOP_MINORITY,
-            "when failures split the graph: stop-minority pauses all parts but the largest; continue lets "
-                    + "every part train until they reconnect");
+            "when failures split the graph: stop-minority pauses all parts but the largest; continue trains all");
     public static final Key<Settings> MEMBERSHIP =
             Settings.section("membership", List.of(DIVIDED), "lost and returning peers; methods without a server only");
     public static final Key<Long> SLICES = Key.optional(
             "slices",
             Kind.whole(2, 4_000),
-            "number of servers that share the coordinates, each beside a worker, to spread the traffic; best one per member");
+            "servers that share the coordinates, each beside a worker; best one per member");
     public static final Key<Long> RANGE = Key.optional(
             "range",
             Kind.whole(1, Integer.MAX_VALUE),
@@ -88,8 +83,7 @@ public final class ExperimentKeys {
     private static final Key<Long> STALENESS_MAX = Key.optional(
             "staleness-max",
             Kind.whole(1, 1_000_000_000),
-            "asynchronous, without a server: steps a peer may take since the last exchange over an edge "
-                    + "before it waits; default 32");
+            "asynchronous gossip: most steps of a peer since an edge's last exchange; default 32");
     public static final Key<Settings> MODE =
             Settings.section("mode", List.of(MODE_TYPE, BUFFER, STALENESS_MAX), "when a round closes");
 
@@ -112,8 +106,7 @@ public final class ExperimentKeys {
     private static final Key<Durability> DURABILITY_MODE = Key.optional(
             "mode",
             Kind.choice(Durability.class),
-            "strict: each round is saved before its result is sent, the default on a cluster; relaxed: "
-                    + "snapshots, the default elsewhere");
+            "strict saves each round before sending its result; relaxed takes snapshots; default strict on a cluster, else relaxed");
     private static final Key<Long> DURABILITY_EVERY = Key.of(
             "every",
             Kind.whole(1, Long.MAX_VALUE),

@@ -128,10 +128,7 @@ public record FaultsConfig(
     private static final Key<Long> DELAY =
             Key.of("delay", Kind.duration(), 0L, "mean of an exponentially distributed delay of every message");
     private static final Key<Long> QUEUE = Key.of(
-            "queue",
-            Kind.whole(0, 1 << 20),
-            0L,
-            "messages that a link queues at most; further ones are lost; 0: no limit");
+            "queue", Kind.whole(0, 1 << 20), 0L, "longest queue of a link; further messages are lost; 0: no limit");
 
     private static final Key<String> DIES = Key.required(
             "node", Kind.text("server, worker-0, worker-1, …", "server|worker-\\d{1,9}"), "the process that crashes");
@@ -182,10 +179,7 @@ public record FaultsConfig(
     private static final Key<Long> DISK_LATENCY =
             Key.of("latency", Kind.duration(), 0L, "mean time until a write of the server is durable; simulate only");
     private static final Key<Double> TORN = Key.of(
-            "torn",
-            Kind.probability(),
-            0.0,
-            "probability that a server's crash leaves a half-written record, if it was writing one");
+            "torn", Kind.probability(), 0.0, "probability that a server's crash during a write leaves half a record");
     private static final Key<Settings> DISK =
             Settings.section("disk", List.of(DISK_LATENCY, TORN), "disk of a server that crashes; simulate only");
     private static final Key<Long> UNTIL =

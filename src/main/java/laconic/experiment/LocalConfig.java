@@ -16,13 +16,11 @@ public final class LocalConfig {
     static final Key<Long> STEPS = Key.required(
             "steps",
             orAuto(Kind.whole(1, STEPS_MAX)),
-            "local steps in place of each gradient; for problem type process, steps of the script's optimizer. auto: a training loop's "
-                    + "run chooses them and its compression");
+            "steps in place of each gradient, or of a script's optimizer. auto: a training loop's automatic settings");
     static final Key<Long> DELAY = Key.optional(
             "delay",
             orAuto(Kind.whole(0, STEPS_MAX)),
-            "steps that a worker goes on before it merges the answer, at most local.steps; default 0. auto: a training loop merges it "
-                    + "when it is there");
+            "steps before a worker merges the answer, at most local.steps; auto: a training loop merges on arrival; default 0");
     static final Key<Boolean> RESIDUAL_IN_MODEL = Key.optional(
             "residual-in-model", Kind.flag(), "true: with local steps, what a worker has not sent stays in its model");
     public static final Key<Double> STEP =

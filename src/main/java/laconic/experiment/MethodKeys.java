@@ -81,8 +81,8 @@ public final class MethodKeys {
             Kind.orTheory(Kind.above(0)),
             OptionalDouble.empty(),
             "smoothness constant L-bar; tune it over powers of two");
-    static final Key<Double> INVERSE_SMOOTHNESS = Key.optional(
-            "step", Kind.above(0), "1/smoothness, to be given instead of it; can be tuned like other methods' steps");
+    static final Key<Double> INVERSE_SMOOTHNESS =
+            Key.optional("step", Kind.above(0), "1/smoothness, as an alternative to that key");
     static final Key<OptionalDouble> STRONG_CONVEXITY = Key.of(
             "strong-convexity",
             Kind.orTheory(Kind.atLeast(0)),
@@ -135,8 +135,7 @@ public final class MethodKeys {
             "replicas",
             Kind.choice(Replicas.class),
             Replicas.PER_NEIGHBOUR,
-            "per-neighbour: a copy of each neighbour's vector; three-vectors: one weighted sum for all "
-                    + "neighbours, which needs less memory and cannot be repaired");
+            "a copy of each neighbour's vector, or their weighted sum, which saves memory but cannot be repaired");
     /** λ ≥ 0: λx is added to a peer's gradient. */
     public static final Key<Double> WEIGHT_DECAY =
             Key.of("weight-decay", Kind.atLeast(0), 0.0, "weight decay, added to the gradient");

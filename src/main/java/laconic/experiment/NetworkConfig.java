@@ -55,7 +55,7 @@ public record NetworkConfig(
     private static final Key<Double> LOSS = Key.optional(
             "loss",
             Kind.probability(),
-            "share of messages that lose a packet. TCP sends it again, so they arrive a round trip later; absent: none");
+            "share of messages that lose a packet, and so arrive a round trip later; absent: none");
     private static final Key<Double> SERVER_UP =
             Key.optional("up", Kind.rate(), "bandwidth from the server to all workers together; absent: unlimited");
     private static final Key<Double> SERVER_DOWN =

@@ -85,8 +85,8 @@ public final class Problems {
             new Entry<>(
                     "logistic",
                     "data",
-                    "logistic regression; regulariser = bounded makes it non-convex",
-                    "the smaller of the two labels is -1, the larger +1",
+                    "logistic regression",
+                    "the smaller label is -1, the larger +1",
                     SampleKeys.LINEAR_KEYS,
                     (s, given) -> SampleProblems.linear(Loss.LOGISTIC, "logistic", s, given)),
             new Entry<>(
@@ -115,7 +115,7 @@ public final class Problems {
             new Entry<>(
                     "quadratic",
                     "generated",
-                    "tridiagonal quadratics; heterogeneity sets how much workers differ",
+                    "tridiagonal quadratics",
                     "Szlendak, Tyurin, Richtárik 2021, arXiv:2110.03300",
                     List.of(MATRIX_DIMENSION, HETEROGENEITY, STRONG_CONVEXITY),
                     (s, given) -> new Made(
@@ -139,7 +139,7 @@ public final class Problems {
             new Entry<>(
                     "mean-estimation",
                     "generated",
-                    "mean of random vectors, one per worker: |x - c|^2/2; up to a billion coordinates",
+                    "mean of random vectors, one per worker: |x - c|^2/2",
                     "Suresh, Yu, Kumar, McMahan 2017, arXiv:1611.00429",
                     List.of(LARGE_DIMENSION),
                     (s, given) -> new Made(

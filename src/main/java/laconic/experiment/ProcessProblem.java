@@ -64,17 +64,15 @@ public final class ProcessProblem {
     static final Key<List<String>> LAYERS = Key.optional(
             "layers",
             Kind.listOf(Kind.text("a name and a size, such as \"fc.weight 10x64\"", "\\S+ [0-9]+x[0-9]+")),
-            "the model's layers; the script defines them, run directories contain them");
+            "the model's layers; set by the script");
 
-    public static final Key<Boolean> LOOP = Key.optional(
-            "loop",
-            Kind.flag(),
-            "whether the script has a training loop; the script defines it, run directories contain it");
+    public static final Key<Boolean> LOOP =
+            Key.optional("loop", Kind.flag(), "whether the script has a training loop; set by the script");
 
     static final Entry<Problems.Builder> ENTRY = new Entry<>(
             NAME,
             "a model of one's own",
-            "a PyTorch module, or any function over arrays, that a Python script trains or serves",
+            "a Python script's PyTorch module, or function over arrays",
             "docs/pytorch.md",
             List.of(
                     SCRIPT,

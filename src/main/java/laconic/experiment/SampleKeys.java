@@ -40,7 +40,7 @@ public final class SampleKeys {
     static final Key<Boolean> STANDARDISE = Key.optional(
             "standardise",
             Kind.flag(),
-            "scales features to mean 0 and variance 1 over the training samples; test samples likewise");
+            "gives features mean 0 and variance 1 (ddof=0) over the training samples; scales test samples likewise");
     static final Key<List<Long>> HIDDEN =
             Key.of("hidden", Kind.listOf(Kind.whole(1, 1 << 20)), List.of(64L), "widths of the hidden layers");
     static final Key<Split> SPLIT =
@@ -50,7 +50,7 @@ public final class SampleKeys {
     static final Key<String> SPLIT_FILE = Key.optional(
             "split-file",
             Kind.text("a file with a line of row numbers for each worker", ".*\\S.*"),
-            "for split = file: row numbers from 0, as in a run's split.txt");
+            "for split = file; like split.txt");
     static final Key<String> SPLIT_DIGEST = Key.optional(
             "split-digest",
             Kind.text("16 hexadecimal digits", "[0-9a-f]{16}"),
@@ -65,11 +65,11 @@ public final class SampleKeys {
     static final Key<Weights> WEIGHTS = Key.optional(
             "weights",
             Kind.choice(Weights.class),
-            "weight of a worker in f. equal: the same for all (default); rows: its share of the rows");
+            "weight of a worker in f; rows: its share of the rows; default equal");
     static final Key<String> START = Key.optional(
             "start",
             Kind.text("a file, such as runs/mine/model.npz", ".*\\S.*"),
-            "initial model, from an earlier run; the run directory around it says its columns, which are matched by name");
+            "initial model, in an earlier run's directory; columns are matched by name");
     static final Key<String> START_DIGEST = Key.optional(
             "start-digest",
             Kind.text("16 hexadecimal digits", "[0-9a-f]{16}"),

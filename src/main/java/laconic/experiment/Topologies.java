@@ -118,7 +118,7 @@ public final class Topologies {
             new Entry<>(
                     "random-matching",
                     "sequence",
-                    "in each tick all nodes are paired at random, and each pair averages; with odd n one has no partner",
+                    "random pairs average in each tick; odd n leaves one node alone",
                     "after Boyd et al. 2006, Randomized Gossip Algorithms",
                     List.of(),
                     (s, given) -> new RandomMatching(given.n, given.randomness)));

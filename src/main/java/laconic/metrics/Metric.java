@@ -71,7 +71,7 @@ public enum Metric {
             Kind.COUNTER,
             "connections.refused",
             "",
-            "Connections that failed because a certificate was not trusted; the log has the reason"),
+            "Connections with an untrusted certificate; the log says why"),
     CERTIFICATE_LEFT(
             Where.MEMBER,
             Kind.GAUGE,
@@ -201,8 +201,7 @@ public enum Metric {
             Kind.GAUGE,
             "node.time.share",
             "",
-            "Share of its last seconds in which a training loop trained, waited for the link, or waited for other "
-                    + "workers; absent for other runs",
+            "Shares of a training loop's last seconds; absent for other runs",
             "node = 0 … metrics.nodes-max − 1",
             "state = train, link_wait, peer_wait"),
     NODE_STEP(

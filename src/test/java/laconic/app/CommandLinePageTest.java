@@ -11,6 +11,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -29,6 +30,12 @@ class CommandLinePageTest {
     private static final Set<String> READING =
             DataSource.READING.stream().map(key -> "--" + key.name()).collect(Collectors.toSet());
 
+    /** Shared options that come together, by the name that the page gives them. */
+    private static final Map<String, String> GROUPS = new TreeMap<>(Map.of(
+            "*experiment*", "`FILE.conf`, `--set`, `--processes-per-worker`",
+            "*output*", "`--quiet`, `--tensorboard`, `--json`, `--strict`",
+            "*figure*", "`--figure`, `--width`, `--height`, `--font-size`, `--band`, `--legend`"));
+
     @Test
     void theCommandsAreThoseOfTheProgram() throws IOException {
         Map<String, List<String>> rows = new LinkedHashMap<>();
@@ -39,6 +46,8 @@ class CommandLinePageTest {
                 .collect(Collectors.toCollection(LinkedHashSet::new));
         StringBuilder commands = new StringBuilder("### Shared options\n\n" + HEAD);
         shared.forEach(commands::append);
+        commands.append('\n');
+        GROUPS.forEach((name, options) -> commands.append("* " + name + ": " + options + "\n"));
         rows.forEach((name, own) -> commands.append(section(name, own, shared)));
 
         String text = Files.readString(PAGE);
@@ -88,12 +97,18 @@ class CommandLinePageTest {
                 .filter(shared::contains)
                 .map(row -> row.replaceAll("(?s)^\\| (`[^` ]+).*", "$1`"))
                 .collect(Collectors.joining(", "));
+        for (Map.Entry<String, String> group : GROUPS.entrySet()) {
+            also = also.replace(group.getValue(), group.getKey());
+        }
         section.append(also.isEmpty() ? "" : "Shared: " + also + ".\n");
         if (spec.findOption("--label") != null) {
             section.append(
                     "The keys of [data files](experiment-file.md#data-files) are options, such as `--label species`.\n");
         }
         List<String> own = rows.stream().filter(row -> !shared.contains(row)).toList();
+        if (own.size() == 1) {
+            return section + own.get(0).replaceFirst("\\| (.*?) \\| (.*) \\|", "\n$1: $2");
+        }
         return section + (own.isEmpty() ? "" : "\n" + HEAD + String.join("", own));
     }
 

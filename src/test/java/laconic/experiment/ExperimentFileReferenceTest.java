@@ -8,11 +8,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -51,16 +52,52 @@ class ExperimentFileReferenceTest {
         SHORT.put("\\{ type = … } with one of the types ring, .*", "a [topology](#topologies)");
         SHORT.put("\\{ type = … } with one of the types gd, .*", "a [method](#methods)");
         SHORT.put("\\{ type = … } with one of the types logistic, .*", "a [problem](#problems)");
+        SHORT.put("a file \\(LIBSVM.*with options", "a [data file](#data-files)");
+        SHORT.put("a file with a line of row numbers.*", "a [file](#who-has-which-rows)");
+        SHORT.put("(a file|the name of a script), such as .*", "$1");
+        SHORT.put("the name of an encoding, such as ", "such as ");
+        SHORT.put("^a name of | of samples(?=, or how)", "");
         SHORT.put("true or false", "true, false");
         SHORT.put("one of ", "");
         SHORT.put(", or (theory|layers|full|all)$", " or $1");
     }
 
+    /** Keys that come together, by the name that the page gives them. */
+    private static final Map<String, String> GROUPS = new TreeMap<>(
+            Map.of(
+                    "*optimiser*", "`momentum` `nesterov` `second-momentum`",
+                    "*memory*", "`init = zero` `up-memory-rate`",
+                    "*samples*", "`data` `label` `test` `standardise` `l2`",
+                    "*training*",
+                            "`split` `dirichlet-alpha` `split-file` `split-digest` `weights` `batch` `start` `start-digest` `data-digest`"));
+
+    /** Keys of equal values and defaults that share a row, with its meaning. */
+    private static final String ALIKE = """
+            network.up network.down = bandwidth from a worker or peer, and to a worker
+            network.server.up network.server.down = total bandwidth from the server, and to it; absent: unlimited
+            faults.loss faults.duplicate faults.reorder faults.corrupt = share of messages lost, delivered twice, overtaken, or \
+            changed (a checksum detects that)
+            faults.crash faults.pause = { node = worker-3, at = 2s, back = 4s }. In simulate, node = server can crash, and \
+            restarts as durability says
+            stop.up-bits stop.down-bits stop.total-bits = payload bits to the server, from it, and in all directions
+            data-digest split-digest start-digest = expected hash of the samples, split-file's rows, and the start model; run \
+            directories contain them
+            up down gossip = compressor to the server, from it, and between peers
+            up-memory-rate down-memory-rate = learning rate of the uplink and the downlink memory
+            sync-probability up-sync-probability = probability of a dense round, and of a dense uplink
+            a b = constants of a/(b + t)
+            rows columns = their product must be workers
+            """;
+
     @Test
     void tablesAreThoseOfTheCatalogue() throws IOException {
         Path page = Path.of("docs", "experiment-file.md");
-        String renewed = replaced(Files.readString(page), "keys", table(ExperimentKeys.ALL));
-        renewed = replaced(renewed, "reading", table(DataSource.READING));
+        String renewed = replaced(Files.readString(page), "keys", merged(table(ExperimentKeys.ALL)))
+                .replaceFirst("(`local.steps` .*)required \\|", "$1required in `local`; 16 or auto for a script |")
+                .replaceFirst(
+                        " \\| (rounds between evaluations); for a script by default (.*) \\|",
+                        "; for a script $2 | $1 |");
+        renewed = replaced(renewed, "reading", merged(table(DataSource.READING)));
         for (Catalogue.Section section : Catalogue.Section.values()) {
             renewed = replaced(renewed, section.name().toLowerCase(Locale.ROOT), section(section));
         }
@@ -116,45 +153,88 @@ class ExperimentFileReferenceTest {
         return text.replaceFirst(pattern, Matcher.quoteReplacement(start + content + "<!-- end -->"));
     }
 
-    /** A row for each part with the names of its keys, then a row for each key that some of them have. */
+    /** A row for each part with the names of its keys, then a row for each key. docs/methods.md says what each method is. */
     private static String section(Catalogue.Section section) {
         List<? extends Entry<?>> entries = Catalogue.entries(section);
         List<Shared> keys = Shared.of(entries);
-        if (section == Catalogue.Section.METHODS) {
-            return methods(entries, keys);
-        }
+        boolean methods = section == Catalogue.Section.METHODS;
         boolean kinds = section == Catalogue.Section.COMPRESSORS;
-        String head =
-                "| Name |" + (kinds ? " Kind |" : "") + " What it is |" + (keys.isEmpty() ? "" : " Keys |") + "\n";
-        StringBuilder text = new StringBuilder(head).append(head.replaceAll("[^|\n]+", "---"));
+        Map<String, List<String>> common = common(entries);
+        Map<List<String>, List<String>> names = new LinkedHashMap<>();
         for (Entry<?> entry : entries) {
-            List<String> cells = new ArrayList<>(List.of("`" + entry.name() + "`"));
-            if (kinds) {
-                cells.add(entry.kind());
+            List<String> cells = new ArrayList<>(kinds ? List.of(entry.kind()) : List.of());
+            if (!methods) {
+                cells.add(linked(entry.summary() + (entry.source().isEmpty() ? "" : "; " + entry.source())));
             }
-            cells.add(linked(entry.summary() + (entry.source().isEmpty() ? "" : "; " + entry.source())));
             if (!keys.isEmpty()) {
-                cells.add(entry.keys().stream().map(key -> named(key, keys)).collect(Collectors.joining(" ")));
+                cells.add(entry.keys().stream()
+                        .map(key -> named(key, keys))
+                        .filter(key -> common.values().stream().noneMatch(some -> some.contains(key)))
+                        .collect(Collectors.joining(" ")));
             }
-            text.append(row(cells));
+            names.computeIfAbsent(cells, alike -> new ArrayList<>()).add("`" + entry.name() + "`");
         }
-        return keys.isEmpty() ? text.toString() : text + "\n" + HEAD + rows(keys);
+        String head = "| Name |" + (kinds ? " Kind |" : "") + (methods ? "" : " What it is |")
+                + (keys.isEmpty() ? "" : " Keys |") + "\n";
+        StringBuilder parts = new StringBuilder(head + head.replaceAll("[^|\n]+", "---"));
+        names.forEach((cells, alike) -> parts.append("| " + String.join(" ", alike) + " " + row(cells)));
+        String text = parts + "\n";
+        for (Map.Entry<String, List<String>> each : common.entrySet()) {
+            text += each.getKey() + " also have " + String.join(" and ", each.getValue()) + ".\n";
+        }
+        for (Map.Entry<String, String> group : GROUPS.entrySet()) {
+            if (text.contains(group.getValue())) {
+                text = text.replace(group.getValue(), group.getKey()) + group.getKey() + " is " + group.getValue()
+                        + ".\n";
+            }
+        }
+        return keys.isEmpty() ? parts.toString() : text + "\n" + HEAD + merged(rows(keys));
     }
 
-    /** The methods by what they have; docs/methods.md says what each is. */
-    private static String methods(List<? extends Entry<?>> entries, List<Shared> keys) {
-        Map<String, List<String>> names = new LinkedHashMap<>();
-        for (Entry<?> entry : entries) {
-            String named = entry.keys().stream().map(key -> named(key, keys)).collect(Collectors.joining(" "));
-            names.computeIfAbsent(named, own -> new ArrayList<>()).add("`" + entry.name() + "`");
+    /** The keys that most parts have, by the words for these parts. */
+    private static Map<String, List<String>> common(List<? extends Entry<?>> entries) {
+        Map<String, List<String>> common = new LinkedHashMap<>();
+        for (Key<?> key : entries.get(0).keys()) {
+            List<String> without = entries.stream()
+                    .filter(entry ->
+                            entry.keys().stream().noneMatch(own -> own.name().equals(key.name())))
+                    .map(entry -> "`" + entry.name() + "`")
+                    .toList();
+            if (4 * without.size() < entries.size()) {
+                String who = without.isEmpty() ? "All" : "All but " + String.join(" and ", without);
+                common.computeIfAbsent(who, own -> new ArrayList<>()).add("`" + key.name() + "`");
+            }
         }
-        StringBuilder text = new StringBuilder("| Methods | Keys |\n|---|---|\n");
-        names.forEach((own, methods) -> text.append(row(List.of(String.join(" ", methods), own))));
-        return text + "\n" + HEAD + rows(keys);
+        return common;
     }
 
+    /** Rows that are {@link #ALIKE} become one; they stay apart once their values or defaults differ. */
+    private static String merged(String rows) {
+        for (String line : ALIKE.split("\n")) {
+            String[] alike = line.split(" = ", 2);
+            String[] names = alike[0].split(" ");
+            List<MatchResult> found = Pattern.compile(
+                            "(?m)^\\| `(?:" + String.join("|", names) + ")`( \\|.*?\\|.*?\\| ).*\n")
+                    .matcher(rows)
+                    .results()
+                    .toList();
+            if (found.size() == names.length
+                    && found.stream().map(row -> row.group(1)).distinct().count() == 1) {
+                String one =
+                        "| `" + String.join("`, `", names) + "`" + found.get(0).group(1) + alike[1] + " |\n";
+                for (MatchResult row : found) {
+                    rows = rows.replace(row.group(), row == found.get(0) ? one : "");
+                }
+            }
+        }
+        // A default at the end of a meaning belongs in its column.
+        return rows.replaceAll("(?m)\\| – \\| (.*); (?:by default|default|absent:) ([^.;\n]*) \\|$", "| $2 | $1 |");
+    }
+
+    /** A paper is a link; {@code laconic list} has its authors. */
     private static String linked(String source) {
-        return source.replaceAll("arXiv:(\\d+\\.\\d+)", "[arXiv:$1](https://arxiv.org/abs/$1)")
+        return source.replaceAll("\\p{Lu}[\\p{L} ,.]* \\d{4}, (?=arXiv)", "")
+                .replaceAll("arXiv:(\\d+\\.\\d+)", "[arXiv:$1](https://arxiv.org/abs/$1)")
                 .replaceAll("docs/(\\S+\\.md)", "[$1]($1)");
     }
 
@@ -175,10 +255,8 @@ class ExperimentFileReferenceTest {
                 continue;
             }
             boolean usual = keys.stream()
-                    .filter(other -> other.key.name().equals(each.key.name()))
-                    .max(Comparator.comparingInt(other -> other.owners.size()))
-                    .orElseThrow()
-                    .equals(each);
+                    .filter(other -> other != each && other.key.name().equals(each.key.name()))
+                    .allMatch(other -> other.owners.size() < each.owners.size());
             String owners = usual ? "" : " of `" + String.join("`, `", each.owners) + "`";
             rows.append(row(each.key, "`" + each.key.name() + "`" + owners));
         }

@@ -17,6 +17,9 @@ class MetricsPageTest {
 
     private static final Path FILE = Path.of("docs", "metrics.md");
 
+    /** The page says once that a gauge without a value is NaN. */
+    private static final String NO_VALUE = "; NaN (without|before|for others|if the optimum).*";
+
     @Test
     void pageListsEveryMeter() throws IOException {
         String text = Files.readString(FILE);
@@ -41,23 +44,24 @@ class MetricsPageTest {
         return Arrays.stream(Metric.values())
                 .filter(metric -> metric.where() == where)
                 .map(MetricsPageTest::row)
-                .collect(Collectors.joining("", "| Name | Type | Meaning |\n|---|---|---|\n", ""));
+                .collect(Collectors.joining("", "| Name | Meaning |\n|---|---|\n", ""));
     }
 
-    /** The tags are behind the name, as in PromQL; their values are listed where the meaning does not say them. */
+    /** The tags are behind the name, as in PromQL; their values are listed where the page does not say them. */
     private static String row(Metric metric) {
         List<String> tags = metric.tags();
         String names = tags.stream().map(tag -> tag.split(" ")[0]).collect(Collectors.joining(", "));
         String values = tags.stream()
-                .filter(tag -> tag.contains(" = "))
+                .filter(tag -> tag.contains(" = ") && !tag.startsWith("node "))
                 .filter(tag -> !Arrays.stream(tag.split(" = ")[1].split(", "))
                         .allMatch(value -> metric.meaning().contains(value + ":")))
                 .map(tag -> ". `" + tag + "`")
                 .collect(Collectors.joining());
-        return "| `%s` | %s | %s |\n"
+        assertThat(metric.prometheus().endsWith("_total")).isEqualTo(metric.kind() == Metric.Kind.COUNTER);
+        return "| `%s`%s | %s |\n"
                 .formatted(
                         metric.prometheus() + (tags.isEmpty() ? "" : "{" + names + "}"),
-                        metric.kind().name().toLowerCase(Locale.ROOT),
-                        metric.meaning().replace("|", "\\|") + values);
+                        metric.kind() == Metric.Kind.TIMER ? " (timer)" : "",
+                        metric.meaning().replaceFirst(NO_VALUE, "").replace("|", "\\|") + values);
     }
 }
