@@ -28,6 +28,7 @@ final class JoinMembers {
             host = ${?LACONIC_HOST}
             port = 0, port = ${?LACONIC_PORT}
             bulk-port = 0, bulk-port = ${?LACONIC_BULK_PORT}
+            direct = ${?LACONIC_DIRECT}
             join-timeout = 10m, join-timeout = ${?LACONIC_JOIN_TIMEOUT}
             members-timeout = 10m, members-timeout = ${?LACONIC_MEMBERS_TIMEOUT}
             server-timeout = ${?LACONIC_SERVER_TIMEOUT}
@@ -146,7 +147,7 @@ final class JoinMembers {
 
     /** The same beside the server. */
     MemberConfig workerBesideServer() {
-        int bulk = worker.akka().getInt(DirectPort.PORT);
+        int direct = worker.akka().getInt(DirectPort.PORT);
         MemberConfig.Metrics metrics = worker.metrics();
         return new MemberConfig(
                 worker.role(),
@@ -158,7 +159,7 @@ final class JoinMembers {
                 new MemberConfig.Metrics(metrics.host(), next(metrics.port()), metrics.limits()),
                 worker.recovery(),
                 worker.scripts(),
-                worker.akka().withValue(DirectPort.PORT, ConfigValueFactory.fromAnyRef(next(bulk))));
+                worker.akka().withValue(DirectPort.PORT, ConfigValueFactory.fromAnyRef(next(direct))));
     }
 
     private static int next(int port) {

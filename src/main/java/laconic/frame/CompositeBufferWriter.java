@@ -32,9 +32,8 @@ public final class CompositeBufferWriter {
      * Writes each part behind its length: who makes arrays of these lengths need not copy them again.
      *
      * @param next tells which rope comes next, as soon as that is to be known; null for none
-     * @param moved runs whenever some bytes have been written
      */
-    public void write(CompositeBuffer buffer, Supplier<CompositeBuffer> next, Runnable moved) throws IOException {
+    public void write(CompositeBuffer buffer, Supplier<CompositeBuffer> next) throws IOException {
         List<Part> parts = buffer.parts();
         int[] sums = new int[parts.size()];
         int sum = buffer.begun();
@@ -46,7 +45,7 @@ public final class CompositeBufferWriter {
             }
             int same = find(part, held);
             if (same < 0) {
-                sums[k] = write(part, moved);
+                sums[k] = write(part);
             } else {
                 out.writeInt(HELD - same);
                 sums[k] = heldSums[same];
@@ -71,14 +70,13 @@ public final class CompositeBufferWriter {
         return -1;
     }
 
-    private int write(Part part, Runnable moved) throws IOException {
+    private int write(Part part) throws IOException {
         CRC32C sum = new CRC32C();
         out.writeInt(part.length());
         for (int from = 0; from < part.length(); from += CompositeBuffer.TOGETHER) {
             var some = part.bytes(from, Math.min(CompositeBuffer.TOGETHER, part.length() - from));
             out.write(some.array(), some.arrayOffset() + some.position(), some.remaining());
             sum.update(some);
-            moved.run();
         }
         return (int) sum.getValue();
     }

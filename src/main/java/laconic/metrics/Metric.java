@@ -27,7 +27,7 @@ public enum Metric {
             Kind.GAUGE,
             "members",
             "",
-            "Members of the cluster, clients included, as seen by this one",
+            "Members of the cluster, as seen by this one",
             "state = reachable, unreachable"),
     NODES_HOSTED(Where.MEMBER, Kind.GAUGE, "nodes.hosted", "", "Workers or peers in this process"),
     MAILBOX_DEPTH(
@@ -42,6 +42,13 @@ public enum Metric {
             "wire.sent",
             "bytes",
             "Messages between nodes sent to other processes, without Akka's envelope"),
+    TRANSPORT_SENT(
+            Where.MEMBER,
+            Kind.COUNTER,
+            "transport.sent",
+            "bytes",
+            "Sent messages between nodes, by transport",
+            "transport = akka, direct"),
     WIRE_RECEIVED(
             Where.MEMBER,
             Kind.COUNTER,
@@ -71,7 +78,7 @@ public enum Metric {
             Kind.COUNTER,
             "connections.refused",
             "",
-            "Connections with an untrusted certificate; the log says why"),
+            "Connections with an untrusted certificate or a wrong key; the log says why"),
     CERTIFICATE_LEFT(
             Where.MEMBER,
             Kind.GAUGE,

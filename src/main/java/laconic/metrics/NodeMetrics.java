@@ -44,6 +44,7 @@ public final class NodeMetrics implements AutoCloseable {
     private final Limits limits;
     private final Counter sent;
     private final Counter received;
+    private final Map<Traffic.Transport, Counter> sentBy = new EnumMap<>(Traffic.Transport.class);
     private final Map<Traffic.Direction, Map<Traffic.Phase, Counter>> frames = new EnumMap<>(Traffic.Direction.class);
     private final Map<Traffic.Loss, Counter> dropped = new EnumMap<>(Traffic.Loss.class);
     private final Map<Traffic.Bound, Counter> reached = new EnumMap<>(Traffic.Bound.class);
@@ -78,6 +79,9 @@ public final class NodeMetrics implements AutoCloseable {
             for (Traffic.Phase phase : Traffic.Phase.values()) {
                 frames.get(direction).put(phase, Metric.FRAMES_SENT.counter(registry, direction.name(), phase.name()));
             }
+        }
+        for (Traffic.Transport transport : Traffic.Transport.values()) {
+            sentBy.put(transport, Metric.TRANSPORT_SENT.counter(registry, transport.name()));
         }
         for (Traffic.Loss cause : Traffic.Loss.values()) {
             dropped.put(cause, Metric.FRAMES_DROPPED.counter(registry, cause.name()));
@@ -137,8 +141,9 @@ public final class NodeMetrics implements AutoCloseable {
     }
 
     /** A message of that many bytes went to another process. */
-    public void sent(int bytes) {
+    public void sent(Traffic.Transport transport, int bytes) {
         sent.increment(bytes);
+        sentBy.get(transport).increment(bytes);
     }
 
     /** A message of that many bytes came from another process. */

@@ -10,6 +10,12 @@ public final class Traffic {
         GOSSIP
     }
 
+    /** What carries a frame to another member. */
+    public enum Transport {
+        AKKA,
+        DIRECT
+    }
+
     /** What a frame is for. */
     public enum Phase {
         /** Increments, for the first time. */

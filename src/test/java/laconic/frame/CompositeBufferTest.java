@@ -42,7 +42,7 @@ class CompositeBufferTest {
 
     private byte[] written(Message message) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        new CompositeBufferWriter(new DataOutputStream(bytes)).write(codec.encode(2, 0, message), () -> null, () -> {});
+        new CompositeBufferWriter(new DataOutputStream(bytes)).write(codec.encode(2, 0, message), () -> null);
         return bytes.toByteArray();
     }
 
@@ -79,8 +79,7 @@ class CompositeBufferTest {
     void bytesDoNotDependOnTheWay() throws Exception {
         Message message = new Message.EvaluationRequest(4, new float[70_000]);
         CompositeBuffer written = codec.encode(2, 0, message);
-        new CompositeBufferWriter(new DataOutputStream(new ByteArrayOutputStream()))
-                .write(written, () -> null, () -> {});
+        new CompositeBufferWriter(new DataOutputStream(new ByteArrayOutputStream())).write(written, () -> null);
         assertThat(written.toBytes()).isEqualTo(codec.encode(2, 0, message).toBytes());
         assertThatThrownBy(() -> reader(written(message), 1000).read()).hasMessage("a frame of more than 1000 bytes");
     }
@@ -106,7 +105,7 @@ class CompositeBufferTest {
         CompositeBufferWriter writer = new CompositeBufferWriter(new DataOutputStream(bytes));
         for (int k = 0; k < frames.size(); k++) {
             CompositeBuffer next = k + 1 == frames.size() ? null : frames.get(k + 1);
-            writer.write(frames.get(k), () -> next, () -> {});
+            writer.write(frames.get(k), () -> next);
         }
 
         assertThat(frames).extracting(CompositeBuffer::spared).containsExactly(0, 140_000, 100_000, 0, 0);

@@ -38,7 +38,7 @@ class DashboardTest {
     DashboardTest() throws Exception {
         try (NodeMetrics metrics = new NodeMetrics("server", "0.1.0", NodeMetrics.Limits.DEFAULT)) {
             RunMetrics runs = metrics.runs();
-            metrics.sent(10);
+            metrics.sent(Traffic.Transport.DIRECT, 10);
             runs.begins(RunOutline.unknown(4, false));
             RunMetricsTest.run(runs, () -> {});
             runs.accept(RunMetricsTest.progress(0));

@@ -274,10 +274,10 @@ final class Dashboards {
                         "sum by (direction) (rate(laconic_frames_sent_bytes_total" + RATE + "))")
                 .series(
                         "Sent by members",
-                        "Serialized messages between nodes.",
+                        "Serialized messages between nodes, through Akka and over direct connections.",
                         "Bps",
-                        "{{instance}}",
-                        "sum by (instance) (rate(laconic_wire_sent_bytes_total" + RATE + "))")
+                        "{{instance}} {{transport}}",
+                        "sum by (instance, transport) (rate(laconic_transport_sent_bytes_total" + RATE + "))")
                 .series(
                         "Received by members",
                         "Serialized messages between nodes.",

@@ -260,7 +260,7 @@ public final class EmbeddedRun {
                     i,
                     hub,
                     node,
-                    new Router(i, hub, codec, null),
+                    Router.local(i, hub, codec),
                     keeping,
                     reports,
                     end::completeExceptionally,

@@ -58,6 +58,13 @@ final class FaultInjector {
         return self == n && cuts(from, self, now);
     }
 
+    /** A copy of the frame with one wrong bit. */
+    static byte[] corrupt(byte[] frame) {
+        byte[] copy = frame.clone();
+        copy[copy.length / 2] ^= 1;
+        return copy;
+    }
+
     private boolean cuts(int from, int to, long now) {
         return faults.partitions().stream().anyMatch(each -> each.cuts(from, to, now));
     }

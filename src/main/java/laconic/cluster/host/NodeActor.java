@@ -28,7 +28,7 @@ import laconic.node.Report;
 import laconic.node.Timer;
 
 /**
- * The actor around one node. It passes events to the node and carries out its effects. It has neither mathematics nor protocol.
+ * The Akka actor that hosts one node: it passes events to the node and carries out its effects. It has neither mathematics nor protocol.
  *
  * <p>It is idle until {@link Begin}. An exception of the node, or of the run's consumer, goes to {@link Hosting#failed} and stops the
  * actor.
@@ -51,7 +51,7 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
     }
 
     /** An injected delay is over: the message is sent now. */
-    private record Late(int to, Message message, boolean changed) implements Commands.Node {}
+    private record Late(int to, Message message, boolean corrupted) implements Commands.Node {}
 
     /** An injected pause begins or ends; it lasts until this moment. */
     private record Resume(long untilNanos) implements Commands.Node {}
@@ -65,7 +65,7 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
     /** A report of another node in this JVM. The hub's actor passes all reports on in one order. */
     record Reported(Report report) implements Commands.Node {}
 
-    /** The set of reachable nodes has changed. */
+    /** The set of reachable nodes has corrupted. */
     public record Reachable(BitSet nodes) implements Commands.Node {}
 
     /** The hub writes a checkpoint: add the node's present state. */
@@ -117,6 +117,7 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
     private final Hosting hosting;
     private final Node node;
     private final Router router;
+    private final JoinLimiter joins;
     private final StepTimer timer;
     private final FaultInjector injector;
     private final List<Runnable> held = new ArrayList<>();
@@ -129,6 +130,7 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
         this.hosting = hosting;
         node = hosting.node();
         router = hosting.router();
+        joins = new JoinLimiter(hosting.hub(), router.meter());
         timer = hosting.timer();
         injector = hosting.injector();
         began = System.nanoTime() - hosting.keeper().nanos();
@@ -210,20 +212,20 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
         if (injector == null || !injector.loses(from, nanos())) {
             node.onMessage(from, message, this);
         } else {
-            router.dropped(Traffic.Loss.INJECTED);
+            router.meter().dropped(Traffic.Loss.INJECTED);
         }
     }
 
     private void receive(TransportMessage message) {
         try {
             FrameCodec.Envelope envelope = router.receive(message);
-            if (envelope != null && envelope.message() != null) {
-                deliver(envelope.from(), envelope.message());
-            } else if (envelope != null) {
+            if (envelope != null && envelope.message() == null) {
                 report(envelope.report());
+            } else if (envelope != null && joins.admits(envelope.message())) {
+                deliver(envelope.from(), envelope.message());
             }
         } catch (DecodeException e) {
-            router.dropped(Traffic.Loss.UNDECODABLE);
+            router.meter().dropped(Traffic.Loss.UNDECODABLE);
             report(new Report.Incident(Report.Incident.Kind.UNDECODABLE, hosting.number(), -1, e.getMessage()));
         }
     }
@@ -232,7 +234,7 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
     public void send(int to, Message message) {
         Odds.Fate fate = injector == null ? Odds.Fate.FAIR : injector.fate(to, nanos());
         if (fate.lost()) {
-            router.dropped(Traffic.Loss.INJECTED);
+            router.meter().dropped(Traffic.Loss.INJECTED);
             return;
         }
         sendAfter(fate.lateNanos(), to, message, fate.corrupted());
@@ -241,18 +243,26 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
         }
     }
 
-    private void sendAfter(long nanos, int to, Message message, boolean changed) {
+    private void sendAfter(long nanos, int to, Message message, boolean corrupted) {
         if (nanos == 0) {
-            router.send(to, message, changed);
+            route(to, message, corrupted);
         } else {
             injector.leaves(to);
-            tellAfter(nanos, new Late(to, message, changed));
+            tellAfter(nanos, new Late(to, message, corrupted));
         }
     }
 
     private void leave(Late late) {
         injector.arrives(late.to);
-        router.send(late.to, late.message, late.changed);
+        route(late.to, late.message, late.corrupted);
+    }
+
+    private void route(int to, Message message, boolean corrupted) {
+        if (corrupted) {
+            router.sendChanged(to, message, FaultInjector::corrupt);
+        } else {
+            router.send(to, message);
+        }
     }
 
     @Override
@@ -291,7 +301,7 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
         if (hosting.number() == hosting.hub()) {
             hosting.reports().accept(Report.Incident.at(nanos(), report));
         } else {
-            router.tell(report);
+            router.report(report);
         }
     }
 
@@ -302,6 +312,6 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
 
     @Override
     public long wireBytes() {
-        return router.wireBytes();
+        return router.meter().wireBytes();
     }
 }

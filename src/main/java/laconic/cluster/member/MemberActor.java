@@ -32,6 +32,7 @@ import laconic.cluster.rules.Hosting;
 import laconic.cluster.web.LivePage;
 import laconic.cluster.wire.AkkaSettings;
 import laconic.cluster.wire.DirectPort;
+import laconic.cluster.wire.TrafficMeter;
 import laconic.frame.FrameCodec;
 import laconic.frame.FrameVersions;
 import laconic.metrics.NodeMetrics;
@@ -284,7 +285,7 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
             int at = host.slots().indexOf(slot);
             return at < 0 ? 0 : host.keys().get(at);
         });
-        DirectPort bulk = DirectPort.of(getContext().getSystem());
+        DirectPort port = DirectPort.of(getContext().getSystem());
         Map<Integer, ActorRef<Commands.Node>> nodes = new HashMap<>();
         prepared.nodes.forEach((slot, made) -> {
             ActorRef<Commands.Member> self = getContext().getSelf();
@@ -292,7 +293,7 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
                     slot,
                     hub,
                     made.node,
-                    new Router(slot, hub, codec, metrics, made.timer).bulk(bulk),
+                    new Router(slot, hub, codec, new TrafficMeter(slot, hub, metrics, 0), port, made.timer),
                     NodeActor.StateStore.NONE,
                     report -> {},
                     e -> self.tell(new Failed(host.session(), slot, e)),

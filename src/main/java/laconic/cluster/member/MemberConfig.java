@@ -113,10 +113,10 @@ public record MemberConfig(
     private static final Key<String> HOST_DOMAIN =
             Key.optional("host-domain", NAMES, "makes a name of the address, as for pods: 10-1-2-3.DOMAIN");
     private static final Key<Long> PORT = Key.required("port", PORTS, "0: any free port");
-    private static final Key<Long> BULK_PORT = Key.optional(
-            "bulk-port",
-            PORTS,
-            "for the messages of runs; any by default. If it is closed, they go through `port`, and take longer");
+    private static final Key<Long> BULK_PORT =
+            Key.optional("bulk-port", PORTS, "for direct connections; any by default");
+    private static final Key<Boolean> DIRECT =
+            Key.of("direct", Kind.flag(), true, "off: all messages go through Akka's `port`, which is slower");
     private static final Key<List<String>> SEEDS = Key.of(
             "seeds",
             Kind.listOf(Kind.text("host:port", "[^:/@\\s]+:[0-9]{1,5}")),
@@ -201,6 +201,7 @@ public record MemberConfig(
             HOST_DOMAIN,
             PORT,
             BULK_PORT,
+            DIRECT,
             SEEDS,
             DISCOVERY,
             JOIN_TIMEOUT,
@@ -308,6 +309,9 @@ public record MemberConfig(
         akka = akka.withFallback(settings.get(AKKA).atKey("akka"));
         if (settings.get(BULK_PORT) != null) {
             akka = akka.withFallback(ConfigFactory.parseMap(Map.of(DirectPort.PORT, settings.get(BULK_PORT))));
+        }
+        if (!settings.get(DIRECT)) {
+            akka = akka.withFallback(ConfigFactory.parseMap(Map.of(DirectPort.ENABLED, false)));
         }
         if (settings.get(READY) == Ready.TRAINING) {
             akka = akka.withFallback(ConfigFactory.parseMap(Map.of(AkkaSettings.READY_WHEN_TRAINING, true)));

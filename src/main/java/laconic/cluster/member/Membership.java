@@ -13,6 +13,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.receptionist.Receptionist;
 import akka.actor.typed.receptionist.ServiceKey;
 import akka.cluster.Cluster;
+import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import com.typesafe.config.Config;
 import java.io.UncheckedIOException;
@@ -25,7 +26,9 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import laconic.cluster.client.ClientSystem;
 import laconic.cluster.host.CountedMailbox;
 import laconic.cluster.host.Program;
@@ -46,11 +49,17 @@ import laconic.metrics.Traffic;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One stay of a member in its cluster: an actor system with the actors of the member's role, until the member leaves or is removed. */
+/** One incarnation of a cluster member: an actor system with the actors of its role, until the member leaves or is removed. */
 final class Membership {
 
-    /** Akka has so long to end. */
+    /** The time-out of Akka's shutdown. */
     static final int END_SECONDS = 12;
+
+    private static final int DISMISS_SECONDS = 10;
+    private static final long POLL_NANOS = 50_000_000L;
+    private static final int POLLS_PER_RETRY = 20;
+    private static final Set<MemberStatus> STAYING =
+            Set.of(MemberStatus.joining(), MemberStatus.weaklyUp(), MemberStatus.up());
 
     private static final Logger LOG = LoggerFactory.getLogger("laconic.cluster");
 
@@ -59,9 +68,9 @@ final class Membership {
     private final NodeMetrics metrics;
     private final LivePage page;
     private final CompletableFuture<Control.Dismiss> dismissal;
-    /** By the name that this member gives itself where it is one of them. */
+    /** If this member is a seed, it appears under its own name. */
     private final List<String> seeds;
-    /** By which names servers go that were called otherwise. */
+    /** The own names of servers that were addressed by an alias. */
     private final Set<String> names = new ConcurrentSkipListSet<>();
 
     private final ActorSystem<Void> system;
@@ -113,14 +122,19 @@ final class Membership {
         page.of(cluster);
     }
 
-    /** Takes large messages, and looks for contact points where there are no seeds. */
+    /** Opens the direct port, and looks for contact points if there are no seeds. */
     void open() throws ClusterException {
         try {
-            DirectPort.of(system);
+            if (DirectPort.of(system) == null) {
+                LOG.info("all messages go through Akka: direct = off");
+            }
         } catch (UncheckedIOException e) {
             Config settings = system.settings().config();
             throw ActorSystems.cannotListen(
-                    "large messages", AkkaSettings.bindHost(settings), settings.getInt(DirectPort.PORT), e.getCause());
+                    "direct connections",
+                    AkkaSettings.bindHost(settings),
+                    settings.getInt(DirectPort.PORT),
+                    e.getCause());
         }
         cluster.registerOnMemberUp(() -> {
             LOG.info(
@@ -134,7 +148,7 @@ final class Membership {
         rendezvous = seeds.isEmpty() ? Rendezvous.start(system) : null;
     }
 
-    /** Whether it joins through those that it knew before, too. */
+    /** Whether it also joins through its former members. */
     private boolean remembers() {
         return config.recovery().states() != null && !config.seeds().isEmpty();
     }
@@ -152,6 +166,8 @@ final class Membership {
                     .tell(new EventStream.Subscribe<>(Dropped.class, context.spawn(dropped, "dropped")));
             Behavior<Control.Dismiss> dismissed = Behaviors.receiveMessage(it -> {
                 dismissal.complete(it);
+                Cluster here = Cluster.get(Adapter.toClassic(context.getSystem()));
+                here.leave(here.selfAddress());
                 return Behaviors.same();
             });
             context.getSystem()
@@ -172,7 +188,7 @@ final class Membership {
                 context.spawn(
                         ServerWatch.create(seeds, () -> metrics.nodesHosted() > 0, () -> {
                             strayed = true;
-                            here.down(here.selfAddress()); // Nobody is there who would let it leave in order.
+                            here.down(here.selfAddress()); // No leader is there to let it leave.
                         }),
                         "server-watch");
             }
@@ -200,7 +216,7 @@ final class Membership {
         return MemberActor.create(key, assembler, metrics, page, wires, config.recovery());
     }
 
-    /** Waits until it is in the cluster; false if that takes longer, or it has ended instead. */
+    /** Waits until it has joined. Returns false after the time-out, or if it has ended. */
     boolean joins(Duration timeout) throws InterruptedException {
         try {
             return joined.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
@@ -211,12 +227,12 @@ final class Membership {
         }
     }
 
-    /** Whether a cluster has taken note of this member, which it lets in as soon as all others agree. */
+    /** Whether a cluster knows this member. It is admitted when all members agree. */
     boolean isKnown() {
         return cluster.state().getMembers().iterator().hasNext();
     }
 
-    /** What keeps it out of its cluster, as far as this member can find out. */
+    /** Probable reasons why it cannot join. */
     List<String> obstacles() {
         if (remembers() && !isKnown() && seeds.equals(List.of(config.host() + ":" + config.port()))) {
             return List.of("this server looks for its former members before it begins a cluster");
@@ -251,16 +267,34 @@ final class Membership {
                 .join();
     }
 
-    /** Tells the other members why, and has them leave the cluster. */
-    void dismissOthers(Control.Dismiss why) {
-        cluster.state().getMembers().forEach(member -> {
-            if (!member.address().equals(cluster.selfAddress())) {
-                Adapter.toClassic(system)
-                        .actorSelection(member.address() + "/user/worker")
-                        .tell(why, null);
-                cluster.leave(member.address());
+    /**
+     * Dismisses the other members. Each acknowledges by leaving the cluster itself. One that is removed first could end before it has read
+     * the exit code, so only those that have not begun to leave after {@value #DISMISS_SECONDS} seconds are made to.
+     */
+    void dismissOthers(Control.Dismiss dismiss) {
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(DISMISS_SECONDS);
+        for (int poll = 0; System.nanoTime() < deadline; poll++) {
+            List<Member> staying = others().filter(
+                            member -> !cluster.state().getUnreachable().contains(member))
+                    .filter(member -> member.hasRole(MemberConfig.Role.WORKER.configName()))
+                    .filter(member -> STAYING.contains(member.status()))
+                    .toList();
+            if (staying.isEmpty()) {
+                break;
             }
-        });
+            if (poll % POLLS_PER_RETRY == 0) {
+                staying.forEach(member -> Adapter.toClassic(system)
+                        .actorSelection(member.address() + "/user/worker")
+                        .tell(dismiss, null));
+            }
+            LockSupport.parkNanos(POLL_NANOS);
+        }
+        others().forEach(member -> cluster.leave(member.address()));
+    }
+
+    private Stream<Member> others() {
+        return StreamSupport.stream(cluster.state().getMembers().spliterator(), false)
+                .filter(member -> !member.address().equals(cluster.selfAddress()));
     }
 
     /** Leaves the cluster; {@link #end} tells when it has. */
@@ -269,7 +303,7 @@ final class Membership {
         limit();
     }
 
-    /** Akka waits without a limit for whatever keeps it from ending; {@link Remoting} takes away what is known to. */
+    /** Akka's shutdown can hang. {@link Remoting} removes the known causes. */
     private void limit() {
         end.completeOnTimeout(null, END_SECONDS, TimeUnit.SECONDS);
     }
@@ -279,7 +313,7 @@ final class Membership {
         return end;
     }
 
-    /** Whether it has ended because there is a server that its cluster does not know. */
+    /** Whether it has ended because the server is in another cluster. */
     boolean strayed() {
         return strayed;
     }

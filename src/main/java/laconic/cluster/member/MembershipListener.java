@@ -7,6 +7,7 @@ import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Subscribe;
 import laconic.cluster.web.LivePage;
+import laconic.cluster.wire.DirectPort;
 
 /** Tells the page which members are away, from the moment at which this one hears of it. */
 final class MembershipListener {
@@ -22,6 +23,10 @@ final class MembershipListener {
                 if (event instanceof ClusterEvent.UnreachableMember unreachable) {
                     page.away(unreachable.member(), LivePage.Away.UNREACHABLE);
                 } else if (event instanceof ClusterEvent.MemberRemoved removed) {
+                    DirectPort port = DirectPort.of(context.getSystem());
+                    if (port != null) {
+                        port.disconnect(removed.member().address());
+                    }
                     boolean left = removed.previousStatus().equals(MemberStatus.exiting());
                     page.away(removed.member(), left ? LivePage.Away.LEFT : LivePage.Away.LOST);
                 } else if (event instanceof ClusterEvent.ReachableMember reachable) {

@@ -25,6 +25,7 @@ import laconic.cluster.rules.Claims;
 import laconic.cluster.web.LivePage;
 import laconic.cluster.wire.AkkaSettings;
 import laconic.cluster.wire.DirectPort;
+import laconic.cluster.wire.TrafficMeter;
 import laconic.cluster.wire.TransportMessage;
 import laconic.frame.FrameCodec;
 import laconic.frame.FrameVersions;
@@ -286,9 +287,13 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
                 hub,
                 hub,
                 run.hub(),
-                new Router(hub, hub, codec, host.metrics())
-                        .after(run.wireBytes())
-                        .bulk(DirectPort.of(getContext().getSystem())),
+                new Router(
+                        hub,
+                        hub,
+                        codec,
+                        new TrafficMeter(hub, hub, host.metrics(), run.wireBytes()),
+                        DirectPort.of(getContext().getSystem()),
+                        null),
                 run,
                 reports(self),
                 e -> {

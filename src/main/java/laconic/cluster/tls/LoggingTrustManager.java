@@ -35,16 +35,20 @@ public final class LoggingTrustManager extends X509ExtendedTrustManager {
         try {
             check.run();
         } catch (CertificateException e) {
-            REFUSED.increment();
-            synchronized (LOG_LIMIT) {
-                if (LOG_LIMIT.admits(System.nanoTime())) {
-                    LOG.warn(
-                            "a connection {} is refused: {}",
-                            host == null ? "of " + TlsCredentials.names(chain[0]) : "to " + host,
-                            PortProbe.refusal(e, chain[0], host));
-                }
-            }
+            refused(
+                    host == null ? "of " + TlsCredentials.names(chain[0]) : "to " + host,
+                    PortProbe.refusal(e, chain[0], host));
             throw e;
+        }
+    }
+
+    /** Counts a refused connection, and logs it unless there are many. */
+    public static void refused(String which, String reason) {
+        REFUSED.increment();
+        synchronized (LOG_LIMIT) {
+            if (LOG_LIMIT.admits(System.nanoTime())) {
+                LOG.warn("a connection {} is refused: {}", which, reason);
+            }
         }
     }
 

@@ -22,7 +22,7 @@ public final class RateLimiter {
 
     /** Whether it may happen once more at this time of a clock in nanoseconds. */
     public boolean admits(long nanos) {
-        left = Math.min(burst, left + (nanos - at) / NANOS * perSecond);
+        left = Math.min(burst, left + Math.max(0, nanos - at) / NANOS * perSecond);
         at = nanos;
         if (left < 1) {
             return false;

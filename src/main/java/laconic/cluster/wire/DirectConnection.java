@@ -1,5 +1,6 @@
 package laconic.cluster.wire;
 
+import akka.actor.Address;
 import java.io.BufferedOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -8,51 +9,51 @@ import java.net.Socket;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import laconic.cluster.tls.TlsEngines;
 import laconic.frame.CompositeBuffer;
-import laconic.frame.CompositeBufferWriter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A connection to one member's {@link DirectPort}, for large frames or for small messages. What is under way when it breaks is lost. */
-final class DirectConnection implements FrameSender.Bulk {
+/** A TCP connection that sends frames to another member's {@link DirectPort}. Frames in flight are lost when it breaks, and nodes retry. */
+final class DirectConnection {
 
-    /** @param to the actor's name, by which its own member finds it */
-    private record Outgoing(String to, TransportMessage message) {}
+    /** Learns what became of a frame, on any thread. */
+    interface Observer {
+
+        void onWritten(CompositeBuffer frame);
+
+        void onLost();
+    }
+
+    /** @param to the receiving actor's name */
+    private record Outgoing(String to, CompositeBuffer frame, Observer observer) {}
 
     private static final Logger LOG = LoggerFactory.getLogger("laconic.cluster");
-    private static final int ANSWER_MILLIS = 5000;
-    private static final long AGAIN_NANOS = 60_000_000_000L;
+    private static final int CONNECT_MILLIS = 5000;
+    private static final long RETRY_NANOS = 60_000_000_000L;
     private static final int BUFFER = 1 << 16;
-    /** As many as Akka's own queue takes. */
+    /** As long as Akka's own queue. */
     private static final int QUEUE_MAX = 1 << 14;
 
-    private final String host;
+    private final Address member;
     private final int port;
     private final long key;
-    private final TlsEngines tls;
-    private final DirectPort.Size size;
-    private final boolean again;
     private final LivenessDetector liveness = new LivenessDetector();
     private final BlockingQueue<Outgoing> queue = new LinkedBlockingQueue<>(QUEUE_MAX);
     private final Socket socket = new Socket();
-    private final long begun = System.nanoTime();
-    private volatile Thread writer;
+    private final long createdAt = System.nanoTime();
     private final CompletableFuture<Void> opened = new CompletableFuture<>();
-    private final CompletableFuture<Void> ended = new CompletableFuture<>();
-    private volatile long movedAt;
+    private final CompletableFuture<String> ended = new CompletableFuture<>();
+    private final AtomicBoolean fallbackLogged;
+    private volatile Thread writer;
 
-    /**
-     * @param tls null without
-     * @param again whether this is a further try, of which nobody need hear that it fails, too
-     */
-    DirectConnection(String host, int port, long key, DirectPort.Size size, TlsEngines tls, boolean again) {
-        this.size = size;
-        this.again = again;
-        this.host = host;
+    /** @param retry whether an earlier attempt has failed, which the log has reported */
+    DirectConnection(Address member, int port, long key, boolean retry) {
+        this.member = member;
         this.port = port;
         this.key = key;
-        this.tls = tls;
+        fallbackLogged = new AtomicBoolean(retry);
     }
 
     static Thread thread(String name, Runnable work) {
@@ -62,128 +63,116 @@ final class DirectConnection implements FrameSender.Bulk {
         return thread;
     }
 
-    /** Connects, and holds the connection until one of its ends closes it. */
-    void keep() {
+    /**
+     * Connects, and reads heartbeats until the connection ends.
+     *
+     * @param tls null for none
+     * @param self this member's address
+     */
+    void run(TlsEngines tls, Address self) {
+        String host = member.getHost().orElseThrow();
         try (Socket plain = socket) {
-            plain.connect(new InetSocketAddress(host, port), ANSWER_MILLIS);
+            plain.connect(new InetSocketAddress(host, port), CONNECT_MILLIS);
             plain.setTcpNoDelay(true);
             plain.setKeepAlive(true);
-            plain.setSoTimeout(ANSWER_MILLIS);
-            Socket talking = tls == null ? plain : tls.secure(plain, host, port);
-            DataOutputStream out = new DataOutputStream(new BufferedOutputStream(talking.getOutputStream(), BUFFER));
-            out.write(DirectPort.greeting(size, key));
-            out.flush();
-            if (talking.getInputStream().read() != DirectPort.WELCOME) {
-                throw new IOException("it does not answer as a member");
+            plain.setSoTimeout(CONNECT_MILLIS);
+            Socket secured = tls == null ? plain : tls.secure(plain, host, port);
+            DataOutputStream out = new DataOutputStream(new BufferedOutputStream(secured.getOutputStream(), BUFFER));
+            DirectPort.greet(out, key, self);
+            if (secured.getInputStream().read() != DirectPort.HEARTBEAT) {
+                throw new IOException("the member has refused it, or is of another release");
             }
-            talking.setSoTimeout(0);
+            secured.setSoTimeout(0);
             writer = thread(Thread.currentThread().getName() + "-writer", () -> write(out));
-            liveness.heard(System.nanoTime());
+            liveness.onHeartbeat(System.nanoTime());
+            fallbackLogged.set(false);
             opened.complete(null);
-            while (talking.getInputStream().read() >= 0) {
-                liveness.heard(System.nanoTime());
+            LOG.info("messages to {} go over a direct connection", name());
+            while (secured.getInputStream().read() >= 0) {
+                liveness.onHeartbeat(System.nanoTime());
             }
         } catch (IOException e) {
-            if (size == DirectPort.Size.LARGE && !again && !opened.isDone() && !ended.isDone()) {
-                LOG.warn(
-                        "large messages to {} go in pieces, which takes longer: its port for them, {}, cannot be reached: {}",
-                        host,
-                        port,
-                        e.getMessage());
-            }
+            close(e.getMessage());
         } finally {
-            close();
+            close("the member has closed it");
         }
     }
 
+    private String name() {
+        return member.getHost().orElseThrow() + ":" + member.getPort().orElseThrow();
+    }
+
     private void write(DataOutputStream out) {
-        CompositeBufferWriter frames = new CompositeBufferWriter(out);
-        SmallMessages.Writer small = new SmallMessages.Writer(out);
+        DirectStream.Writer frames = new DirectStream.Writer(out);
         try {
             while (true) {
-                Outgoing parcel = queue.take();
-                if (parcel.message instanceof TransportMessage.Whole whole) {
-                    out.writeUTF(parcel.to);
-                    out.writeInt(whole.from());
-                    out.writeLong(whole.number());
-                    frames.write(whole.frame(), this::next, () -> movedAt = System.nanoTime());
-                } else {
-                    small.write(parcel.to, parcel.message);
-                }
+                Outgoing next = queue.take();
+                frames.write(next.to, next.frame, () -> {
+                    Outgoing after = queue.peek();
+                    return after == null ? null : after.frame;
+                });
+                next.observer.onWritten(next.frame);
                 if (queue.isEmpty()) {
                     out.flush();
                 }
             }
         } catch (IOException | InterruptedException e) {
-            LOG.debug("a connection to a member has ended", e);
+            LOG.debug("a direct connection has ended", e);
         } finally {
-            close();
+            close("writing has failed");
         }
     }
 
-    private CompositeBuffer next() {
-        Outgoing next = queue.peek();
-        return next != null && next.message instanceof TransportMessage.Whole whole ? whole.frame() : null;
-    }
-
-    /** Whether frames can go. */
-    boolean open() {
+    /** Whether frames can be sent now. Closes a dead connection, and logs once that traffic falls back to Akka. */
+    boolean isOpen() {
+        if (liveness.isDead(System.nanoTime())) {
+            close("its heartbeats have stopped");
+        }
+        if (ended.isDone() && !fallbackLogged.getAndSet(true)) {
+            LOG.info(
+                    "messages to {} go through Akka, without the direct connection to port {}: {}",
+                    name(),
+                    port,
+                    ended.join());
+        }
         return opened.isDone() && !ended.isDone();
     }
 
-    /** Done when frames can go, or never will. */
+    /** Completes when the connection has opened or failed. */
     CompletableFuture<Object> settled() {
         return CompletableFuture.anyOf(opened, ended);
     }
 
-    /** Done when none can go any more. */
-    CompletableFuture<Void> ended() {
+    /** Completes with the reason when the connection has failed or closed. */
+    CompletableFuture<String> ended() {
         return ended;
     }
 
-    /** Whether it leads to the process that has this port and key. */
-    boolean leadsTo(int thatPort, long thatKey) {
-        return port == thatPort && key == thatKey;
+    /** Whether it leads to the process with this port and key. */
+    boolean leadsTo(int otherPort, long otherKey) {
+        return port == otherPort && key == otherKey;
     }
 
-    /** Whether it is closed, and time for a new try. */
-    boolean isOver() {
-        return closed() && System.nanoTime() - begun > AGAIN_NANOS;
+    /** A broken connection is replaced at once, and one that never opened after a minute. */
+    boolean needsReplacing() {
+        return ended.isDone() && (opened.isDone() || System.nanoTime() - createdAt > RETRY_NANOS);
     }
 
-    /** Returns false if the link is not open, is full or has fallen silent; then the message does not go. */
-    boolean send(String to, TransportMessage message) {
-        if (!open()) {
-            return false;
+    void send(String to, CompositeBuffer frame, Observer observer) {
+        liveness.onSend(System.nanoTime());
+        if (ended.isDone() || !queue.offer(new Outgoing(to, frame, observer))) {
+            observer.onLost();
         }
-        movedAt = System.nanoTime();
-        if (size == DirectPort.Size.SMALL && !liveness.admits(movedAt)) {
-            close();
-            return false;
-        }
-        return queue.offer(new Outgoing(to, message));
     }
 
-    @Override
-    public boolean closed() {
-        return ended.isDone();
-    }
-
-    @Override
-    public long movedAt() {
-        return movedAt;
-    }
-
-    @Override
-    public void close() {
-        ended.complete(null);
-        try {
-            socket.close();
-        } catch (IOException e) {
-            LOG.debug("a connection did not close", e);
-        }
+    void close(String reason) {
+        ended.complete(reason);
+        DirectPort.close(socket);
         if (writer != null) {
             writer.interrupt();
+        }
+        for (Outgoing unsent = queue.poll(); unsent != null; unsent = queue.poll()) {
+            unsent.observer.onLost();
         }
     }
 }

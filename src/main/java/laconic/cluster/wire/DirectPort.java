@@ -11,90 +11,51 @@ import akka.actor.typed.ExtensionId;
 import akka.actor.typed.javadsl.Adapter;
 import com.typesafe.config.Config;
 import java.io.BufferedInputStream;
+import java.io.Closeable;
 import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.FilterInputStream;
 import java.io.IOException;
-import java.io.OutputStream;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.util.Arrays;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
+import javax.net.ssl.SSLException;
 import laconic.cluster.protocol.ClusterException;
+import laconic.cluster.tls.LoggingTrustManager;
 import laconic.cluster.tls.TlsEngines;
-import laconic.frame.CompositeBufferReader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where a member takes the frames of runs, and whence it sends them: over connections beside Akka's. Akka copies every byte half a dozen
- * times more, and passes every message through several threads and much code that has to be compiled.
+ * A member's port for direct TCP connections beside Akka, and the owner of its outgoing ones. They are faster: Akka copies every byte about
+ * six times, and passes every message through several threads.
  *
- * <p>A member that has got a frame in pieces says in its credit which port and key it has. From then on the sender has a {@link DirectConnection}
- * to it, or goes on by way of Akka where that port cannot be reached.
+ * <p>A node that receives frames through Akka offers this port and its random key in a {@link TransportMessage.Credit}. The sender's member
+ * then opens one {@link DirectConnection} for all its nodes.
  */
 public final class DirectPort implements Extension {
 
-    /** Each has a connection of its own, so that small messages do not wait behind large ones. */
-    public enum Size {
-        LARGE(2),
-        SMALL(3);
-
-        /** The last byte of the greeting. */
-        private final int mark;
-
-        Size(int mark) {
-            this.mark = mark;
-        }
-    }
-
-    /** The way to one actor of another member. */
-    public final class Route {
-
-        private final Address member;
-        private final String name;
-
-        private Route(ActorRef<?> to) {
-            member = to.path().address();
-            name = names.toSerializationFormat(to);
-        }
-
-        /**
-         * Sends a frame or a credit.
-         *
-         * @return the link that it goes over; null where none is open: then it does not go
-         */
-        public DirectConnection send(TransportMessage message) {
-            DirectConnection link = links.get(message instanceof TransportMessage.Whole ? Size.LARGE : Size.SMALL)
-                    .get(member);
-            return link != null && link.send(name, message) ? link : null;
-        }
-
-        /**
-         * The actor's member takes messages at a port of its own, from whoever knows the key.
-         *
-         * @return the link to it
-         */
-        public DirectConnection offered(Size size, int port, long key) {
-            return link(member, size, port, key);
-        }
-    }
-
-    /** Key in Akka's settings of the port; 0 for any. */
+    /** The key of the port in Akka's settings; 0 for any. */
     public static final String PORT = "laconic.bulk-port";
 
-    private static final int GREETING = 'L' << 24 | 'b' << 16 | 'l' << 8;
+    /** The key in Akka's settings that turns direct connections on. */
+    public static final String ENABLED = "laconic.direct";
 
-    /** The answer to a key that fits, and a heartbeat. */
-    static final int WELCOME = 1;
+    /** The byte that a receiver sends. The first one accepts the connection. */
+    static final int HEARTBEAT = 1;
+
+    /** The last byte is the version. Earlier releases have 2 and 3, and use Akka with this one. */
+    private static final int GREETING = 'L' << 24 | 'b' << 16 | 'l' << 8 | 4;
 
     private static final ExtensionId<DirectPort> ID = new ExtensionId<>() {
         @Override
@@ -111,23 +72,26 @@ public final class DirectPort implements Extension {
 
     private static final Logger LOG = LoggerFactory.getLogger("laconic.cluster");
     private static final int GREETING_MILLIS = 10_000;
-    private static final int GREETED_MAX = 256;
+    private static final int UNVERIFIED_MAX = 256;
     private static final long PAUSE_NANOS = 5_000_000_000L;
 
     private final long key = new SecureRandom().nextLong() >>> 1;
+    private final ActorSystem<?> system;
     private final ActorRefResolver names;
     /** Null without TLS. */
     private final TlsEngines tls;
 
     private final ServerSocket listening;
-    /** Room for connections that have not shown the key yet. */
-    private final Semaphore greeted = new Semaphore(GREETED_MAX);
+    /** Limits the connections that have not shown the key yet. */
+    private final Semaphore unverified = new Semaphore(UNVERIFIED_MAX);
 
-    private final Set<Socket> taken = ConcurrentHashMap.newKeySet();
-    private final Map<Size, Map<Address, DirectConnection>> links =
-            Map.of(Size.LARGE, new ConcurrentHashMap<>(), Size.SMALL, new ConcurrentHashMap<>());
+    /** With the sender's address; empty before the greeting. */
+    private final Map<Socket, String> incoming = new ConcurrentHashMap<>();
+
+    private final Map<Address, DirectConnection> outgoing = new HashMap<>();
 
     private DirectPort(ActorSystem<?> system) throws IOException, ClusterException {
+        this.system = system;
         Config settings = system.settings().config();
         names = ActorRefResolver.get(system);
         tls = settings.hasPath(TlsEngines.DIRECTORY)
@@ -135,66 +99,81 @@ public final class DirectPort implements Extension {
                 : null;
         listening = new ServerSocket();
         listening.bind(new InetSocketAddress(AkkaSettings.bindHost(settings), settings.getInt(PORT)));
-        DirectConnection.thread("bulk-port", this::listen);
+        DirectConnection.thread("direct-port", this::listen);
         CoordinatedShutdown.get(Adapter.toClassic(system))
-                .addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "end-bulk", () -> {
-                    close();
+                .addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "end-direct", () -> {
+                    closeAll();
                     return CompletableFuture.completedFuture(Done.getInstance());
                 });
     }
 
     /**
-     * That of a member, which listens from the first call on; null where there is no network.
+     * A member's port, which listens from the first call on; null without a network, or if direct connections are off.
      *
-     * @throws UncheckedIOException if it cannot
+     * @throws UncheckedIOException if it cannot listen
      */
     public static DirectPort of(ActorSystem<?> system) {
-        return system.settings().config().hasPath(PORT) ? system.registerExtension(ID) : null;
+        Config settings = system.settings().config();
+        return settings.hasPath(ENABLED) && settings.getBoolean(ENABLED) ? system.registerExtension(ID) : null;
     }
 
-    public int port() {
+    int port() {
         return listening.getLocalPort();
     }
 
-    /** What a connection has to say before it is listened to. */
-    public long key() {
+    long key() {
         return key;
     }
 
-    /** The way to an actor of another member. */
-    public Route to(ActorRef<?> actor) {
-        return new Route(actor);
+    /** The name by which the actor's own member finds it. */
+    String nameOf(ActorRef<?> actor) {
+        return names.toSerializationFormat(actor);
     }
 
-    private synchronized DirectConnection link(Address member, Size size, int port, long key) {
-        DirectConnection known = links.get(size).get(member);
+    /** The connection to a member that has offered this port and key. It may still be opening, or have failed. */
+    synchronized DirectConnection connect(Address member, int port, long key) {
+        DirectConnection known = outgoing.get(member);
         boolean same = known != null && known.leadsTo(port, key);
-        if (same && !known.isOver()) {
+        if (same && !known.needsReplacing()) {
             return known;
         }
         if (known != null) {
-            known.close();
+            known.close("the member has started again");
         }
-        DirectConnection link = new DirectConnection(member.getHost().orElseThrow(), port, key, size, tls, same);
-        links.get(size).put(member, link);
-        DirectConnection.thread((size == Size.LARGE ? "bulk-to-" : "small-to-") + member.hostPort(), link::keep);
-        return link;
+        DirectConnection connection = new DirectConnection(member, port, key, same);
+        outgoing.put(member, connection);
+        DirectConnection.thread("direct-to-" + member.hostPort(), () -> connection.run(tls, system.address()));
+        return connection;
+    }
+
+    /** Closes the connections to and from a member that the cluster has removed. */
+    public synchronized void disconnect(Address member) {
+        DirectConnection connection = outgoing.remove(member);
+        if (connection != null) {
+            connection.close("the member was removed");
+        }
+        incoming.forEach((socket, sender) -> {
+            if (sender.equals(member.toString())) {
+                close(socket);
+            }
+        });
     }
 
     private void listen() {
         while (!listening.isClosed()) {
             try {
                 Socket socket = listening.accept();
-                if (greeted.tryAcquire()) {
-                    taken.add(socket);
+                if (unverified.tryAcquire()) {
+                    incoming.put(socket, "");
                     DirectConnection.thread(
-                            "bulk-from-" + socket.getInetAddress().getHostAddress(), () -> serve(socket));
+                            "direct-from-" + socket.getInetAddress().getHostAddress(), () -> serve(socket));
                 } else {
+                    refuse(socket, "too many connections have not shown the key yet");
                     socket.close();
                 }
             } catch (IOException e) {
-                if (!listening.isClosed()) { // as where no file can be opened any more: that does not end at once
-                    LOG.warn("a connection for large messages was not accepted: {}", e.toString());
+                if (!listening.isClosed()) { // A lack of file descriptors lasts, so pause before the retry.
+                    LOG.warn("a direct connection was not accepted: {}", e.toString());
                     LockSupport.parkNanos(PAUSE_NANOS);
                 }
             }
@@ -202,90 +181,89 @@ public final class DirectPort implements Extension {
     }
 
     private void serve(Socket socket) {
-        try (Socket plain = socket) {
-            Greeted known = greets(plain);
-            if (known != null) {
-                try (Socket talking = known.talking) {
-                    talking.setSoTimeout(0);
-                    DataInputStream in = new DataInputStream(new BufferedInputStream(talking.getInputStream()));
-                    if (known.size == Size.LARGE) {
-                        takeLarge(in);
-                    } else {
-                        takeSmall(in, talking.getOutputStream());
-                    }
+        try (Socket plain = socket;
+                Socket secured = verify(plain)) {
+            if (secured != null) {
+                secured.setSoTimeout(0);
+                DirectStream.Reader frames = new DirectStream.Reader(
+                        new DataInputStream(new BufferedInputStream(withHeartbeats(secured))),
+                        to -> names.<TransportMessage>resolveActorRef(to)::tell);
+                while (true) {
+                    frames.deliver();
                 }
             }
         } catch (IOException e) {
-            LOG.debug("a connection from a member has ended", e);
+            LOG.debug("a direct connection has ended", e);
         } finally {
-            taken.remove(socket);
+            incoming.remove(socket);
         }
     }
 
-    /** @param talking the connection, encrypted if it is to be */
-    private record Greeted(Socket talking, Size size) {}
+    static void greet(DataOutputStream out, long key, Address sender) throws IOException {
+        out.writeInt(GREETING);
+        out.writeLong(key);
+        out.writeUTF(sender.toString());
+        out.flush();
+    }
 
-    /** The connection of somebody who knows the key; null where he does not. */
-    private Greeted greets(Socket plain) throws IOException {
+    /** Checks the certificate and the key. Returns the connection, encrypted if TLS is on; null if it is refused. */
+    private Socket verify(Socket plain) throws IOException {
         try {
             plain.setSoTimeout(GREETING_MILLIS);
             plain.setKeepAlive(true);
-            Socket talking = tls == null ? plain : tls.secure(plain, null, 0);
-            byte[] greeting = talking.getInputStream().readNBytes(Integer.BYTES + Long.BYTES);
-            for (Size size : Size.values()) {
-                if (Arrays.equals(greeting, greeting(size, key))) {
-                    talking.getOutputStream().write(WELCOME);
-                    return new Greeted(talking, size);
-                }
+            Socket secured = tls == null ? plain : tls.secure(plain, null, 0);
+            DataInputStream in = new DataInputStream(secured.getInputStream());
+            int greeting = in.readInt();
+            if (in.readLong() != key) {
+                refuse(plain, "it has not the key of this port");
+                return null;
             }
+            if (greeting != GREETING) {
+                return null;
+            }
+            incoming.put(plain, in.readUTF());
+            secured.getOutputStream().write(HEARTBEAT);
+            return secured;
+        } catch (SSLException e) {
+            refuse(plain, e.getMessage());
             return null;
         } finally {
-            greeted.release();
+            unverified.release();
         }
     }
 
-    /** What a connection begins with. */
-    static byte[] greeting(Size size, long key) {
-        return ByteBuffer.allocate(Integer.BYTES + Long.BYTES)
-                .putInt(GREETING | size.mark)
-                .putLong(key)
-                .array();
+    private static void refuse(Socket socket, String reason) {
+        LoggingTrustManager.refused("from " + socket.getInetAddress().getHostAddress() + " to the direct port", reason);
     }
 
-    /** Takes frames as {@link DirectConnection} writes them, and hands each to the actor that it is for. */
-    private void takeLarge(DataInputStream in) throws IOException {
-        CompositeBufferReader frames = new CompositeBufferReader(in, FrameSender.FRAME_BYTES_MAX);
-        while (true) {
-            String to = in.readUTF();
-            int from = in.readInt();
-            long number = in.readLong();
-            names.<TransportMessage>resolveActorRef(to).tell(new TransportMessage.Whole(from, number, frames.read()));
-        }
-    }
+    /** The socket's input, which answers arriving bytes with heartbeats for the sender's {@link LivenessDetector}. */
+    private static InputStream withHeartbeats(Socket socket) throws IOException {
+        return new FilterInputStream(socket.getInputStream()) {
+            private long heartbeatAt = System.nanoTime();
 
-    /** The same for small messages, with the heartbeats that {@link LivenessDetector} waits for. */
-    private void takeSmall(DataInputStream in, OutputStream heartbeats) throws IOException {
-        SmallMessages.Reader messages =
-                new SmallMessages.Reader(in, to -> names.<TransportMessage>resolveActorRef(to)::tell);
-        long answeredAt = System.nanoTime();
-        while (true) {
-            messages.deliver();
-            if (System.nanoTime() - answeredAt > LivenessDetector.HEARTBEAT_NANOS) {
-                answeredAt = System.nanoTime();
-                heartbeats.write(WELCOME);
+            @Override
+            public int read(byte[] bytes, int offset, int length) throws IOException {
+                int count = in.read(bytes, offset, length);
+                if (System.nanoTime() - heartbeatAt > LivenessDetector.HEARTBEAT_NANOS) {
+                    heartbeatAt = System.nanoTime();
+                    socket.getOutputStream().write(HEARTBEAT);
+                }
+                return count;
             }
-        }
+        };
     }
 
-    private void close() {
+    private synchronized void closeAll() {
+        close(listening);
+        incoming.keySet().forEach(DirectPort::close);
+        outgoing.values().forEach(connection -> connection.close("this member ends"));
+    }
+
+    static void close(Closeable socket) {
         try {
-            listening.close();
-            for (Socket socket : taken) {
-                socket.close();
-            }
+            socket.close();
         } catch (IOException e) {
-            LOG.warn("the port for large messages did not close: {}", e.toString());
+            LOG.debug("a socket did not close", e);
         }
-        links.values().forEach(ofSize -> ofSize.values().forEach(DirectConnection::close));
     }
 }

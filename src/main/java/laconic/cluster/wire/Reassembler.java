@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import laconic.frame.CompositeBuffer;
 
-/** The receiving end of a {@link FrameSender}: it puts frames together again and says when credit is due. */
+/** Reassembles frames from the numbered pieces of a {@link FrameSender}, and says when to acknowledge them. */
 public final class Reassembler {
 
     private static final int CREDIT_EVERY = FrameSender.WINDOW / 4;
@@ -15,7 +15,6 @@ public final class Reassembler {
     private long expected;
     private long lost;
     private boolean overflows;
-    private boolean due;
 
     public Reassembler() {
         this(FrameSender.FRAME_BYTES_MAX);
@@ -25,10 +24,9 @@ public final class Reassembler {
         this.frameBytesMax = frameBytesMax;
     }
 
-    /** Takes a piece; the frame that it completes, or null. A frame of which a piece is missing never completes. */
+    /** Returns the frame that the piece completes, or null. A frame with a missing piece never completes. */
     public CompositeBuffer add(TransportMessage.Piece piece) {
         overflows = false;
-        due = piece.last() && !piece.first();
         if (piece.number() < expected) {
             return null;
         }
@@ -57,30 +55,16 @@ public final class Reassembler {
         return frame;
     }
 
-    /** Takes a frame that came in one piece; null where that or a later one has come before. */
-    public CompositeBuffer add(TransportMessage.Whole whole) {
-        overflows = false;
-        due = true;
-        if (whole.number() < expected) {
-            return null;
-        }
-        lost += whole.number() - expected;
-        expected = whole.number() + 1;
-        parts = null;
-        return whole.frame();
-    }
-
     /** Pieces seen or missed so far: what the next credit says. */
     public long received() {
         return expected;
     }
 
-    /** Now and then, and behind the last piece of a frame of several: what comes next may go another way. */
     public boolean creditDue() {
-        return due || expected % CREDIT_EVERY == 0;
+        return expected % CREDIT_EVERY == 0;
     }
 
-    /** Whether the newest piece made its frame longer than a frame may be, which was given up. */
+    /** Whether the newest piece made its frame too long, so that the frame was abandoned. */
     public boolean overflows() {
         return overflows;
     }

@@ -3,13 +3,13 @@ package laconic.cluster.wire;
 import laconic.cluster.protocol.Commands;
 import laconic.frame.CompositeBuffer;
 
-/** What crosses the network on the data path, by {@link TransportSerializer} or a {@link DirectConnection}. */
+/** A message that carries frames between JVMs, through Akka or over a {@link DirectConnection}. */
 public sealed interface TransportMessage extends Commands.Node, Commands.Run, Commands.Submit {
 
     /** Bytes of the serialized form. */
     int size();
 
-    /** A whole frame of {@link laconic.frame.FrameCodec}. */
+    /** A small frame of {@link laconic.frame.FrameCodec} that Akka carries. */
     record Frame(byte[] bytes) implements TransportMessage {
 
         @Override
@@ -27,7 +27,7 @@ public sealed interface TransportMessage extends Commands.Node, Commands.Run, Co
      * A part of a frame.
      *
      * @param from the sending node
-     * @param number of the piece on its lane, from 0
+     * @param number counts the pieces from this sender to this receiver, from 0
      * @param first whether a frame begins with it
      * @param last whether a frame ends with it
      */
@@ -46,32 +46,27 @@ public sealed interface TransportMessage extends Commands.Node, Commands.Run, Co
         }
     }
 
-    /**
-     * A frame that comes in one piece over a connection of its own, and not by way of Akka.
-     *
-     * @param from the sending node
-     * @param number of the piece on its lane
-     */
-    record Whole(int from, long number, CompositeBuffer frame) implements TransportMessage {
+    /** A frame that has arrived over a direct connection. Akka never serializes it. */
+    record Direct(CompositeBuffer frame) implements TransportMessage {
 
         @Override
         public int size() {
-            return varintBytes(from) + varintBytes(number) + frame.length() - frame.spared();
+            return frame.length() - frame.spared();
         }
 
         @Override
         public String toString() {
-            return "Whole[" + number + " from " + from + ", " + frame.length() + " bytes]";
+            return "Direct[" + frame.length() + " bytes]";
         }
     }
 
     /**
-     * The receiver's answer to pieces: the lane may go on.
+     * Acknowledges pieces, and offers the receiver's {@link DirectPort}.
      *
-     * @param from the node that received them
+     * @param from the receiving node
      * @param received the number of the newest piece plus one
-     * @param port where the receiver's member takes large frames, 0 for nowhere; {@link DirectPort}
-     * @param key that it asks for there
+     * @param port 0 for none
+     * @param key that the port asks for
      */
     record Credit(int from, long received, int port, long key) implements TransportMessage {
 

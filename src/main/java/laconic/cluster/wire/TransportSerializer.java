@@ -6,7 +6,7 @@ import akka.serialization.SerializerWithStringManifest;
 import java.io.NotSerializableException;
 import java.nio.ByteBuffer;
 
-/** The serializer of the data path: bytes are copied, nothing is interpreted but the few numbers of pieces and credits. */
+/** Akka's serializer for {@link TransportMessage}s. It copies frames without decoding them. */
 public final class TransportSerializer extends SerializerWithStringManifest implements ByteBufferSerializer {
 
     private static final int IDENTIFIER = 7_264_001;
@@ -84,8 +84,8 @@ public final class TransportSerializer extends SerializerWithStringManifest impl
         return new TransportMessage.Piece(from, number, (flags & FIRST) != 0, (flags & LAST) != 0, rest(bytes));
     }
 
-    /** Members of earlier versions know of no port, and do not look at what comes behind the number. */
-    static TransportMessage.Credit credit(ByteBuffer bytes) throws NotSerializableException {
+    /** Port and key are optional: the first release neither sends nor reads them. */
+    private static TransportMessage.Credit credit(ByteBuffer bytes) throws NotSerializableException {
         int from = node(bytes);
         long received = number(bytes);
         if (!bytes.hasRemaining()) {

@@ -67,10 +67,10 @@ final class Stages {
 
         /** Null for a thread that does several things. */
         private static Stage ofThread(String name) {
-            if (name.startsWith("bulk-from-")) {
+            if (name.startsWith("direct-from-")) {
                 return RECEIVE;
             }
-            if (name.startsWith("bulk-to-") || name.startsWith("small-to-")) {
+            if (name.startsWith("direct-to-")) {
                 return SEND;
             }
             return name.contains("laconic.dispatchers.") || name.startsWith("ForkJoinPool") ? null : JVM;

@@ -16,7 +16,6 @@ import laconic.cluster.protocol.Commands;
 import laconic.cluster.wire.AkkaSettings;
 import laconic.cluster.wire.TransportMessage;
 import laconic.frame.FrameCodec;
-import laconic.metrics.NodeMetrics;
 import laconic.node.Epoch;
 import laconic.node.Message;
 import laconic.node.Node;
@@ -81,11 +80,7 @@ class NodeActorTest {
                 number,
                 HUB,
                 new Scripted(),
-                new Router(
-                        number,
-                        HUB,
-                        new FrameCodec(9, HUB),
-                        new NodeMetrics("worker", "test", NodeMetrics.Limits.DEFAULT)),
+                Router.local(number, HUB, new FrameCodec(9, HUB)),
                 NodeActor.StateStore.NONE,
                 told.getRef()::tell,
                 e -> told.getRef().tell(e.getMessage()),

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import laconic.cluster.host.NodeActor;
 import laconic.cluster.host.Program;
 import laconic.cluster.host.Programs;
 import laconic.cluster.host.Router;
@@ -27,6 +28,7 @@ import laconic.cluster.web.LivePage;
 import laconic.cluster.wire.AkkaSettings;
 import laconic.cluster.wire.FrameSizeChecker;
 import laconic.cluster.wire.Reassembler;
+import laconic.cluster.wire.TrafficMeter;
 import laconic.cluster.wire.TransportMessage;
 import laconic.frame.FrameCodec;
 import laconic.frame.FrameVersions;
@@ -139,7 +141,7 @@ class BoundsTest {
     }
 
     /** A node that takes no notice of anything. */
-    static final class Idle implements Node {
+    static class Idle implements Node {
         @Override
         public void onStart(Outbox out) {}
 
@@ -154,16 +156,30 @@ class BoundsTest {
     }
 
     @Test
-    void joinsBeyondThePaceAreNotDelivered() throws Exception {
+    void joinsBeyondTheRateAreNotDelivered() {
         FrameCodec codec = new FrameCodec(9, HUB);
-        Router hub = new Router(HUB, HUB, codec, metrics);
-        byte[] frame = codec.encode(1, new Message.Join(7)).toBytes();
-        int delivered = 0;
+        TestProbe<Message> delivered = KIT.createTestProbe();
+        Node node = new Idle() {
+            @Override
+            public void onMessage(int from, Message message, Outbox out) {
+                delivered.getRef().tell(message);
+            }
+        };
+        Router router = new Router(HUB, HUB, codec, new TrafficMeter(HUB, HUB, metrics, 0), null, null);
+        ActorRef<Commands.Node> hub = KIT.spawn(NodeActor.create(new NodeActor.Hosting(
+                HUB, HUB, node, router, NodeActor.StateStore.NONE, report -> {}, e -> {}, null, null)));
         for (int k = 0; k < 100_000; k++) {
-            delivered += hub.receive(new TransportMessage.Frame(frame)) == null ? 0 : 1;
+            hub.tell(new TransportMessage.Frame(
+                    codec.encode(1, new Message.Join(7)).toBytes()));
         }
-        assertThat(reached("joins")).isEqualTo(100_000 - delivered).isPositive();
-        assertThat(delivered).isGreaterThanOrEqualTo(104);
+        hub.tell(new TransportMessage.Frame(
+                codec.encode(1, new Message.Working(0, 1)).toBytes()));
+        int joins = 0;
+        while (delivered.receiveMessage(Duration.ofMinutes(1)) instanceof Message.Join) {
+            joins++;
+        }
+        assertThat(reached("joins")).isEqualTo(100_000 - joins).isPositive();
+        assertThat(joins).isGreaterThanOrEqualTo(104);
     }
 
     @Test

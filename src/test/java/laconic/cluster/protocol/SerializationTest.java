@@ -108,7 +108,7 @@ class SerializationTest {
         return KIT.<T>createTestProbe().getRef();
     }
 
-    private static List<TransportMessage> message() {
+    private static List<TransportMessage> messages() {
         byte[] bytes = new byte[300];
         new Random(1).nextBytes(bytes);
         return List.of(
@@ -152,17 +152,17 @@ class SerializationTest {
 
     @Test
     void everyTransportMessageRoundTrips() throws Exception {
-        for (TransportMessage message : message()) {
+        for (TransportMessage message : messages()) {
             assertThat(SERIALIZATION.findSerializerFor(message)).isInstanceOf(TransportSerializer.class);
             assertThat(throughBytes(message)).usingRecursiveComparison().isEqualTo(message);
             ByteBuffer buffer = ByteBuffer.allocateDirect(1 << 10);
             ((ByteBufferSerializer) SERIALIZATION.findSerializerFor(message)).toBinary(message, buffer);
             assertThat(buffer.position()).as("announced size").isEqualTo(message.size());
         }
-        Set<Class<?>> serialized = message().stream().map(Object::getClass).collect(Collectors.toSet());
+        Set<Class<?>> serialized = messages().stream().map(Object::getClass).collect(Collectors.toSet());
         assertThat(TransportMessage.class.getPermittedSubclasses())
-                .as("a whole frame goes over a BulkLink")
-                .filteredOn(kind -> kind != TransportMessage.Whole.class)
+                .as("Akka does not carry a direct frame")
+                .filteredOn(kind -> kind != TransportMessage.Direct.class)
                 .containsExactlyInAnyOrderElementsOf(serialized);
     }
 
@@ -171,7 +171,7 @@ class SerializationTest {
     void mutatedBytesAreReadOrRefused() throws Exception {
         Random random = new Random(7);
         List<Object> messages = new ArrayList<>(control());
-        messages.addAll(message());
+        messages.addAll(messages());
         int refused = 0;
         for (int k = 0; k < 20_000; k++) {
             Object message = messages.get(random.nextInt(messages.size()));

@@ -1,6 +1,7 @@
 package laconic.cluster.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
@@ -8,29 +9,21 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import laconic.Ports;
-import laconic.cluster.host.Program;
-import laconic.cluster.host.Programs;
-import laconic.cluster.member.Members;
 import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.tls.Certificates;
+import laconic.cluster.tls.LoggingTrustManager;
 import laconic.frame.CompositeBuffer;
-import laconic.math.SeededRandomness;
-import laconic.node.Report;
-import laconic.objective.GeneratedProblems;
-import laconic.objective.Problem;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -84,124 +77,104 @@ class DirectPortTest {
         return bytes;
     }
 
+    private DirectConnection connect(ActorSystem<Void> sender, int port, long key) {
+        DirectConnection connection =
+                DirectPort.of(sender).connect(receiver.path().address(), port, key);
+        connection.settled().join();
+        return connection;
+    }
+
+    private static final class Counts implements DirectConnection.Observer {
+        private final AtomicInteger lost = new AtomicInteger();
+
+        @Override
+        public void onWritten(CompositeBuffer frame) {}
+
+        @Override
+        public void onLost() {
+            lost.incrementAndGet();
+        }
+    }
+
+    private static Config tls(Path directory) throws Exception {
+        Certificates certificates = new Certificates(Files.createDirectories(directory));
+        return AkkaSettings.tls(certificates.member(certificates.authority(), "ip:127.0.0.1", "-1d"));
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void framesArriveAsTheyLeft(boolean encrypted, @TempDir Path directory) throws Exception {
-        Config settings = ConfigFactory.empty();
-        if (encrypted) {
-            Certificates certificates = new Certificates(directory);
-            settings = AkkaSettings.tls(certificates.member(certificates.authority(), "ip:127.0.0.1", "-1d"));
-        }
+    void smallAndLargeFramesShareOneConnection(boolean encrypted, @TempDir Path directory) throws Exception {
+        Config settings = encrypted ? tls(directory) : ConfigFactory.empty();
         ActorSystem<Void> sender = system(settings);
         DirectPort port = receiving(settings, sender);
-        DirectPort own = DirectPort.of(sender);
-        TransportMessage.Whole small = new TransportMessage.Whole(3, 0, CompositeBuffer.of(bytes(100)));
-        assertThat(own.to(receiver).send(small)).as("before a port is known").isNull();
-        DirectConnection link = own.to(receiver).offered(DirectPort.Size.LARGE, port.port(), port.key());
-        link.settled().join();
-        assertThat(own.to(receiver).offered(DirectPort.Size.LARGE, port.port(), port.key()))
-                .as("one link to a member")
-                .isSameAs(link);
-        CompositeBuffer large = CompositeBuffer.of(List.of(bytes(7), bytes(3_000_000), new byte[0], bytes(4)));
-        assertThat(own.to(receiver).send(small)).isSameAs(link);
-        assertThat(own.to(receiver).send(new TransportMessage.Whole(3, 1L << 40, large)))
-                .isSameAs(link);
-        TransportMessage.Whole first = (TransportMessage.Whole) arrived.take();
-        assertThat(first.frame().toBytes()).isEqualTo(small.frame().toBytes());
-        TransportMessage.Whole second = (TransportMessage.Whole) arrived.take();
-        assertThat(second.from()).isEqualTo(3);
-        assertThat(second.number()).isEqualTo(1L << 40);
-        assertThat(second.frame().toBytes()).isEqualTo(large.toBytes());
+        DirectConnection connection = connect(sender, port.port(), port.key());
+        assertThat(connect(sender, port.port(), port.key())).isSameAs(connection);
 
-        DirectPort.Route route = own.to(receiver);
-        TransportMessage.Credit credit = new TransportMessage.Credit(3, 17, 4000, 99);
-        assertThat(route.send(credit))
-                .as("small messages do not take the link of large ones")
-                .isNull();
-        route.offered(DirectPort.Size.SMALL, port.port(), port.key()).settled().join();
-        route.send(new TransportMessage.Frame(bytes(FrameSender.PIECE_BYTES)));
-        route.send(credit);
-        assertThat(((TransportMessage.Frame) arrived.take()).bytes()).isEqualTo(bytes(FrameSender.PIECE_BYTES));
-        assertThat(arrived.take()).isEqualTo(credit);
-    }
+        List<CompositeBuffer> frames = List.of(
+                CompositeBuffer.of(bytes(100)),
+                CompositeBuffer.of(List.of(bytes(7), bytes(3_000_000), new byte[0], bytes(4))),
+                CompositeBuffer.of(bytes(1)));
+        frames.forEach(frame -> connection.send(DirectPort.of(sender).nameOf(receiver), frame, new Counts()));
 
-    @Test
-    void whoeverDoesNotKnowTheKeyIsNotHeard() throws Exception {
-        ActorSystem<Void> sender = system(ConfigFactory.empty());
-        DirectPort port = receiving(ConfigFactory.empty(), sender);
-        DirectPort own = DirectPort.of(sender);
-        own.to(receiver)
-                .offered(DirectPort.Size.LARGE, port.port(), port.key() + 1)
-                .ended()
-                .join();
-        assertThat(own.to(receiver).send(new TransportMessage.Whole(0, 0, CompositeBuffer.of(bytes(10)))))
-                .isNull();
-        try (Socket stranger = new Socket("127.0.0.1", port.port())) {
-            stranger.getOutputStream().write("GET / HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-            assertThat(stranger.getInputStream().read()).isEqualTo(-1);
-        }
-        DirectConnection link = own.to(receiver).offered(DirectPort.Size.LARGE, port.port(), port.key());
-        link.settled().join();
-        assertThat(link.open()).isTrue();
-    }
-
-    /** More than a frame may hold is not waited for, let alone made room for. */
-    @Test
-    void framesThatAreTooLongEndTheConnection() throws Exception {
-        DirectPort port = receiving(ConfigFactory.empty(), system(ConfigFactory.empty()));
-        for (int length : new int[] {FrameSender.FRAME_BYTES_MAX + 1, -5}) {
-            try (Socket member = new Socket("127.0.0.1", port.port())) {
-                DataOutputStream out = new DataOutputStream(member.getOutputStream());
-                DataInputStream in = new DataInputStream(member.getInputStream());
-                out.write(DirectPort.greeting(DirectPort.Size.LARGE, port.key()));
-                assertThat(in.read()).isEqualTo(DirectPort.WELCOME);
-                out.writeUTF("akka://laconic/user/receiver");
-                out.writeInt(0);
-                out.writeLong(0);
-                out.writeInt(length);
-                assertThat(in.read()).isEqualTo(-1);
-            }
+        for (CompositeBuffer frame : frames) {
+            assertThat(((TransportMessage.Direct) arrived.take()).frame().toBytes())
+                    .isEqualTo(frame.toBytes());
         }
     }
 
     @Test
-    void linkEndsWithTheOtherEndAndWhereNobodyListens() throws Exception {
+    void wrongKeysAreRefusedAndCounted() throws Exception {
         ActorSystem<Void> sender = system(ConfigFactory.empty());
         DirectPort port = receiving(ConfigFactory.empty(), sender);
-        DirectPort own = DirectPort.of(sender);
-        DirectConnection link = own.to(receiver).offered(DirectPort.Size.LARGE, port.port(), port.key());
-        link.settled().join();
+        long refused = LoggingTrustManager.REFUSED.sum();
+
+        assertThat(connect(sender, port.port(), port.key() + 1).isOpen()).isFalse();
+
+        assertThat(LoggingTrustManager.REFUSED.sum()).isGreaterThan(refused);
+        assertThat(connect(sender, port.port(), port.key()).isOpen()).isTrue();
+    }
+
+    @Test
+    void clientWithoutTlsIsRefusedAndCounted(@TempDir Path directory) throws Exception {
+        ActorSystem<Void> sender = system(ConfigFactory.empty());
+        DirectPort port = receiving(tls(directory), sender);
+        long refused = LoggingTrustManager.REFUSED.sum();
+
+        connect(sender, port.port(), port.key()).ended().join();
+
+        await().until(() -> LoggingTrustManager.REFUSED.sum() > refused);
+    }
+
+    @Test
+    void connectionsToAndFromARemovedMemberAreClosed() throws Exception {
+        ActorSystem<Void> sender = system(ConfigFactory.empty());
+        DirectPort port = receiving(ConfigFactory.empty(), sender);
+        DirectConnection first = connect(sender, port.port(), port.key());
+
+        DirectPort.of(sender).disconnect(receiver.path().address());
+        assertThat(first.ended()).isCompletedWithValue("the member was removed");
+
+        DirectConnection second = connect(sender, port.port(), port.key());
+        assertThat(second.isOpen()).isTrue();
+        port.disconnect(sender.address());
+        assertThat(second.ended()).succeedsWithin(Duration.ofMinutes(1));
+    }
+
+    @Test
+    void connectionEndsWithItsReceiverAndWhereNobodyListens() throws Exception {
+        ActorSystem<Void> sender = system(ConfigFactory.empty());
+        DirectPort port = receiving(ConfigFactory.empty(), sender);
+        DirectConnection connection = connect(sender, port.port(), port.key());
+
         systems.get(1).terminate();
-        link.ended().join();
-        assertThat(own.to(receiver).send(new TransportMessage.Whole(0, 0, CompositeBuffer.of(bytes(10)))))
-                .isNull();
-        DirectConnection nowhere = own.to(receiver).offered(DirectPort.Size.LARGE, Ports.reserve(), 1);
-        nowhere.settled().join();
-        assertThat(nowhere.closed()).isTrue();
-    }
+        connection.ended().join();
+        Counts counts = new Counts();
+        connection.send("anybody", CompositeBuffer.of(bytes(10)), counts);
+        assertThat(counts.lost).hasValue(1);
+        assertThat(connection.needsReplacing()).isTrue();
 
-    /** A gradient of 60 000 numbers is larger than a piece. */
-    @Test
-    void runWithLargeMessagesComputesWhatAPlainLoopComputes() throws Exception {
-        int n = 2;
-        Problem problem = GeneratedProblems.meanEstimation(n, 60_000, new SeededRandomness(1, n));
-        Program.Assembler assembler = text -> Programs.program(n, false, new TreeMap<>(), Programs.gd(problem, 30));
-        Members members = new Members(assembler);
-        try {
-            members.server();
-            members.worker();
-            List<Report> reports = new ArrayList<>();
-            Members.run(members.seed(), 1, "gd", reports::add, notice -> {});
-            assertThat(Thread.getAllStackTraces().keySet())
-                    .extracting(Thread::getName)
-                    .as("the threads of both ways")
-                    .filteredOn(name -> name.startsWith("bulk-to-") && name.endsWith("-writer"))
-                    .hasSize(2);
-            assertThat(Programs.digest(reports))
-                    .isEqualTo(Programs.digest(
-                            Programs.inLoop(n, assembler.assemble("gd").processes())));
-        } finally {
-            members.stop();
-        }
+        DirectConnection nowhere = connect(sender, Ports.reserve(), 1);
+        assertThat(nowhere.isOpen()).isFalse();
+        assertThat(nowhere.needsReplacing()).as("the next attempt waits").isFalse();
     }
 }

@@ -1,0 +1,29 @@
+package laconic.cluster.host;
+
+import laconic.cluster.tls.RateLimiter;
+import laconic.cluster.wire.TrafficMeter;
+import laconic.metrics.Traffic;
+import laconic.node.Message;
+
+/** Limits how many join messages a node accepts from the network. All nodes of a run may join twice at once, and then once a second. */
+final class JoinLimiter {
+
+    private static final int JOINS_MIN = 100;
+
+    private final RateLimiter joins;
+    private final TrafficMeter meter;
+
+    JoinLimiter(int nodes, TrafficMeter meter) {
+        joins = new RateLimiter(JOINS_MIN + 2.0 * nodes, JOINS_MIN + nodes);
+        this.meter = meter;
+    }
+
+    /** Counts a message that it refuses. */
+    boolean admits(Message message) {
+        boolean admitted = !(message instanceof Message.Join) || joins.admits(System.nanoTime());
+        if (!admitted) {
+            meter.reached(Traffic.Bound.JOINS);
+        }
+        return admitted;
+    }
+}

@@ -1,0 +1,77 @@
+package laconic.cluster.wire;
+
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import laconic.frame.CompositeBuffer;
+import laconic.frame.CompositeBufferReader;
+import laconic.frame.CompositeBufferWriter;
+
+/**
+ * The byte format of a direct connection. Each frame has its receiver's index, a flag, the receiver's name if the flag is set, and its parts.
+ * An actor's name is longer than many frames, so both ends cache it under that index.
+ */
+final class DirectStream {
+
+    private static final int NAMES = 256;
+
+    private DirectStream() {}
+
+    static final class Writer {
+
+        private final DataOutputStream out;
+        private final CompositeBufferWriter frames;
+        private final String[] names = new String[NAMES];
+
+        Writer(DataOutputStream out) {
+            this.out = out;
+            frames = new CompositeBufferWriter(out);
+        }
+
+        /** @param next gives the frame after this one, or null; parts that both have are sent once */
+        void write(String to, CompositeBuffer frame, Supplier<CompositeBuffer> next) throws IOException {
+            int index = Math.floorMod(to.hashCode(), NAMES);
+            boolean named = !to.equals(names[index]);
+            names[index] = to;
+            out.write(index);
+            out.writeBoolean(named);
+            if (named) {
+                out.writeUTF(to);
+            }
+            frames.write(frame, next);
+        }
+    }
+
+    static final class Reader {
+
+        private final DataInputStream in;
+        private final CompositeBufferReader frames;
+        private final Function<String, Consumer<TransportMessage>> actors;
+        private final Map<Integer, Consumer<TransportMessage>> receivers = new HashMap<>();
+
+        /** @param actors finds a receiver by its name */
+        Reader(DataInputStream in, Function<String, Consumer<TransportMessage>> actors) {
+            this.in = in;
+            this.actors = actors;
+            frames = new CompositeBufferReader(in, FrameSender.FRAME_BYTES_MAX);
+        }
+
+        /** Reads the next frame, and passes it to its receiver. */
+        void deliver() throws IOException {
+            int index = in.readUnsignedByte();
+            if (in.readBoolean()) {
+                receivers.put(index, actors.apply(in.readUTF()));
+            }
+            Consumer<TransportMessage> receiver = receivers.get(index);
+            if (receiver == null) {
+                throw new IOException("a frame for the unnamed receiver " + index);
+            }
+            receiver.accept(new TransportMessage.Direct(frames.read()));
+        }
+    }
+}

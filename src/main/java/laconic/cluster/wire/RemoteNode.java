@@ -1,0 +1,109 @@
+package laconic.cluster.wire;
+
+import akka.actor.typed.ActorRef;
+import laconic.cluster.protocol.Commands;
+import laconic.frame.CompositeBuffer;
+import laconic.metrics.Traffic;
+
+/** One node's endpoint for a node in another JVM: it sends frames, reassembles pieces, and exchanges credits. */
+public final class RemoteNode implements FrameSender.Transports, DirectConnection.Observer {
+
+    private static final int QUEUE_MAX = 256;
+    private static final long OFFER_NANOS = 5_000_000_000L;
+
+    private final int self;
+    private final int number;
+    private final ActorRef<Commands.Node> actor;
+    private final DirectPort port;
+    private final TrafficMeter meter;
+    private final FrameSender sender;
+    private final Reassembler reassembler = new Reassembler();
+    /** Null until the remote node has offered its port. So no direct frame arrives before that node is ready. */
+    private DirectConnection connection;
+
+    private String name;
+    private long offeredAt = System.nanoTime() - OFFER_NANOS;
+
+    /** @param port this member's; null to use only Akka */
+    public RemoteNode(int self, int number, ActorRef<Commands.Node> actor, DirectPort port, TrafficMeter meter) {
+        this.self = self;
+        this.number = number;
+        this.actor = actor;
+        this.port = port;
+        this.meter = meter;
+        sender = new FrameSender(self, false, QUEUE_MAX, this);
+    }
+
+    public void send(CompositeBuffer frame) {
+        if (frame.length() > FrameSender.FRAME_BYTES_MAX) {
+            meter.dropped(Traffic.Loss.OVERSIZED);
+        }
+        if (!sender.send(frame, System.nanoTime())) {
+            meter.dropped(Traffic.Loss.QUEUE);
+        }
+    }
+
+    /** Returns the frame that the piece completes, or null. */
+    public CompositeBuffer onPiece(TransportMessage.Piece piece) {
+        CompositeBuffer frame = reassembler.add(piece);
+        if (reassembler.overflows()) {
+            meter.dropped(Traffic.Loss.OVERSIZED);
+        }
+        if (piece.last() || reassembler.creditDue()) {
+            sendCredit();
+        }
+        return frame;
+    }
+
+    /** A small frame has come through Akka. Offers the direct port, at most every 5 s. */
+    public void offerPort() {
+        if (port != null && System.nanoTime() - offeredAt >= OFFER_NANOS) {
+            sendCredit();
+        }
+    }
+
+    private void sendCredit() {
+        offeredAt = System.nanoTime();
+        sendThroughAkka(
+                port == null
+                        ? new TransportMessage.Credit(self, reassembler.received())
+                        : new TransportMessage.Credit(self, reassembler.received(), port.port(), port.key()));
+    }
+
+    public void onCredit(TransportMessage.Credit credit) {
+        if (port != null && credit.port() != 0) {
+            connection = port.connect(actor.path().address(), credit.port(), credit.key());
+            name = name == null ? port.nameOf(actor) : name;
+        }
+        sender.credit(credit.received(), System.nanoTime());
+    }
+
+    @Override
+    public void sendThroughAkka(TransportMessage message) {
+        meter.count(number, message.size());
+        meter.sent(Traffic.Transport.AKKA, message.size());
+        actor.tell(message);
+    }
+
+    @Override
+    public boolean isDirectOpen() {
+        return connection != null && connection.isOpen();
+    }
+
+    @Override
+    public void sendDirectly(CompositeBuffer frame) {
+        meter.count(number, frame.length());
+        connection.send(name, frame, this);
+    }
+
+    @Override
+    public void onWritten(CompositeBuffer frame) {
+        meter.count(number, -frame.spared());
+        meter.sent(Traffic.Transport.DIRECT, frame.length() - frame.spared());
+    }
+
+    @Override
+    public void onLost() {
+        meter.dropped(Traffic.Loss.TRANSPORT);
+    }
+}
