@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Averages the buffers that training loops publish, such as batch norm's statistics. Each tensor is the length of its name, the name, a
- * count, and that many float32, all little-endian. A name that begins with {@code =} is of whole numbers: those of the first worker are taken.
+ * Averages the workers' model buffers, such as batch norm statistics. A tensor is encoded as its name's length, the name, a count, and that
+ * many float32, all little-endian. A name that begins with {@code =} marks integers, which are taken from the first worker.
  */
 final class BufferMean {
 
@@ -25,7 +25,7 @@ final class BufferMean {
 
     private BufferMean() {}
 
-    /** A worker's buffers, behind the number of rounds after which it has published them. */
+    /** Prefixes a worker's buffers with the number of rounds after which it published them. */
     static byte[] dated(long round, byte[] buffers) {
         return ByteBuffer.allocate(Long.BYTES + buffers.length)
                 .putLong(round)
@@ -38,10 +38,10 @@ final class BufferMean {
     }
 
     /**
-     * For each name the mean over the workers that have it. Only those of the newest round count: a worker that has left or died would pull
-     * the others back to its last values.
+     * For each name, the mean over the workers that have it. Only buffers of the newest round count: a worker that has left or died would
+     * pull the others back to its last values.
      *
-     * @param published {@link #dated}, in the order of workers; null for a worker without buffers
+     * @param published results of {@link #dated}, in worker order; null for a worker without buffers
      */
     static byte[] of(List<byte[]> published) {
         Map<String, Sum> sums = new LinkedHashMap<>();

@@ -16,10 +16,10 @@ import laconic.process.channel.Watchdog;
 import laconic.process.vector.Parameters;
 import laconic.process.vector.SharedMemory;
 
-/** What one process and this end have in common, from its first answer to the end of the channel. */
+/** The connection to one script process, from handshake to close: its JSON channel, its shared memory and its model's description. */
 final class ChannelSession {
 
-    /** The only measurement of a loop that takes no further part. No column can have this name. */
+    /** The only metric of a training loop that has left the run. No column can have this name. */
     static final String LEFT = "(left)";
 
     private static final int PROTOCOL = 1;
@@ -41,11 +41,7 @@ final class ChannelSession {
                 (line, same) -> line.fields().has("copy") ? transfer.hears(line.fields()) : listener.hears(line, same));
     }
 
-    /**
-     * Has a new process begin. Where that fails, none is left.
-     *
-     * @param first whether its model's start is needed
-     */
+    /** Starts a process, and stops it again if the handshake fails. With {@code first}, also reads the initial parameters. */
     static ChannelSession open(
             ProcessSource origin, ScriptSetup setup, Watchdog timeout, JsonChannel.Listener listener, boolean first)
             throws IOException, ProcessGoneException {
@@ -64,7 +60,7 @@ final class ChannelSession {
             origin.end(true);
             throw e;
         } finally {
-            Files.deleteIfExists(file); // both have it open, and nobody else needs it
+            Files.deleteIfExists(file); // both ends have it open already
             Files.delete(own);
         }
     }
@@ -78,7 +74,7 @@ final class ChannelSession {
         begin.put("split", setup.split().name().toLowerCase(Locale.ROOT).replace('_', '-'));
         begin.put("steps", setup.steps());
         begin.put("vectors", file.toString());
-        if (setup.alpha() != null) { // An earlier package, in a process that was there already, does not know it.
+        if (setup.alpha() != null) { // An attached process with an older Python package does not know it.
             begin.put("alpha", setup.alpha());
         }
         JsonNode begun = ask(begin, JsonChannel.NO_BYTES);
@@ -109,11 +105,7 @@ final class ChannelSession {
         return lines.ask(question, bytes).fields();
     }
 
-    /**
-     * As {@link ModelProcess#ask}.
-     *
-     * @param further fields of the question
-     */
+    /** As {@link ModelProcess#ask}, with {@code further} fields added to the request. */
     Map<String, Double> ask(
             ScriptRequest question, Map<String, Object> further, Parameters x, float[] state, float[] into)
             throws ProcessGoneException {
@@ -131,24 +123,22 @@ final class ChannelSession {
         return measured;
     }
 
-    /** Has a loop save what it needs from its past, beside a checkpoint of the run. */
     void keep() throws ProcessGoneException {
         ask(Map.of("do", "keep"), JsonChannel.NO_BYTES);
     }
 
-    /** Has the process compute with so many threads at most. */
     void share(int threads) throws ProcessGoneException {
         ask(Map.of("do", "share", "threads", threads), JsonChannel.NO_BYTES);
     }
 
-    /** Tells a loop that the run is over with this model, and waits until its script has ended. */
+    /** Sends a training loop the final model, and waits for its script to exit. */
     void release(Parameters x, byte[] buffers) throws ProcessGoneException {
         transfer.offer(x, NONE, NONE);
         ask(Map.of("do", "end"), buffers);
         origin.awaitEnd();
     }
 
-    /** Hangs up, and sees to it that the process ends. */
+    /** Closes the channel, and makes the process exit. */
     void close(boolean atOnce) {
         try (SharedMemory mapped = memory) {
             lines.close();

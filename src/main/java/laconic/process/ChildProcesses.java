@@ -21,13 +21,13 @@ import laconic.store.TemporaryFolder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Processes that run a script, one after the other. */
+/** Runs a user's script as a child process, one at a time, and monitors its activity, output and exit. */
 final class ChildProcesses implements ProcessSource {
 
     private static final int LINES = 10;
     private static final int LINES_BYTES = 1 << 13;
     private static final long FAREWELL_SECONDS = 10;
-    /** Each of {@link #FAREWELL_SECONDS}: an hour at most, and two minutes without a sign of life. */
+    /** Counts of polls, each of {@link #FAREWELL_SECONDS}: an hour at most, and two minutes without activity. */
     private static final int LAST_LOOKS = 360;
 
     private static final int STILL_LOOKS = 12;

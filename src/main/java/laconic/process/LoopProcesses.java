@@ -12,10 +12,10 @@ import java.util.concurrent.TimeUnit;
 import laconic.process.calibration.Calibration;
 import laconic.process.vector.Parameters;
 
-/** One process for each worker, because a training loop has a past: its optimizer's moments, its place in the data. */
+/** Runs one training-loop process for each worker of this JVM. Workers cannot share one: it holds optimizer state and a data position. */
 final class LoopProcesses implements ModelProcesses.Kind {
 
-    /** For waiting until a process has exited. */
+    /** Runs tasks that block until a process has exited. */
     static final Executor THREADS = task -> daemon(task).start();
 
     private static final long FORWARD_MILLIS = 200;
@@ -28,9 +28,9 @@ final class LoopProcesses implements ModelProcesses.Kind {
     /**
      * Starts the processes of all workers at once.
      *
-     * @param first which stays if it is that of one of these workers
-     * @param workers of this JVM
-     * @param calibration null where the experiment says the settings
+     * @param first reused if it belongs to one of these workers, else closed
+     * @param workers the workers of this JVM
+     * @param calibration null if the experiment fixes the settings
      */
     LoopProcesses(ProcessLauncher launcher, ModelProcess first, SortedSet<Integer> workers, Calibration calibration)
             throws IOException {
@@ -91,10 +91,10 @@ final class LoopProcesses implements ModelProcesses.Kind {
 
     @Override
     public void rest() {
-        // What they know would be lost.
+        // Stopping a training loop would lose its state.
     }
 
-    /** A script that the hub has not ended is interrupted. A hub of release 467f363 ends none, so there each gets the last model. */
+    /** Aborts scripts that the hub has not ended. A hub of release 467f363 ends none, so there each script gets the last model. */
     @Override
     public void close(Parameters last) {
         forwarder.shutdown();

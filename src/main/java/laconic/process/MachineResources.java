@@ -6,20 +6,20 @@ import com.sun.management.VMOption;
 import java.lang.management.ManagementFactory;
 import java.util.Set;
 
-/** This machine, or its container. */
+/** Reports the total memory of this machine or container, and tunes the garbage collector to leave memory for the scripts. */
 public final class MachineResources {
 
-    /** In bytes. What is free at the moment would make runs differ. */
+    /** Total memory in bytes. Using the free memory would make runs differ. */
     public static final long MEMORY =
             ((OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean()).getTotalMemorySize();
 
     private MachineResources() {}
 
     /**
-     * Has the garbage collector keep the heap near what is in use. By default it keeps 40 to 70 % free, and lets garbage fill that. For a
-     * large model these are gigabytes that the scripts lack. Options that the user has given stay.
+     * Makes the garbage collector shrink the heap to near what is in use. By default 40 to 70 % stay free and fill with garbage. For a
+     * large model these are gigabytes that the scripts lack. The user's JVM options take precedence.
      *
-     * @param transientShare of the heap that each round allocates and frees. That stays reserved, because new memory is slow
+     * @param transientShare the share of the heap that each round allocates and frees. It stays reserved, because new memory is slow
      * @param busy whether scripts train while this JVM waits, so that a collection takes their processor time
      */
     public static void keepHeapSmall(double transientShare, boolean busy) {

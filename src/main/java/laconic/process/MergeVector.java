@@ -25,18 +25,19 @@ import laconic.process.vector.SharedMemory;
 import laconic.store.TemporaryFolder;
 
 /**
- * The vector through which a training loop reports its model y and merges the answer, without waiting for this JVM. Both map it.
+ * A shared-memory vector through which a training loop reports its parameters and receives the server's update, without waiting for this
+ * JVM.
  *
- * <p>The loop writes y and goes on; the worker's gradient is x − y. When the next model x′ is there, this end writes what the loop must add
- * to its model, and asks for the next steps. That is x′ − y. With the residual in the model it is x′ − x + c, where c is what has counted
- * of the uplink. While the loop has a question the vector is the loop's; else it is this end's, where one thread uses it at a time.
+ * <p>The loop writes its model y and continues; the worker's gradient is x − y. When the next model x′ arrives, this JVM writes the change
+ * that the loop must add, x′ − y, and requests the next steps. With the residual in the model the change is x′ − x + c, where c is the
+ * counted part of the uplink. The loop owns the vector while a request is pending. Otherwise this JVM owns it, one thread at a time.
  */
 final class MergeVector {
 
-    /** Of a checkpoint's vectors. */
+    /** The length of the pieces in a checkpoint. */
     private static final int SAVED = 1 << 20;
 
-    /** What the vector leaves to others in a folder in memory. */
+    /** Space that must stay free in the in-memory folder. Otherwise the file goes to disk. */
     private static final long SPARE_BYTES = 1L << 30;
 
     private final int dimension;
@@ -49,12 +50,12 @@ final class MergeVector {
     private Path file;
     private SharedMemory memory;
 
-    /** Whether the vector belongs to the worker's last step. If not, the loop takes the whole model. */
+    /** Whether the vector belongs to the worker's last step. If not, the loop loads the whole model. */
     private boolean known;
 
     private CompletableFuture<?> question = CompletableFuture.completedFuture(null);
 
-    /** Stands in for the vector if a step is given up while the loop still has its question; else null. */
+    /** Replaces the vector if a step is abandoned while the loop's request is pending; else null. */
     private float[] aside;
 
     MergeVector(int dimension, boolean residualInModel) {
@@ -73,7 +74,7 @@ final class MergeVector {
                         : TemporaryFolder.onDisk();
                 file = Files.createTempFile(folder, "merge-", "");
                 try (OutputStream zeros =
-                        Files.newOutputStream(file)) { // A full disk is to show here, and not in a mapping.
+                        Files.newOutputStream(file)) { // A full disk must fail here, and not in the mapping.
                     byte[] block = new byte[Float.BYTES * VectorTransfer.BLOCK];
                     for (long left = bytes; left > 0; left -= block.length) {
                         zeros.write(block, 0, (int) Math.min(left, block.length));
@@ -88,31 +89,25 @@ final class MergeVector {
         return memory;
     }
 
-    /** The loop's last question for steps. The next one must wait for its answer. */
+    /** The last request for steps. The next request must wait for its reply. */
     CompletableFuture<?> question() {
         return question;
     }
 
-    /** The loop has got the question that {@link #prepare} has prepared. */
+    /** Records that the request from {@link #prepare} was sent. */
     void asked(CompletableFuture<?> answer) {
         question = answer;
         known = true;
     }
 
-    /** The worker has lost its state. */
+    /** Invalidates the vector, as when the worker has lost its state. */
     void forget() {
         known = false;
         aside = null;
         settled.clear();
     }
 
-    /**
-     * Writes what the loop must add to its model.
-     *
-     * @param x the next model
-     * @param z the same as its way from the start
-     * @return the fields that tell the loop
-     */
+    /** Writes the change that the loop must add, and returns the request's fields. x is the next model, and z is x − x⁰. */
     Map<String, Object> prepare(Parameters x, Ranges z) {
         SharedMemory shared = memory();
         boolean merges = known && !question.isCompletedExceptionally();
@@ -140,7 +135,7 @@ final class MergeVector {
         return Map.of("vector", file.toString(), "merge", merges, "residual", residualInModel);
     }
 
-    /** A point may use the block itself, so it writes to an array that it leaves alone. */
+    /** Reads x into {@code narrow} through {@code other}, because reading may itself use the block's other two arrays. */
     private static void read(Parameters x, int from, int count, ScratchBlock block) {
         x.read(from, count, block.other, 0);
         System.arraycopy(block.other, 0, block.narrow, 0, count);
@@ -189,7 +184,7 @@ final class MergeVector {
         });
     }
 
-    /** Writes the vector to a checkpoint, unless the loop is ahead of that moment. */
+    /** Writes the vector to a checkpoint, unless the loop is ahead of the checkpoint. */
     void save(StateWriter out) {
         boolean whole = known && question.isDone() && aside == null;
         out.flag(whole);

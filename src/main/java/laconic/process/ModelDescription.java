@@ -7,18 +7,18 @@ import laconic.objective.Layer;
 import laconic.process.vector.StoredVector;
 
 /**
- * What a process says of its model when it begins.
+ * The layers, data sizes and initial parameters of a script's model, as its process reports them at the start.
  *
  * @param layers the parts of x in their order, without gaps
- * @param rows how many rows of the training set each worker has, in worker order
- * @param test rows of the test set; 0 where there is none
- * @param state how many numbers besides x a worker's step needs from its last one
- * @param digest equal where members have the same layers, shares and, by a few rows, data
- * @param software what computes, with its version
- * @param start x⁰; null but for the first process of a JVM
- * @param loop whether the script has a training loop of its own: then its answers depend on its past, and it evaluates the model itself
- * @param ends whether that loop is over by itself, as after some epochs
- * @param memory that the process takes, in bytes; 0 where it does not say
+ * @param rows each worker's number of training rows, in worker order
+ * @param test rows of the test set; 0 if there is none
+ * @param state how many numbers besides x a worker carries from one step to the next
+ * @param digest a hash of the layers, the shares and a few rows of data, by which members compare their models
+ * @param software the framework and its version
+ * @param start x⁰; null except for the first process of a JVM
+ * @param loop whether the script has its own training loop. Its replies then depend on its state, and it evaluates the model itself
+ * @param ends whether that loop ends by itself, as after some epochs
+ * @param memory the process's memory use in bytes; 0 if not reported
  */
 public record ModelDescription(
         List<Layer> layers,
@@ -32,10 +32,10 @@ public record ModelDescription(
         boolean ends,
         long memory) {
 
-    /** What an array can hold. */
+    /** Limited by the length of a Java array. */
     static final int DIMENSION_MAX = Integer.MAX_VALUE - VectorTransfer.BLOCK * 2;
 
-    /** Whether another process may take this one's place. */
+    /** Whether a process with the other model may replace this one's process. */
     boolean isLike(ModelDescription other) {
         return layers.equals(other.layers) && digest.equals(other.digest) && state == other.state;
     }
@@ -46,7 +46,7 @@ public record ModelDescription(
         return last.offset() + last.size();
     }
 
-    /** The first layer in which another process's model differs, in words; null where all are the same. */
+    /** Describes the first layer in which the other model differs; null if all are equal. */
     String difference(ModelDescription other) {
         for (int k = 0; k < Math.max(layers.size(), other.layers.size()); k++) {
             if (!layer(k).equals(other.layer(k))) {
@@ -63,7 +63,7 @@ public record ModelDescription(
                 : "nothing more";
     }
 
-    /** What a process answered to its first question. */
+    /** Parses the reply to {@code begin}. */
     static ModelDescription of(JsonNode begun, StoredVector start) {
         List<Layer> layers = new ArrayList<>();
         int offset = 0;

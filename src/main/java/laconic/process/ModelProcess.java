@@ -29,18 +29,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A model in a process of its own, which answers one question at a time.
+ * Sends requests, such as for a gradient, to one process of a user's script, and restarts the process if it dies or hangs.
  *
- * <p>Questions wait in the order of their asking; nobody waits for an answer. A process that ends or is stuck is
- * replaced by a new one (the log says so), which is asked the same. Where a model is served it answers the same, because an answer
- * depends on its question alone; a loop goes on from the newest model. Where that fails {@link #RESTARTS} times, the question fails with a {@link ProcessException}, and so it does at
- * once when the process says what is wrong. The next question is asked all the same.
+ * <p>Requests are asynchronous, and run one at a time in order. After a restart, which is logged, the request is retried. A served model
+ * gives the same reply, which depends only on the request; a training loop continues from the newest model. A request fails with a
+ * {@link ProcessException} after {@link #RESTARTS} restarts, or at once if the process reports an error. Later requests are still sent.
  *
- * <p>Futures complete on this object's only thread: what depends on them must be brief.
+ * <p>Futures complete on this object's only thread, so their callbacks must be brief.
  */
 public final class ModelProcess implements AutoCloseable {
 
-    /** How long a process may do nothing at all, unless its answers take longer. */
+    /** The minimum time-out for an inactive process. Slow replies raise it. */
     public static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private static final int RESTARTS = 3;
@@ -65,10 +64,7 @@ public final class ModelProcess implements AutoCloseable {
 
     private volatile CompletableFuture<Void> closed;
 
-    /**
-     * @param loop whether the process is started as a training loop
-     * @param model that the process must have; null for any
-     */
+    /** Fails to start if the process's model differs from {@code model}, unless that is null. */
     private ModelProcess(
             ProcessSource origin, ScriptSetup setup, Duration timeout, boolean loop, ModelDescription model)
             throws IOException {
@@ -86,33 +82,31 @@ public final class ModelProcess implements AutoCloseable {
         begun = CompletableFuture.supplyAsync(() -> begin(model), thread);
     }
 
-    /** Starts a script. */
     public static ModelProcess start(Script script, ScriptSetup setup, Duration timeout) throws IOException {
         return new ModelProcess(new ChildProcesses(script), setup, timeout, false, null);
     }
 
-    /** Starts a script as a worker's training loop. */
     static ModelProcess startLoop(Script script, ScriptSetup setup, Duration timeout, ModelDescription model)
             throws IOException {
         return new ModelProcess(new ChildProcesses(script), setup, timeout, true, model);
     }
 
-    /** Takes the process that waits at a named socket, and that somebody else starts and ends. */
+    /** Connects to a process that listens on a named socket. The user starts and stops it. */
     public static ModelProcess attach(Path socket, ScriptSetup setup, Duration timeout) throws IOException {
         return new ModelProcess(new AttachedProcess(socket), setup, timeout, false, null);
     }
 
-    /** The model, when the process has begun. Where a script does not serve no other process is tried, unless it was killed. */
+    /** Completes with the model's description after the handshake. A failed start is retried only if the process was killed. */
     public CompletableFuture<ModelDescription> begun() {
         return begun.copy();
     }
 
     /**
-     * Asks about the model at x. None of the arrays may be touched until the answer is there.
+     * Queues a request about the model at x. The caller must not touch the arrays until the future completes.
      *
-     * @param state what the worker's last answer left there, zeros at first; overwritten where there is an answer
-     * @param into the answer, of length d; empty for questions that only measure, which leave the state as it is
-     * @return what the process measured, by name: {@code loss}, {@code rows}, {@code accuracy}, …
+     * @param state the state after the worker's last reply, zeros at first; overwritten on success
+     * @param into receives the result, of length d; empty for requests that only measure, which leave the state unchanged
+     * @return the metrics by name: {@code loss}, {@code rows}, {@code accuracy}, …
      */
     public CompletableFuture<Map<String, Double>> ask(
             ScriptRequest question, Parameters x, float[] state, float[] into) {
@@ -123,23 +117,23 @@ public final class ModelProcess implements AutoCloseable {
         }
     }
 
-    /** Questions that it has not answered yet. */
+    /** The number of queued and running requests. */
     int waiting() {
         return thread.getQueue().size() + thread.getActiveCount();
     }
 
-    /** Has the process, and any that takes its place, compute with so many threads at most. */
+    /** Limits the compute threads of the process and of its replacements. */
     void share(int most) {
         thread.execute(() -> threads = most);
         withSession(open -> open.share(most));
     }
 
-    /** Has a loop save what it needs from its past, beside a checkpoint of the run. */
+    /** Makes a training loop save its state beside the run's checkpoint. */
     CompletableFuture<Void> keep() {
         return withSession(ChannelSession::keep);
     }
 
-    /** Something that a process is asked only if it lives. */
+    /** A request that is skipped if no process is running. */
     @FunctionalInterface
     private interface Task {
         void run(ChannelSession session) throws ProcessGoneException;
@@ -154,7 +148,7 @@ public final class ModelProcess implements AutoCloseable {
             } catch (ProcessGoneException e) {
                 LOG.warn(e.getMessage());
                 errors.gone(origin, e.getMessage());
-                hangUp(true); // The next question has a new one begin.
+                hangUp(true); // The next request starts a new process.
             } catch (ProcessException e) {
                 failed(e);
             }
@@ -166,25 +160,24 @@ public final class ModelProcess implements AutoCloseable {
         }
     }
 
-    /** What a training loop answers to another worker's request for its state; null where it has none. */
+    /** The training loop's reply to another worker's request for its state; null if it has none. */
     CompletableFuture<byte[]> state(byte[] request) {
         CompletableFuture<byte[]> state = requests.add(request);
         withSession(open -> requests.answer(open.lines())).whenComplete((done, e) -> state.complete(null));
         return state;
     }
 
-    /** Sets who answers what a training loop asks of other workers. */
+    /** Sets the handler for the training loop's requests to other workers. */
     void onRequest(Function<JsonChannel.Line, CompletableFuture<byte[]>> peers) {
         requests.to(peers);
     }
 
-    /** A training loop takes part in a run. */
     void joins(LoopSettings of) {
         returning |= of.returning();
         terms = of;
     }
 
-    /** A worker's trainer has stopped early. This loop hears of it with its next round. */
+    /** Notes that a worker's trainer has stopped early. The next request for steps notifies this loop. */
     void askToStop() {
         stopping = true;
     }
@@ -193,17 +186,16 @@ public final class ModelProcess implements AutoCloseable {
         return board;
     }
 
-    /** What a training loop prints; null for another process. */
+    /** A training loop's output; null for other processes. */
     OutputTail output() {
         return output;
     }
 
-    /** Whether the output is written to the run directory. */
     boolean storesOutput() {
         return origin.storesOutput();
     }
 
-    /** Gives the output a second name outside this JVM's temporary folder, under which it stays. */
+    /** Hard-links the output file outside this JVM's temporary folder, so that it outlives the JVM. */
     Path keepOutput() throws IOException {
         Path file = origin.outputFile();
         return Files.createLink(file.getParent().resolveSibling("laconic-" + file.getFileName()), file);
@@ -219,21 +211,17 @@ public final class ModelProcess implements AutoCloseable {
         }
     }
 
-    /** Why Laconic cannot train this script; null if it can. A worker that returns does not end the run by its refusal. */
+    /** Why Laconic cannot train this script; null if it can. Also null for a returning worker, whose refusal must not end the run. */
     String refusal() {
         return returning ? null : errors.refusal();
     }
 
-    /** The errors of a training loop so far. */
+    /** The training loop's errors so far. */
     ScriptExit ending() {
         return errors.ending();
     }
 
-    /**
-     * Tells a loop that the run is over, and waits for the script to end.
-     *
-     * @param x the run's model
-     */
+    /** Sends a training loop the final model x, and waits for the script to exit. */
     CompletableFuture<Void> release(Parameters x, byte[] buffers) {
         return withSession(open -> {
             if (!errors.isFailing()) {
@@ -244,7 +232,7 @@ public final class ModelProcess implements AutoCloseable {
         });
     }
 
-    /** Ends the process until something is asked again: what it holds, such as an accelerator's memory, is for others. */
+    /** Stops the process until the next request, to free resources such as GPU memory. */
     public void rest() {
         if (origin.renews()) {
             thread.execute(() -> hangUp(false));
@@ -399,7 +387,7 @@ public final class ModelProcess implements AutoCloseable {
         origin.discard();
     }
 
-    /** Ends the process, and fails what waits for an answer. When this returns the process has ended. */
+    /** Stops the process and fails pending requests. Returns after the process has exited. */
     @Override
     public void close() {
         synchronized (thread) {

@@ -17,32 +17,32 @@ import laconic.process.vector.Parameters;
 import laconic.process.vector.StoredVector;
 
 /**
- * The processes that answer for the workers of this JVM: one for each where the script has a loop of its own, see {@link LoopProcesses},
- * and as many as are of use where it serves a model, see {@link ServingProcesses}.
+ * Manages the script processes of this JVM's workers, and routes each worker's requests to a process. Training loops use
+ * {@link LoopProcesses}, and served models use {@link ServingProcesses}.
  */
 public final class ModelProcesses implements AutoCloseable {
 
-    /** Either kind. */
+    /** The operations common to training loops and served models. */
     interface Kind {
 
-        /** As {@link ModelProcess#ask}, of the process that answers for a worker. */
+        /** As {@link ModelProcess#ask}, on the worker's process. */
         CompletableFuture<Map<String, Double>> ask(
                 int worker, ScriptRequest question, Parameters x, float[] state, float[] into) throws IOException;
 
-        /** The workers' {@link BufferMean} after so many rounds. A served model has none. */
+        /** The workers' {@link BufferMean} after {@code round} rounds. A served model has none. */
         default CompletableFuture<byte[]> buffers(int worker, long round) {
             return CompletableFuture.completedFuture(JsonChannel.NO_BYTES);
         }
 
-        /** Saves what a worker's process knows besides the model. */
+        /** Makes a worker's process save its state other than the model. */
         default CompletableFuture<Void> keep(int worker) {
             return CompletableFuture.completedFuture(null);
         }
 
-        /** Ends those that can be started again at no loss, until something is asked again. */
+        /** Stops stateless processes until the next request. */
         void rest();
 
-        /** @param last the run's model; null where this JVM has not seen it */
+        /** @param last the run's latest model; null if this JVM has not seen it */
         void close(Parameters last);
     }
 
@@ -54,7 +54,7 @@ public final class ModelProcesses implements AutoCloseable {
     private volatile Calibration calibration;
     private volatile Kind kind;
     private volatile Parameters last;
-    /** Whether a vector is the run's start; null while the first process's is. */
+    /** Tests whether a vector is the run's initial model; null if the first process has that model. */
     private Predicate<StoredVector> isStart;
 
     private volatile StoredVector runStart;
@@ -63,16 +63,12 @@ public final class ModelProcesses implements AutoCloseable {
     private boolean failedStart;
     private boolean closed;
 
-    /**
-     * Starts a script, or takes the process that waits at a named socket and that somebody else starts and ends.
-     *
-     * @param most processes that may answer for a model that is served; 0 for as many as suit the machine
-     */
+    /** Starts a script, or connects to a process on a named socket. A served model's process limit of 0 means: fit the machine. */
     public ModelProcesses(Script script, ScriptSetup setup, int most, Duration timeout) throws IOException {
         this(script, setup, most, timeout, List.of());
     }
 
-    /** @param here the workers of this machine; empty for all, or where that is not known yet */
+    /** @param here the workers of this machine; empty for all, or if not known yet */
     public ModelProcesses(Script script, ScriptSetup setup, int most, Duration timeout, List<Integer> here)
             throws IOException {
         launcher = new ProcessLauncher(script, setup, timeout, here);
@@ -80,33 +76,32 @@ public final class ModelProcesses implements AutoCloseable {
         first = launcher.first();
     }
 
-    /** The model, when the first process has begun. */
+    /** Completes with the model's description after the first process's handshake. */
     public CompletableFuture<ModelDescription> begun() {
         return first.begun();
     }
 
-    /** A worker of this JVM, which will ask. */
     synchronized void serves(int worker) {
         workers.add(worker);
     }
 
-    /** The run is to choose its settings. Call it before any question. */
+    /** Makes the run choose its settings automatically. Call it before any request. */
     public void calibrates() {
         calibration = new Calibration();
     }
 
-    /** Null where the experiment says the settings. */
+    /** Null if the experiment fixes the settings. */
     public Calibration calibration() {
         return calibration;
     }
 
-    /** That of a worker's training loop. It outlives the worker's node, as the loop does. */
+    /** The merge vector of a worker's training loop. Like the loop, it outlives the worker's node. */
     synchronized MergeVector mergeVector(int worker, boolean residualInModel) {
         return mergeVectors.computeIfAbsent(
                 worker, absent -> new MergeVector(begun().join().dimension(), residualInModel));
     }
 
-    /** As {@link ModelProcess#ask}, of the process that answers for a worker. */
+    /** As {@link ModelProcess#ask}, on the worker's process. */
     synchronized CompletableFuture<Map<String, Double>> ask(
             int worker, ScriptRequest question, Parameters x, float[] state, float[] into) {
         try {
@@ -117,7 +112,7 @@ public final class ModelProcesses implements AutoCloseable {
         }
     }
 
-    /** Has a worker's loop save what it needs from its past, which belongs to a checkpoint of this moment. */
+    /** Makes a worker's loop save its state for the current checkpoint, and waits for that. */
     void keep(int worker) {
         CompletableFuture<Void> kept;
         synchronized (this) {
@@ -142,7 +137,7 @@ public final class ModelProcesses implements AutoCloseable {
         return kind;
     }
 
-    /** A worker's training loop. All workers of this JVM are known by now. */
+    /** A worker's training loop. All workers of this JVM must be registered by now. */
     public TrainingLoop loop(int worker) {
         try {
             return ((LoopProcesses) kind()).loop(worker);
@@ -151,7 +146,6 @@ public final class ModelProcesses implements AutoCloseable {
         }
     }
 
-    /** As {@link Kind#buffers}. */
     CompletableFuture<byte[]> buffers(int worker, long round) {
         try {
             return kind().buffers(worker, round);
@@ -160,12 +154,12 @@ public final class ModelProcesses implements AutoCloseable {
         }
     }
 
-    /** The training loop of this machine has drawn another start than the run's, which is to be copied from another worker. */
+    /** Notes that the local script's initial model differs from the run's, which must be copied from another worker. */
     public synchronized void lacksStart(Predicate<StoredVector> isRunsStart) {
         isStart = isRunsStart;
     }
 
-    /** Completes when the model's start is the run's. */
+    /** Completes when this JVM has the run's initial model. */
     public synchronized CompletableFuture<Void> start(int worker) {
         if (start == null || start.isCompletedExceptionally() && failedStart) {
             start = isStart == null
@@ -173,7 +167,7 @@ public final class ModelProcesses implements AutoCloseable {
                     : loop(worker).start().thenAccept(this::takeStart);
         }
         failedStart =
-                start.isCompletedExceptionally(); // Once the failure has been seen, the next question tries again.
+                start.isCompletedExceptionally(); // Once a caller has seen the failure, the next call retries it.
         return start;
     }
 
@@ -191,7 +185,6 @@ public final class ModelProcesses implements AutoCloseable {
         return runStart == null ? first.begun().join().start() : runStart;
     }
 
-    /** Coordinates that are copied, stored or sent at a time. */
     int range() {
         return launcher.setup().range();
     }
@@ -203,30 +196,29 @@ public final class ModelProcesses implements AutoCloseable {
         }
     }
 
-    /** A file of the newest model of a training loop here; null where there is none of a round after this one. */
+    /** Exports the newest model of a local training loop; null unless its round is later than {@code after}. */
     public synchronized CompletableFuture<Report.ModelFile> newestModel(long after) {
         return kind instanceof LoopProcesses all
                 ? all.loop(workers.first()).newestModel(after)
                 : CompletableFuture.completedFuture(null);
     }
 
-    /** How many workers the run has, here and elsewhere. */
+    /** The number of workers in the whole run. */
     int workers() {
         return launcher.setup().workers();
     }
 
-    /** The run's model is this one now. */
     void sees(Parameters x) {
         last = x;
     }
 
-    /** How many processes answer for so many workers of this JVM, at most. */
+    /** The most processes that {@code here} workers use in this JVM. */
     public int count(int here) {
         ModelDescription model = first.begun().join();
         return model.loop() ? here * launcher.script().groupSize() : launcher.room(model, here, most);
     }
 
-    /** What they take of the machine where all workers are in this JVM, as a sentence for people. */
+    /** Describes for the user the processes, memory and processors in use if all workers are in this JVM. */
     public String about() {
         ModelDescription model = first.begun().join();
         int count = count(launcher.setup().workers());
@@ -241,14 +233,13 @@ public final class ModelProcesses implements AutoCloseable {
                 + " processors each";
     }
 
-    /** Ends those that can be started again at no loss, until something is asked again: what they hold is for others. */
+    /** Stops stateless processes until the next request, to free their resources. */
     public synchronized void rest() {
         if (kind != null) {
             kind.rest();
         }
     }
 
-    /** Ends them all. */
     @Override
     public void close() {
         synchronized (this) {

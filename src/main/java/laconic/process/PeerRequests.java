@@ -12,8 +12,8 @@ import laconic.process.channel.ProcessGoneException;
 import laconic.process.channel.Watchdog;
 
 /**
- * The requests between one training loop and the other workers. While the loop waits for the reply to a request of its own, it answers
- * theirs, so that no two loops wait for each other.
+ * Passes a training loop's requests to other workers, and their requests for its state to the loop. A loop answers such requests while it
+ * waits for a reply, which prevents deadlock.
  */
 final class PeerRequests implements JsonChannel.Listener {
 
@@ -32,19 +32,18 @@ final class PeerRequests implements JsonChannel.Listener {
         this.timeout = timeout;
     }
 
-    /** Sets who answers the loop's requests. */
     void to(Function<JsonChannel.Line, CompletableFuture<byte[]>> answerer) {
         peers = answerer;
     }
 
-    /** Another worker asks for the loop's state. Any thread may call this. */
+    /** Queues another worker's request for the loop's state. Any thread may call this. */
     CompletableFuture<byte[]> add(byte[] bytes) {
         Request request = new Request(bytes, new CompletableFuture<>());
         forState.add(request);
         return request.answer;
     }
 
-    /** Has the loop, which waits for a line, answer all requests for its state. */
+    /** Sends all queued state requests to the loop, which must be waiting for a line. */
     void answer(JsonChannel lines) throws ProcessGoneException {
         for (Request request = forState.poll(); request != null; request = forState.poll()) {
             try {
@@ -70,7 +69,7 @@ final class PeerRequests implements JsonChannel.Listener {
             reply.copy()
                     .completeOnTimeout(null, POLL_MILLIS, TimeUnit.MILLISECONDS)
                     .join();
-            if (timeout.ready(0)) { // A loop that waits says nothing, so this is the channel's end.
+            if (timeout.ready(0)) { // A waiting loop sends nothing, so the channel has closed.
                 throw new IOException("the loop has ended");
             }
         }

@@ -12,10 +12,10 @@ import java.util.UUID;
 import laconic.store.TemporaryFolder;
 
 /**
- * Starts the processes of one script, each in its place.
+ * Starts the processes of one script, each with its own environment variables, output file and share of CPUs and GPUs.
  *
- * @param workers of this machine; empty for all, or where that is not known yet
- * @param states where loops save what they need from their past
+ * @param workers the workers of this machine; empty for all, or if not known yet
+ * @param states the folder in which training loops save their state
  */
 record ProcessLauncher(Script script, ScriptSetup setup, Duration timeout, List<Integer> workers, Path states) {
 
@@ -30,12 +30,12 @@ record ProcessLauncher(Script script, ScriptSetup setup, Duration timeout, List<
                         : script.output().resolveSibling(Script.STATES));
     }
 
-    /** Whether it is a script; else a process waits at the file, which is a socket. */
+    /** Whether the file is a script to start. Otherwise it is a socket on which a process listens. */
     boolean starts() {
         return Files.isRegularFile(script.file());
     }
 
-    /** The one that says what the model is. A training loop is that of this machine's first worker. */
+    /** Starts the process that describes the model. If it is a training loop, it belongs to this machine's first worker. */
     ModelProcess first() throws IOException {
         if (!starts()) {
             return ModelProcess.attach(script.file(), setup, timeout);
@@ -49,17 +49,11 @@ record ProcessLauncher(Script script, ScriptSetup setup, Duration timeout, List<
         return !setup.steps() || script.seemsToServe() ? -1 : workers.isEmpty() ? 0 : workers.get(0);
     }
 
-    /** One more that serves the model. */
     ModelProcess serving(ProcessRank place) throws IOException {
         return ModelProcess.start(script.with(place.environment()), setup, timeout);
     }
 
-    /**
-     * The one that has a worker's loop. What it prints has a file of its own, and so has what it saves.
-     *
-     * @param place among the workers of this machine
-     * @param model that it must have; null for the first process
-     */
+    /** Starts a worker's training loop, with its own output and state files. It must have {@code model}; null for the first process. */
     ModelProcess loop(int worker, ProcessRank place, ModelDescription model) throws IOException {
         Map<String, String> variables =
                 new HashMap<>(new ProcessRank(place.number(), place.processes(), script.groupSize()).loopEnvironment());
@@ -78,12 +72,7 @@ record ProcessLauncher(Script script, ScriptSetup setup, Duration timeout, List<
         return ModelProcess.startLoop(script.with(variables).printingTo(output), setup, timeout, model);
     }
 
-    /**
-     * How many processes may serve the model here.
-     *
-     * @param workers that they answer for
-     * @param asked as many as the user said; 0 for as many as this machine has processors and memory for
-     */
+    /** The most processes that may serve this many workers here. A user's limit of 0 means as many as processors and memory allow. */
     int room(ModelDescription model, int workers, int asked) {
         if (!starts()) {
             return 1;
@@ -96,7 +85,7 @@ record ProcessLauncher(Script script, ScriptSetup setup, Duration timeout, List<
                 Math.max(1, Math.min(fit, Math.min(workers, Runtime.getRuntime().availableProcessors())));
     }
 
-    /** Nobody will be started any more: what loops saved is not needed, unless it lies with the run. */
+    /** Deletes the loops' saved states, unless they are in the run directory. No further process will start. */
     void discard() {
         File[] saved = script.output() == null ? states.toFile().listFiles() : null;
         for (File each : saved == null ? new File[0] : saved) {

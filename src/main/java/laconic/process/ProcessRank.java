@@ -8,10 +8,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * A process's place among those that answer on this machine. They share its processors and its accelerators.
+ * Assigns a script process its share of the machine's CPU threads and GPUs, by its rank among the local processes.
  *
- * @param number 0 … processes − 1
- * @param group of how many processes each of these is the first
+ * @param number the rank, 0 … processes − 1
+ * @param group the size of the process group that each of these processes leads
  */
 record ProcessRank(int number, int processes, int group) {
 
@@ -24,20 +24,16 @@ record ProcessRank(int number, int processes, int group) {
     private static final String ROCR = "ROCR_VISIBLE_DEVICES";
     private static final String THREADS = "OMP_NUM_THREADS";
 
-    /** The threads with which it may compute. */
     int threads() {
         return Math.max(1, Runtime.getRuntime().availableProcessors() / (processes * group));
     }
 
-    /** What tells it so. One that is alone has all, as it finds it. */
+    /** The environment variables that assign the share; empty for a machine's only process. */
     Map<String, String> environment() {
         return environment(System.getenv(), Path.of("/dev"));
     }
 
-    /**
-     * @param given this program's own environment
-     * @param devices the directory of device files
-     */
+    /** {@code given} is this JVM's environment, and {@code devices} the directory of device files. */
     Map<String, String> environment(Map<String, String> given, Path devices) {
         Map<String, String> variables = new HashMap<>();
         if (processes * group == 1) {
@@ -60,7 +56,7 @@ record ProcessRank(int number, int processes, int group) {
         return variables;
     }
 
-    /** The same for a training loop, which shares the cores anew when it knows all workers of its machine. */
+    /** The environment of a training loop, which divides the cores anew once it knows all workers of its machine. */
     Map<String, String> loopEnvironment() {
         Map<String, String> variables = environment();
         // A process that sees one accelerator finds it as number 0.

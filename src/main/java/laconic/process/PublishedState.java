@@ -14,30 +14,26 @@ import java.util.function.Supplier;
 import laconic.node.Report;
 import laconic.process.channel.JsonChannel;
 
-/** What a training loop has published for other workers and for the run's reader. It outlives the loop's process. Any thread may use it. */
+/** Thread-safe store of the values, buffers, timings and user notices that a training loop has published. It outlives the process. */
 final class PublishedState {
 
-    /** A sentence for the run's reader. */
+    /** A message for the user. */
     record Notice(Report.Script.Kind kind, String text) {}
 
-    /**
-     * The steps of a round, and the seconds in which the loop trained and stood still.
-     *
-     * @param status as {@link TimeSpent#status}
-     */
+    /** A round's steps, and the seconds that the loop trained and waited. {@code status} is as in {@link TimeSpent#status}. */
     record Times(int steps, double trained, double waited, Map<String, Double> status) {}
 
-    /** A loop that gets no question for so long after a request is not sampled in this round, and will publish nothing. */
+    /** A loop that stays idle this long after a lookup began is not sampled in this round, and will publish nothing. */
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** Before every round. */
+    /** Lower than every round. */
     private static final long NO_ROUND = -2;
 
     private static final long POLL_MILLIS = 10;
     private static final long BUSY = Long.MIN_VALUE;
 
     private final Map<String, byte[]> values = new ConcurrentHashMap<>();
-    /** By the number of rounds done. A worker is at most one round ahead of those that wait for it. */
+    /** Keyed by completed rounds. A worker is at most one round ahead of those that wait for it. */
     private final ConcurrentNavigableMap<Long, byte[]> buffers = new ConcurrentSkipListMap<>();
 
     private final Queue<Notice> notices = new ConcurrentLinkedQueue<>();
@@ -49,12 +45,12 @@ final class PublishedState {
 
     private volatile TimeSpent place = TimeSpent.NONE;
 
-    /** Where the loop has last said that it is. */
+    /** The loop's last reported position, such as step and epoch. */
     TimeSpent place() {
         return place;
     }
 
-    /** Takes a line that the loop has said before an answer. */
+    /** Records a progress line of the loop. */
     void take(JsonChannel.Line line) {
         JsonNode fields = line.fields();
         place = fields.has("step") ? TimeSpent.at(fields) : place;
@@ -75,14 +71,14 @@ final class PublishedState {
                     TimeSpent.statusOf(fields)));
         } else if (fields.has("understood")) {
             tell(Report.Script.Kind.UNDERSTOOD, fields.get("understood").textValue());
-        } else if (fields.has("warning") || fields.has("note")) { // The package of 467f363 says notes.
+        } else if (fields.has("warning") || fields.has("note")) { // Release 467f363 sends "note".
             tell(
                     Report.Script.Kind.WARNING,
                     fields.path(fields.has("note") ? "note" : "warning").textValue());
         }
     }
 
-    /** Those of the last round; null if they have been taken. */
+    /** Removes and returns the last round's times; null if already taken. */
     Times takeTimes() {
         return times.getAndSet(null);
     }
@@ -95,44 +91,37 @@ final class PublishedState {
         return !notices.isEmpty();
     }
 
-    /** The oldest notice that nobody has taken; null for none. */
+    /** Removes and returns the oldest notice; null for none. */
     Notice nextNotice() {
         return notices.poll();
     }
 
-    /** The loop has a question. */
     void works() {
         idleSince = BUSY;
     }
 
-    /** The loop has no question. */
     void idles() {
         idleSince = System.nanoTime();
     }
 
-    /** The loop has taken the steps of a round. */
     void finishes(long round) {
         rounds = round + 1;
     }
 
-    /** How many rounds the run had done when the loop finished its last one. */
+    /** The run's completed rounds when the loop finished its last round. */
     long rounds() {
         return Math.max(0, rounds);
     }
 
-    /**
-     * A published value; null if there is none.
-     *
-     * @param round in which the loop may still publish it; {@link #NO_ROUND} not to wait
-     */
+    /** A published value; null for none. Waits while the loop may still publish it in {@code round}; never for {@link #NO_ROUND}. */
     CompletableFuture<byte[]> value(String key, long round) {
         return awaited(() -> values.get(key), round);
     }
 
     /**
-     * The buffers after so many rounds, or the nearest ones, as {@link BufferMean} takes them; null if there are none.
+     * The buffers after {@code round} rounds, or the nearest ones, in {@link BufferMean}'s format; null if there are none.
      *
-     * @param waits whether a loop that has only just begun may still publish them
+     * @param waits whether to wait for a loop that has just started and may still publish them
      */
     CompletableFuture<byte[]> buffers(long round, boolean waits) {
         return awaited(

@@ -18,15 +18,13 @@ import laconic.node.Timer;
 import laconic.process.channel.JsonChannel;
 
 /**
- * Remote calls between the nodes of a run with training loops, beside its rounds. The hub passes those between two workers on.
+ * Remote procedure calls between the nodes of a run with training loops, independent of rounds. The hub relays calls between workers.
  *
- * <p>A caller repeats its {@link Message.Call} until the {@link Message.Reply} comes, and fetches a long result in pieces. The result is
- * null if the callee has none, cannot be reached, or is silent for two minutes. Only {@link #call} may be used by other threads than the
- * node's.
+ * <p>A caller retries its {@link Message.Call} until the {@link Message.Reply} arrives, and fetches a long result in pieces. The result is
+ * null if the callee has none, is unreachable, or is silent for two minutes. Other threads than the node's may use only {@link #call}.
  */
 public final class RemoteCalls {
 
-    /** Computes results. */
     @FunctionalInterface
     public interface Handler {
 
@@ -34,12 +32,12 @@ public final class RemoteCalls {
         CompletableFuture<byte[]> answer(String topic, byte[] argument);
     }
 
-    /** Has the node look for calls to send and results to return. */
+    /** Wakes the node to send queued calls and finished results. */
     public static final Timer FLUSH = new Timer(Timer.Cause.CALL, 0);
 
     private static final Timer RETRY = new Timer(Timer.Cause.CALL, 1);
 
-    /** Small, because the caller asks for it again and again until the result is computed. */
+    /** Small, because the caller requests the first piece repeatedly until the result is computed. */
     private static final int FIRST_PIECE = 1 << 15;
 
     private static final int PIECE = 1 << 20;
@@ -83,7 +81,7 @@ public final class RemoteCalls {
     private final Queue<Outgoing> unsent = new ConcurrentLinkedQueue<>();
     private final Map<Long, Outgoing> outgoing = new LinkedHashMap<>();
     private final Map<Caller, Incoming> incoming = new HashMap<>();
-    /** As the hub's host knows it. A worker hears it from the hub. */
+    /** Kept up to date only on the hub. A worker learns of an unreachable callee from the hub's reply. */
     private final BitSet reachable = new BitSet();
 
     private volatile Runnable wake = () -> {};
@@ -99,7 +97,7 @@ public final class RemoteCalls {
         reachable.set(0, plan.hub() + 1);
     }
 
-    /** From now on other threads can wake the node. */
+    /** Lets other threads wake the node from now on. */
     public void onStart(Outbox out) {
         wake = out.alarm(FLUSH);
     }
@@ -108,7 +106,7 @@ public final class RemoteCalls {
         wake.run();
     }
 
-    /** Asks a node. The future completes on this node's thread. */
+    /** Calls a node. The future completes on this node's thread. */
     public CompletableFuture<byte[]> call(int node, String topic, byte[] argument) {
         Outgoing call = new Outgoing(node, topic, argument);
         unsent.add(call);
@@ -116,7 +114,7 @@ public final class RemoteCalls {
         return call.result;
     }
 
-    /** Sends new calls, and the results that have come. */
+    /** Sends queued calls and finished results. */
     public void flush(Outbox out) {
         for (Outgoing call = unsent.poll(); call != null; call = unsent.poll()) {
             if (reachable.get(call.callee)) {
@@ -146,7 +144,7 @@ public final class RemoteCalls {
         out.send(isHub ? call.callee : plan.hub(), new Message.Call(id, peer, call.topic, argument, call.offset));
     }
 
-    /** Returns whether the timer is one of these calls'. */
+    /** Retries or times out pending calls. Returns whether the timer belongs to remote calls. */
     public boolean onTimer(Timer timer, Outbox out) {
         if (timer.equals(RETRY)) {
             armed = false;
@@ -162,7 +160,7 @@ public final class RemoteCalls {
         return timer.cause() == Timer.Cause.CALL;
     }
 
-    /** For the hub: these workers can be reached. */
+    /** For the hub: updates the reachable workers, and completes calls to the others with null. */
     public void onPeers(BitSet now) {
         reachable.clear();
         reachable.or(now);

@@ -13,14 +13,14 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * A user's script, and how it is run.
+ * A user's Python script with the command, arguments, directory and environment to run it.
  *
- * @param python the program and what comes before the script: {@code python3}, or {@code conda run -n torch python}
- * @param file the script, whose last statement is {@code laconic.serve(…)}, or which has a training loop with {@code laconic.sync} or {@code laconic.steps}
- * @param arguments that it gets
- * @param directory in which it runs
- * @param environment added to this process's own
- * @param output the file to which everything that it prints is appended; null for one that is deleted at the end
+ * @param python the command before the script: {@code python3}, or {@code conda run -n torch python}
+ * @param file a script that ends with {@code laconic.serve(…)}, or has a training loop with {@code laconic.sync} or {@code laconic.steps}
+ * @param arguments the script's arguments
+ * @param directory the working directory
+ * @param environment added to this process's environment
+ * @param output the file to which the script's output is appended; null for a temporary file
  */
 public record Script(
         List<String> python,
@@ -33,10 +33,10 @@ public record Script(
     /** The folder beside the output in which training loops save their states. */
     public static final String STATES = "workers";
 
-    /** The variable with a training loop's worker. */
+    /** The environment variable with a training loop's worker number. */
     static final String RANK = "LACONIC_RANK";
 
-    /** The variable with the number of processes that the launcher makes of a training loop. */
+    /** The environment variable with the number of processes in a worker's group. */
     private static final String GROUP = "LACONIC_PROCESSES";
 
     /** The file beside the socket that starts a training loop's script. */
@@ -52,49 +52,48 @@ public record Script(
         environment = Map.copyOf(environment);
     }
 
-    /** The same with further variables in its environment. */
+    /** A copy with further environment variables. */
     Script with(Map<String, String> further) {
         Map<String, String> all = new HashMap<>(environment);
         all.putAll(further);
         return new Script(python, file, arguments, directory, all, output);
     }
 
-    /** The same, of which each worker has so many processes. */
+    /** A copy that runs this many processes for each worker. */
     public Script inGroupsOf(int processes) {
         return processes == 1 ? this : with(Map.of(GROUP, Integer.toString(processes)));
     }
 
-    /** The processes of each worker. */
     int groupSize() {
         return Integer.parseInt(environment.getOrDefault(GROUP, "1"));
     }
 
-    /** The same that prints to another file; null for one that is deleted at the end. */
+    /** A copy that prints to another file; null for a temporary file. */
     Script printingTo(Path other) {
         return new Script(python, file, arguments, directory, environment, other);
     }
 
-    /** Whether the script seems to serve a model. If not, it has a training loop, perhaps in a file that it imports. */
+    /** Guesses from the source whether the script serves a model. Otherwise it has a training loop, perhaps in an imported file. */
     boolean seemsToServe() {
         try {
             String text = Files.readString(file, StandardCharsets.ISO_8859_1);
             return SERVES.matcher(text).find() && !LOOPS.matcher(text).find();
         } catch (IOException e) {
-            return true; // Starting it will say why.
+            return true; // Starting it will report the error.
         }
     }
 
-    /** Whether a file names {@code laconic.sync} or {@code laconic.prepare}. */
+    /** Whether a file's text calls {@code laconic.sync} or {@code laconic.prepare}. */
     public static boolean seemsToSync(Path file) {
         try {
             return SYNCS.matcher(Files.readString(file, StandardCharsets.ISO_8859_1))
                     .find();
         } catch (IOException e) {
-            return false; // Starting it will say why.
+            return false; // Starting it will report the error.
         }
     }
 
-    /** Starts it; it will come to the socket. */
+    /** Starts the script, which will connect to the socket. */
     Process start(Path socket, Path output) throws IOException {
         List<String> command = new ArrayList<>(python);
         String rank = environment.get(RANK);
@@ -112,18 +111,18 @@ public record Script(
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()));
         Map<String, String> variables = builder.environment();
-        // Threads that wait for work would else take the processor from this program, and from each other.
+        // Otherwise idle OpenMP threads spin, and take the CPU from this JVM and from each other.
         variables.putIfAbsent("OMP_WAIT_POLICY", "passive");
-        // Else the order of a set of strings, and so a numbering of classes, differs between the processes.
+        // Otherwise the order of a set of strings, and so a numbering of classes, differs between the processes.
         variables.compute("PYTHONHASHSEED", (name, seed) -> seed != null && seed.matches("[0-9]+") ? seed : "0");
         variables.putAll(environment);
         variables.put("LACONIC_SOCKET", socket.toString());
-        variables.put("PYTHONUNBUFFERED", "1"); // or the last words of a process that is killed would be lost
+        variables.put("PYTHONUNBUFFERED", "1"); // or a killed process's last output would be lost
         variables.merge("PYTHONPATH", packages(), (others, ours) -> ours + File.pathSeparator + others);
         return builder.start();
     }
 
-    /** Where the package {@code laconic} for Python is: in this program's own jar, from which Python can import. */
+    /** The path of the Python package {@code laconic} inside this program's jar, from which Python can import. */
     static String packages() {
         try {
             return Path.of(Script.class

@@ -27,13 +27,13 @@ import laconic.process.vector.StoredVector;
 import laconic.store.OpenFile;
 import laconic.store.TemporaryFolder;
 
-/** What the hub wants to know of a model in a process, and only that process can say. */
+/** Answers the hub's evaluation requests by having a script's process compute loss and metrics, and export the model file. */
 public final class ScriptEvaluator {
 
     private static final float[] NONE = {};
     private static final String BATCH_LOSS = "batch_loss";
 
-    /** What has a column already. */
+    /** Metrics that need no column of their own. */
     private static final Set<String> OWN = Set.of("loss", "accuracy", "rows");
 
     private final ModelProcesses processes;
@@ -43,14 +43,14 @@ public final class ScriptEvaluator {
     private final boolean attaches;
     private final Map<Integer, Newest> newest = new ConcurrentSkipListMap<>();
 
-    /** The last answer to a worker: where it was asked, what it left as state, and what was measured. */
+    /** A worker's last answer: its parameters, the resulting state, and the metrics. */
     private record Newest(Parameters x, float[] state, Map<String, Double> measured) {}
 
     /**
-     * @param processes of which the first has begun
-     * @param rows of the training and of the test set that a look takes at most
-     * @param peers whether each of its workers has a model of its own, which is measured, too
-     * @param attaches whether each answer takes the model's file along
+     * @param processes whose first process has completed its handshake
+     * @param rows the most rows of the training set, and of the test set, that an evaluation uses
+     * @param peers whether each worker has its own model, which is evaluated too
+     * @param attaches whether each evaluation result includes the model file
      */
     public ScriptEvaluator(ModelProcesses processes, int rows, boolean peers, boolean attaches) {
         this.processes = processes;
@@ -60,17 +60,16 @@ public final class ScriptEvaluator {
         this.attaches = attaches;
     }
 
-    /** Whether it keeps the points at which workers ask. */
+    /** Whether the parameters of the workers' requests are retained, so that their arrays must not be reused. */
     boolean keeps() {
         return peers;
     }
 
-    /** A worker has had an answer. */
     void answered(int worker, Parameters x, float[] state, Map<String, Double> measured) {
         newest.put(worker, peers ? new Newest(x, state, measured) : new Newest(null, NONE, measured));
     }
 
-    /** Begins with the answer to a look, which concerns x and the state of a worker's; its process answers. */
+    /** Starts an evaluation on a worker's process, with that worker's state. */
     AsyncEvaluator.Pending at(int worker, Message.EvaluationRequest request, Ranges held, float[] state) {
         long round = request.round() < 0 ? ~request.round() : request.round();
         CompletableFuture<Asker> asker = processes
@@ -100,7 +99,7 @@ public final class ScriptEvaluator {
         };
     }
 
-    /** A message for the hub, or why there is none. */
+    /** A pending message for the hub. An exception becomes an evaluation failure. */
     private static class Answer implements AsyncEvaluator.Pending {
 
         private final CompletableFuture<Message> answer;
@@ -138,7 +137,7 @@ public final class ScriptEvaluator {
                 .thenCombine(file, (at, bytes) -> new Message.EvaluationResult(round, at, bytes));
     }
 
-    /** Asks a process about one model. */
+    /** Sends requests about one fixed model to a process. */
     @FunctionalInterface
     interface Asker {
         CompletableFuture<Map<String, Double>> ask(ScriptRequest question);
@@ -153,8 +152,8 @@ public final class ScriptEvaluator {
     }
 
     /**
-     * The training set's loss, and what else the process says of the test set or, without one, of the training set; accuracy is
-     * called so only where it is of a test set. A loop says itself what its numbers are.
+     * Combines the training loss with the other metrics of the test set or, without one, of the training set. Only a test set's accuracy is
+     * named {@code accuracy}. A training loop's metrics are used as it reports them.
      */
     private Evaluator.Evaluation evaluation(
             Map<String, Double> train, Map<String, Double> test, Map<String, Double> own) {
@@ -190,7 +189,7 @@ public final class ScriptEvaluator {
         return name;
     }
 
-    /** What the workers of this JVM said with their newest answers: means, and rates of all workers together. */
+    /** The latest metrics of this JVM's workers, averaged. Rates are scaled up to all workers of the run. */
     private Map<String, Double> logged() {
         Map<String, List<Double>> values = new TreeMap<>();
         newest.values()
@@ -203,7 +202,7 @@ public final class ScriptEvaluator {
         return means;
     }
 
-    /** The means over the peers' own models, as they were at their last gradients; nothing before these. */
+    /** The mean loss and accuracy of the peers' own models at their last gradients; empty before the first gradient. */
     private CompletableFuture<Map<String, Double>> ofPeers() {
         ScriptRequest.Evaluate.Part part =
                 model.test() == 0 ? ScriptRequest.Evaluate.Part.TRAIN : ScriptRequest.Evaluate.Part.TEST;
@@ -228,7 +227,7 @@ public final class ScriptEvaluator {
         return values.stream().reduce(0.0, Double::sum) / values.size();
     }
 
-    /** The model as a file for its users, in chunks as long as a range. */
+    /** Has the script export the model, and returns the file in chunks of a range's size. */
     static CompletableFuture<Chunks> exported(int range, Asker asker) {
         try {
             Path file = Files.createTempFile(TemporaryFolder.onDisk(), "model-", ".safetensors");

@@ -1,7 +1,7 @@
 package laconic.process;
 
 /**
- * A script's model on a machine that runs the script: its processes, and the settings that all its workers share.
+ * Bundles a script's processes, evaluator and training settings on one machine, and creates each worker's source of gradients.
  *
  * @param isAlone whether the whole run is in this JVM
  */
@@ -12,12 +12,10 @@ public record ScriptModel(
         double weightDecay,
         boolean isAlone) {
 
-    /** The source of one worker's gradients. */
     public WorkerModel worker(int number) {
         return new WorkerModel(processes, evaluator, number, rounds, weightDecay);
     }
 
-    /** What the first process has reported about the model. */
     public ModelDescription description() {
         return processes.begun().join();
     }

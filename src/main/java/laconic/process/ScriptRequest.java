@@ -7,18 +7,18 @@ import java.util.Map;
 import java.util.OptionalInt;
 import laconic.process.channel.JsonChannel;
 
-/** What a process can be asked about its model at x. Its {@code toString} is what a sentence calls it. */
+/** A request to a script's process: compute a gradient, take local steps, evaluate or export. {@code toString} names it in errors. */
 public sealed interface ScriptRequest {
 
-    /** As it goes over the channel: {@code do} names the question. */
+    /** The JSON fields on the channel. {@code do} is the request's name. */
     Map<String, Object> fields();
 
-    /** What follows its line. */
+    /** The binary data after the JSON line. */
     default byte[] bytes() {
         return JsonChannel.NO_BYTES;
     }
 
-    /** A question to a training loop about the common model, with the workers' {@link BufferMean}. */
+    /** A request to a training loop about the common model, with the workers' {@link BufferMean}. */
     record WithBuffers(ScriptRequest question, byte[] bytes) implements ScriptRequest {
 
         @Override
@@ -46,7 +46,7 @@ public sealed interface ScriptRequest {
         }
     }
 
-    /** x − x′, where x′ is what so many steps of the process's own optimiser make of x. */
+    /** The displacement x − x′, where {@code count} steps of the script's own optimizer lead from x to x′. */
     record Steps(int worker, long round, int count, Map<String, Object> further) implements ScriptRequest {
 
         public Steps(int worker, long round, int count) {
@@ -67,14 +67,13 @@ public sealed interface ScriptRequest {
     }
 
     /**
-     * The loss and whatever else the process measures, over a part of its data.
+     * The loss and the script's other metrics on the training or test set.
      *
-     * @param worker whose share; absent: the whole part
-     * @param rows at most so many, always the same ones
+     * @param worker whose share of the set is used; absent for the whole set
+     * @param rows the most rows to use, always the same ones
      */
     record Evaluate(Part part, OptionalInt worker, int rows) implements ScriptRequest {
 
-        /** The training set or the test set. */
         public enum Part {
             TRAIN,
             TEST
@@ -94,7 +93,7 @@ public sealed interface ScriptRequest {
         }
     }
 
-    /** A model file of x, as the model's users want it. */
+    /** Writes x to a model file for users. */
     record Export(Path file) implements ScriptRequest {
 
         @Override

@@ -1,20 +1,20 @@
 package laconic.process;
 
 /**
- * What a process must know before it can answer.
+ * The run's settings that a script's process receives at its start, such as the seed, number of workers and data split.
  *
- * @param seed of the run; shares and batches are drawn from it
- * @param workers n, which share the training set
+ * @param seed determines shares and batches
+ * @param workers n, the number of workers that share the training set
  * @param alpha the concentration of {@link Split#DIRICHLET}; null for other splits
- * @param steps whether {@link ScriptRequest.Steps} will be asked, for which the script must have an optimiser
- * @param range coordinates that are copied, stored or sent at a time
+ * @param steps whether {@link ScriptRequest.Steps} will be requested, which needs an optimizer in the script
+ * @param range the number of coordinates that are copied, stored or sent at a time
  */
 public record ScriptSetup(long seed, int workers, Split split, Double alpha, boolean steps, int range) {
 
     /** A little below 2^20: the arrays of a range then fill whole regions of the heap. */
     public static final int RANGE = 1_048_000;
 
-    /** A run refuses a range that makes more, but only when the process has said its model. */
+    /** The most ranges of a model. A run can check this only after the process has described its model. */
     public static final int RANGES_MAX = 4096;
 
     public ScriptSetup(long seed, int workers, Split split, Double alpha, boolean steps) {
@@ -25,17 +25,17 @@ public record ScriptSetup(long seed, int workers, Split split, Double alpha, boo
         this(seed, workers, split, null, steps);
     }
 
-    /** How rows go to workers. */
+    /** How the training rows are divided among the workers. */
     public enum Split {
-        /** Each has consecutive rows. */
+        /** Each worker has consecutive rows. */
         CONTIGUOUS,
-        /** Each has consecutive rows of a drawn order. */
+        /** Each worker has consecutive rows of a random permutation. */
         SHUFFLED,
-        /** Each has few classes. */
+        /** Each worker has few classes. */
         BY_LABEL,
-        /** Each class is dealt out by shares of its own. */
+        /** Each class is divided in its own random proportions. */
         DIRICHLET,
-        /** They do not: a script with a loop of its own has this worker's rows already. */
+        /** No split: a script with a training loop already has its worker's rows. */
         OWN
     }
 }

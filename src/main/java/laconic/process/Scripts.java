@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Which scripts may be run on this machine, and how. A script runs in its own directory.
+ * Resolves script names on this machine, and sets which scripts may run and with which Python. A script runs in its own directory.
  *
- * @param python the program and what comes before the script, such as {@code python3}
- * @param directory where they are
- * @param closed whether none outside the directory may be run
- * @param output the file to which everything that they print is appended; null for one that is deleted with the process
- * @param workers of this machine; empty for all
+ * @param python the command before the script, such as {@code python3}
+ * @param directory against which names are resolved
+ * @param closed whether scripts outside the directory are forbidden
+ * @param output the file to which the scripts' output is appended; null for a temporary file
+ * @param workers the workers of this machine; empty for all
  */
 public record Scripts(List<String> python, Path directory, boolean closed, Path output, List<Integer> workers) {
 
@@ -19,30 +19,30 @@ public record Scripts(List<String> python, Path directory, boolean closed, Path 
         this(python, directory, closed, output, List.of());
     }
 
-    /** The same for a machine that has only these workers, ascending. */
+    /** A copy for a machine that has only these workers, in ascending order. */
     public Scripts forWorkers(List<Integer> numbers) {
         return new Scripts(python, directory, closed, output, numbers);
     }
 
-    /** Those that others may name: only what is in this directory. */
+    /** Allows only scripts in this directory. For names that come from other machines. */
     public static Scripts only(String python, Path directory) {
         return new Scripts(
                 List.of(python.split(" +")), directory.toAbsolutePath().normalize(), true, null);
     }
 
-    /** Those that the user of this machine names, with the Python that {@code LACONIC_PYTHON} says, or {@code python3}. */
+    /** Allows any script that the local user names. The Python is {@code LACONIC_PYTHON}, or else {@code python3}. */
     public static Scripts beside(Path directory) {
         String python = System.getenv().getOrDefault("LACONIC_PYTHON", "python3");
         return new Scripts(
                 List.of(python.split(" +")), directory.toAbsolutePath().normalize(), false, null);
     }
 
-    /** The same, whose output goes elsewhere. */
+    /** A copy whose scripts print to this file. */
     public Scripts printingTo(Path file) {
         return new Scripts(python, directory, closed, file, workers);
     }
 
-    /** A script by its name; where the directory is closed, what is named by a path out of it is sought in it. */
+    /** Resolves a script's name. If the directory is closed, a path that leads out of it is reduced to its file name. */
     public Script script(String name, List<String> arguments) {
         Path file = directory.resolve(name).normalize();
         if (closed && !file.startsWith(directory)) {

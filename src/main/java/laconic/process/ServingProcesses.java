@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Processes that serve the same model. Any of them gives the same answer. One is enough at first; another comes when questions wait and
- * the run has gone on for some seconds, so that a short run does not pay for its start.
+ * A pool of interchangeable script processes that compute gradients for the same model. It starts with one process. It grows when requests
+ * queue up, but only after some seconds, so that a short run does not pay for more starts.
  */
 final class ServingProcesses implements ModelProcesses.Kind {
 
@@ -29,7 +29,6 @@ final class ServingProcesses implements ModelProcesses.Kind {
     private int room;
     private ModelProcess coming;
 
-    /** @param room how many there may be */
     ServingProcesses(ProcessLauncher launcher, ModelProcess first, int room) {
         this.launcher = launcher;
         this.room = room;

@@ -9,21 +9,21 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A training loop's seconds in some rounds, and what it has done in them.
+ * The seconds that a training loop spent training, waiting and exchanging over some rounds, with its progress counters.
  *
- * @param train the script's own time
- * @param waiting in which the loop stood still, copies included
- * @param exchange from its reports until the next models were there; may overlap with training
- * @param status those of {@link #SUMS} and {@link #NEWEST} that the loop knows
+ * @param train in the script's own code
+ * @param waiting in which the loop was paused, copies included
+ * @param exchange from the loop's reports until the next models arrived; may overlap with training
+ * @param status the values of {@link #SUMS} and {@link #NEWEST} that the loop knows
  */
 public record TimeSpent(long rounds, double train, double waiting, double exchange, Map<String, Double> status) {
 
     public static final TimeSpent NONE = new TimeSpent(0, 0, 0, 0, Map.of());
 
-    /** Over the rounds. The mean loss is {@code loss_sum / loss_steps}. */
+    /** Summed over the rounds. The mean loss is {@code loss_sum / loss_steps}. */
     private static final List<String> SUMS = List.of("steps", "samples", "tokens", "loss_sum", "loss_steps");
 
-    /** After the last round. */
+    /** Only the latest value counts. */
     private static final List<String> NEWEST = List.of("step", "epoch", "done", "validation_loss");
 
     private static final List<String> KEYS =
@@ -31,7 +31,7 @@ public record TimeSpent(long rounds, double train, double waiting, double exchan
 
     public static final int BYTES = Integer.BYTES + 3 * Float.BYTES + KEYS.size() * Double.BYTES;
 
-    /** No time, at the place that a loop's line says. */
+    /** Zero time, with the position from a loop's progress line. */
     static TimeSpent at(JsonNode line) {
         return new TimeSpent(0, 0, 0, 0, numbers(line, NEWEST));
     }
@@ -41,7 +41,7 @@ public record TimeSpent(long rounds, double train, double waiting, double exchan
                 .doubleValue())));
     }
 
-    /** The sums in a loop's line about one round. */
+    /** The summed counters in a loop's progress line for one round. */
     static Map<String, Double> statusOf(JsonNode line) {
         Map<String, Double> status = numbers(line, SUMS);
         if (line.has("loss")) {
@@ -51,12 +51,12 @@ public record TimeSpent(long rounds, double train, double waiting, double exchan
         return status;
     }
 
-    /** NaN where it is not known. */
+    /** NaN if unknown. */
     public double get(String key) {
         return status.getOrDefault(key, Double.NaN);
     }
 
-    /** @param later of the rounds after these */
+    /** @param later the time of the following rounds */
     public TimeSpent plus(TimeSpent later) {
         Map<String, Double> both = new HashMap<>(status);
         later.status.forEach(

@@ -27,23 +27,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One worker's training loop: its process, and what that asks of the other workers. The first worker that can be reached gathers values
- * and averages buffers for all, and keeps the result, so that all get the same.
+ * Drives one worker's training script: forwards requests to its process, exchanges values and buffers with other workers, and ends it. The
+ * first reachable worker gathers values and averages buffers for all. It caches the result, so that all workers get the same.
  */
 public final class TrainingLoop {
 
     private static final Logger LOG = LoggerFactory.getLogger("laconic.process");
 
-    /** Of a worker's output on a cluster. A server stores all that it passes on. */
+    /** Limits the output that a worker forwards on a cluster, because the server stores all of it. */
     private static final long FORWARDED_MAX = 16 << 20;
 
-    /** The key of the one value that is gathered anew in each round. */
+    /** The only key whose values are gathered anew in each round. */
     private static final String WAITING = "waiting";
 
-    /** For a worker that is between two rounds. */
+    /** How long an export waits for a worker that is between two rounds. */
     private static final long NEXT_ROUND_SECONDS = 30;
 
-    /** The model of a round, which the worker may overwrite; and when it begins the next round. */
+    /** A round's model, which the worker may overwrite. {@code replaced} completes when the next round begins. */
     private record Newest(long round, Parameters x, CompletableFuture<Void> replaced) {}
 
     private final int worker;
@@ -58,13 +58,13 @@ public final class TrainingLoop {
     private final TreeMap<Long, CompletableFuture<byte[]>> evaluationMeans = new TreeMap<>();
     private final Calibration calibration;
 
-    /** When the loop reported its last round. */
+    /** When the loop reported its last round, by {@code System.nanoTime}. */
     private volatile long reported;
 
     private final AtomicReference<TimeSpent> unreported = new AtomicReference<>(TimeSpent.NONE);
     private volatile RemoteCalls calls;
     private volatile Newest newest;
-    /** Null until this JVM has the run's. */
+    /** The run's initial model x⁰; null until this JVM has it. */
     private volatile StoredVector start;
 
     private volatile boolean returning;
@@ -72,8 +72,8 @@ public final class TrainingLoop {
     private long forwarded;
 
     /**
-     * @param here the loops of this JVM; null for a worker elsewhere
-     * @param calibration null where the experiment says the settings
+     * @param here finds a worker's loop in this JVM; returns null for a remote worker
+     * @param calibration null if the experiment fixes the settings
      */
     TrainingLoop(
             int worker,
@@ -93,7 +93,7 @@ public final class TrainingLoop {
         process.onRequest(this::request);
     }
 
-    /** The loop has a node, through which it reaches other machines. Without one the run is of release 467f363. */
+    /** Connects the loop to its node, through which it reaches other machines. Not called in a run of release 467f363. */
     public void joins(RemoteCalls of, LoopSettings terms) {
         calls = of;
         process.joins(terms);
@@ -127,7 +127,7 @@ public final class TrainingLoop {
         return process.ask(question, x, state, into);
     }
 
-    /** The next model is there, which ends the exchange of the round that the loop reported last. */
+    /** Records the last round's times and advances the calibration. The arrival of the next model ends that round's exchange. */
     private void measure() {
         PublishedState.Times times = board.takeTimes();
         if (times == null || reported == 0) {
@@ -153,12 +153,12 @@ public final class TrainingLoop {
         }
     }
 
-    /** Since the last time. */
+    /** The time spent since the last call. */
     public TimeSpent takeTimeSpent() {
         return unreported.getAndSet(TimeSpent.NONE).plus(board.place());
     }
 
-    /** What the script asks for in the midst of a round. */
+    /** Handles a request that the script makes during a round. */
     private CompletableFuture<byte[]> request(JsonChannel.Line line) {
         JsonNode fields = line.fields();
         return switch (fields.get("ask").textValue()) {
@@ -170,26 +170,17 @@ public final class TrainingLoop {
         };
     }
 
-    /**
-     * The mean of the workers' buffers after so many rounds.
-     *
-     * @param waits for loops that are still loading their saved state
-     */
+    /** The workers' mean buffers after {@code round} rounds. With {@code waits}, includes loops that are still loading their state. */
     CompletableFuture<byte[]> mean(long round, boolean waits) {
         return first("mean " + round + " " + waits, 0);
     }
 
-    /** The start of the first worker that has the run's; null if none has. */
+    /** Fetches the run's initial model from the first worker that has it; null if none has. */
     CompletableFuture<StoredVector> start() {
         return fetch(which -> first("start " + which, 0));
     }
 
-    /**
-     * Fetches a vector of the model's length, range by range.
-     *
-     * @param call gets a range's first coordinate and its length, as two words
-     * @return null if a range does not arrive
-     */
+    /** Fetches a vector of the model's length by ranges; null if one does not arrive. {@code call} takes "from count" for each range. */
     public CompletableFuture<StoredVector> fetch(Function<String, CompletableFuture<byte[]>> call) {
         CompletableFuture<StoredVector> fetched = CompletableFuture.completedFuture(new StoredVector(dimension, range));
         for (long from = 0; from < dimension; from += range) {
@@ -215,7 +206,6 @@ public final class TrainingLoop {
         return Float32Bytes.bytes(numbers, count);
     }
 
-    /** The model of this JVM has the run's start. */
     void hasStart(StoredVector known) {
         start = known;
     }
@@ -236,7 +226,7 @@ public final class TrainingLoop {
                 : remote == null ? CompletableFuture.completedFuture(null) : remote.call(other, topic, argument);
     }
 
-    /** The result of another worker's call; null for none. */
+    /** Handles another worker's call. The result is null if there is none. */
     public CompletableFuture<byte[]> answer(String topic, byte[] argument) {
         String[] words = topic.split(" ", 3);
         return switch (words[0]) {
@@ -254,7 +244,7 @@ public final class TrainingLoop {
         };
     }
 
-    /** All workers' values as a list in JSON. */
+    /** All workers' values for a key, as a JSON list. */
     private synchronized CompletableFuture<byte[]> gather(String key, String round) {
         String which = key.equals(WAITING) ? key + round : key;
         gathered.remove(WAITING + (Long.parseLong(round) - 2));
@@ -265,7 +255,7 @@ public final class TrainingLoop {
                         .getBytes(StandardCharsets.UTF_8)));
     }
 
-    /** A mean that has not waited may lack loops, so it is kept apart from one that has. */
+    /** A mean computed without waiting may lack some loops, so it has a separate cache. */
     private synchronized CompletableFuture<byte[]> average(long round, boolean waits) {
         TreeMap<Long, CompletableFuture<byte[]>> known = waits ? trainingMeans : evaluationMeans;
         known.headMap(round - 1).clear();
@@ -281,7 +271,7 @@ public final class TrainingLoop {
                 .thenApply(done -> results.stream().map(CompletableFuture::join).toList());
     }
 
-    /** A file of the model with which this worker began its last round; null unless that is later than this round. */
+    /** Exports the model with which this worker began its last round; null unless that round is later than {@code after}. */
     public CompletableFuture<Report.ModelFile> newestModel(long after) {
         Newest last = newest;
         if (last == null || last.round <= after) {
@@ -298,7 +288,7 @@ public final class TrainingLoop {
         return export(last.round, x);
     }
 
-    /** A file of the model after so many rounds; null if the script cannot write it. */
+    /** Exports x as the model after {@code round} rounds; null if the script cannot write the file. */
     public CompletableFuture<Report.ModelFile> export(long round, Parameters x) {
         return mean(round, false)
                 .thenCompose(buffers -> ScriptEvaluator.exported(
@@ -308,11 +298,7 @@ public final class TrainingLoop {
                 .handle((file, e) -> file == null ? null : new Report.ModelFile(round, file));
     }
 
-    /**
-     * Gives the script the run's model, and waits until it has exited.
-     *
-     * @param keeps whether the loop saves its state first
-     */
+    /** Sends the script the final model, and completes when it has exited. The flag makes the loop save its state first. */
     public CompletableFuture<ScriptExit> end(Parameters x, long round, boolean keeps) {
         if (keeps) {
             process.keep();
@@ -322,11 +308,7 @@ public final class TrainingLoop {
                 .handleAsync((done, e) -> ended(e == null ? "" : cause(e)), LoopProcesses.THREADS);
     }
 
-    /**
-     * Ends the script of a run whose hub ends none.
-     *
-     * @param x the run's model; null for the one of the last round
-     */
+    /** Ends the script if the hub does not. x is the final model; null for the last round's model. */
     CompletableFuture<Void> release(Parameters x) {
         Newest last = newest;
         return x == null && last == null
@@ -338,7 +320,7 @@ public final class TrainingLoop {
         return (e instanceof CompletionException ? e.getCause() : e).getMessage();
     }
 
-    /** Hangs up, which the script gets as an exception. */
+    /** Closes the channel, which raises an exception in the script. */
     public CompletableFuture<ScriptExit> abort(String error) {
         return CompletableFuture.supplyAsync(() -> ended(error), LoopProcesses.THREADS);
     }
@@ -361,7 +343,7 @@ public final class TrainingLoop {
         return notice == null ? null : new Report.Script(notice.kind(), worker, board.rounds(), 0, notice.text());
     }
 
-    /** Passes on what the script has printed and said: to the hub, or without a node its warnings to the log. */
+    /** Forwards the script's output and notices to the hub. Without a node, only logs the warnings. */
     void forward() {
         forwardOutput(false);
         RemoteCalls node = calls;

@@ -9,27 +9,27 @@ import laconic.process.vector.Parameters;
 import laconic.process.vector.SharedMemory;
 import laconic.process.vector.StoredVector;
 
-/** How vectors cross the border between a process and this end. One thread uses it, for one question at a time. */
+/** Copies vectors between this JVM and a script's process through shared memory. One thread uses it, for one request at a time. */
 sealed interface VectorTransfer {
 
-    /** Coordinates that are copied at a time. They stay in the processor's second cache. */
+    /** Coordinates that are copied at a time. They fit in the L2 cache. */
     int BLOCK = 1 << 15;
 
-    /** Before a question. */
+    /** Provides the inputs before a request. */
     void offer(Parameters x, float[] state, float[] answer);
 
-    /** After its answer. */
+    /** Reads the outputs after the reply. */
     default void collect(float[] state, float[] answer) {}
 
-    /** Takes a line that the process says before its answer. Returns the reply. */
+    /** Handles a {@code copy} line of the process, and returns the reply. */
     default byte[] hears(JsonNode line) throws IOException {
         throw new IOException("a process that maps whole vectors has said " + line);
     }
 
-    /** The parameters of a process that has just begun. */
+    /** Reads the initial parameters of a new process. */
     StoredVector start(ChannelSession session) throws ProcessGoneException;
 
-    /** A served model computes in the shared memory: that holds all of x, the answer, and the state. */
+    /** For a served model, which computes in the shared memory. The memory holds all of x, the result and the state. */
     record Whole(SharedMemory memory, int dimension, int range) implements VectorTransfer {
 
         @Override
@@ -65,8 +65,8 @@ sealed interface VectorTransfer {
     }
 
     /**
-     * A training loop has its own parameters. The shared memory holds two ranges, so that one is copied here while the other is copied
-     * there. The array of the answer first takes x, and then x minus the parameters after the steps.
+     * For a training loop, which has its own parameters. The shared memory holds two ranges, so that this JVM and the process can copy at
+     * the same time. The answer's array first holds x, and then x minus the parameters after the steps.
      */
     final class ByRanges implements VectorTransfer {
 
@@ -113,7 +113,7 @@ sealed interface VectorTransfer {
                 case "read" -> read((int) first, count, slot);
                 case "write" -> write((int) first, count, slot);
                 default -> {
-                    if (answer.length > 0) { // The parameters have rounded x, and the steps begin there.
+                    if (answer.length > 0) { // The steps begin at x as the script has rounded it.
                         memory.get(slot, answer, (int) first, count);
                     }
                 }
@@ -141,7 +141,7 @@ sealed interface VectorTransfer {
             for (int done = 0; done < count && answer.length > 0; done += BLOCK) {
                 int some = Math.min(BLOCK, count - done);
                 memory.get(slot + done, block, 0, some);
-                // The compiler takes several numbers at a time only where all arrays have the same index.
+                // The JIT compiler vectorizes only if all arrays have the same index.
                 System.arraycopy(answer, first + done, other, 0, some);
                 subtract(other, block, some);
                 System.arraycopy(other, 0, answer, first + done, some);

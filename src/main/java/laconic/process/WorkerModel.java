@@ -30,10 +30,10 @@ import laconic.process.vector.Parameters;
 import laconic.process.vector.StepState;
 
 /**
- * One worker's side of a model in a process: its gradients, and what the hub wants to know of the model.
+ * Supplies one worker's gradients and evaluations by requesting them from the process of a user's script.
  *
- * <p>What is trained here is z = x − x⁰, so that nobody without the process has to know the model's start: increments are the same,
- * and every vector begins at zero. Local steps count as a gradient, which is then how far they led.
+ * <p>The trained vector is z = x − x⁰. So every vector starts at zero, and a node without a process need not know the initial model x⁰.
+ * With local steps, the gradient is their displacement.
  */
 public final class WorkerModel implements Gradients, AsyncEvaluator {
 
@@ -43,7 +43,7 @@ public final class WorkerModel implements Gradients, AsyncEvaluator {
     private final int worker;
     private final LocalStepPlan rounds;
 
-    /** Null where each answer replaces the script's model. */
+    /** Null if each new common model replaces the script's model. */
     private final MergeVector merged;
 
     private final double weightDecay;
@@ -54,15 +54,15 @@ public final class WorkerModel implements Gradients, AsyncEvaluator {
     private boolean asked;
     private boolean checkpointed;
 
-    /** One that is over, whose arrays the next one takes: new memory costs more than the way to the process. */
+    /** A finished answer. The next request reuses its arrays, because allocating costs more than the transfer to the process. */
     private Answer spare;
 
-    /** Whether the only answer has not been handed out: then it is the one that is asked for. */
+    /** Whether the last call found its answer pending. If it is the only answer, the next call takes it without comparing points. */
     private boolean awaited;
 
     private CompletableFuture<?> newest = CompletableFuture.completedFuture(null);
 
-    /** What was asked in this step, and the answer when it is there. */
+    /** A request of this step, and its future result. */
     private record Answer(
             ScriptRequest question,
             Asked x,
@@ -70,11 +70,11 @@ public final class WorkerModel implements Gradients, AsyncEvaluator {
             float[] state,
             CompletableFuture<Map<String, Double>> there) {}
 
-    /** The point of a question. Another thread may {@link #copy} it while the worker overwrites it. */
+    /** The parameters of a request. Another thread may {@link #copy} them while the worker overwrites them. */
     private static final class Asked implements Parameters {
 
         private final Parameters point;
-        /** The array that it reads; null where it reads the worker's replica. */
+        /** The backing array; null if the worker's replica is read directly. */
         private final float[] array;
 
         private volatile boolean overwritten;
@@ -98,9 +98,9 @@ public final class WorkerModel implements Gradients, AsyncEvaluator {
     }
 
     /**
-     * @param processes of which the first has begun
-     * @param evaluator at its model, for all workers that it serves
-     * @param localSteps of the process's own optimiser in the place of each gradient; 0 for gradients
+     * @param processes whose first process has completed its handshake
+     * @param evaluator shared by all workers of these processes
+     * @param localSteps steps of the script's own optimizer in place of each gradient; 0 for gradients
      * @param weightDecay λ ≥ 0: gradients are those of f + λ/2 ‖x‖²
      */
     public WorkerModel(
@@ -108,7 +108,6 @@ public final class WorkerModel implements Gradients, AsyncEvaluator {
         this(processes, evaluator, worker, new LocalStepPlan(localSteps, 0, false), weightDecay);
     }
 
-    /** The same with all that is known of the local steps. */
     public WorkerModel(
             ModelProcesses processes, ScriptEvaluator evaluator, int worker, LocalStepPlan rounds, double weightDecay) {
         this.processes = processes;
@@ -131,7 +130,7 @@ public final class WorkerModel implements Gradients, AsyncEvaluator {
         forget();
     }
 
-    /** An answer that nobody waits for any more is not computed, unless that has begun. */
+    /** Drops this step's answers. A request that has not started is cancelled, unless the loop merges. */
     private void forget() {
         for (Answer answer : answers) {
             spare = answer.there.isDone() && !evaluator.keeps() ? answer : spare;
@@ -212,7 +211,7 @@ public final class WorkerModel implements Gradients, AsyncEvaluator {
         }
     }
 
-    /** The process's answer; null while it is not there. */
+    /** The process's answer; null while it is pending. */
     private Answer answer(Supplier<Answer> findOrAsk) {
         if (!left) {
             if (!asked && !hasStart()) {
@@ -268,7 +267,7 @@ public final class WorkerModel implements Gradients, AsyncEvaluator {
         return true;
     }
 
-    /** For a method that may change its point before the process has read it. */
+    /** Copies the point, because the method may change it before the process has read it. */
     private Asked copied(Parameters point) {
         if (spare != null) {
             spare.x.overwritten = true;
@@ -363,7 +362,7 @@ public final class WorkerModel implements Gradients, AsyncEvaluator {
 
     @Override
     public void save(StateWriter out) {
-        if (asked && !awaited) { // else its loop is ahead of this moment
+        if (asked && !awaited) { // else the loop is ahead of the checkpoint
             processes.keep(worker);
         }
         if (model.state() > 0) {

@@ -1,59 +1,58 @@
 /**
- * Models that live in processes of their own: a user's script, in Python or anything else, that answers questions about
- * its model. Begin with {@link laconic.process.ModelProcess}; the other end is in {@code src/main/python}.
+ * Runs a user's script, in Python or another language, as a separate process that computes gradients, local steps and evaluations. Begin
+ * with {@link laconic.process.ModelProcess}; the other end is in {@code src/main/python}.
  *
- * <p>The channel is a Unix socket with a line of JSON each way, one question at a time. Vectors lie as float32 in a
- * file that both ends map (x, then the answer, then the state) and that is unlinked as soon as both have it open.
+ * <p>The channel is a Unix socket that carries one request at a time, with a line of JSON each way. Vectors are float32 in a file that both
+ * ends map: x, then the result, then the state. The file is unlinked as soon as both have it open.
  *
  * <pre>
  * begin {protocol, seed, workers, split, steps, vectors, alpha}
  *                               → {dimension, layers: [{name, shape}], rows, test, state, digest, software, memory, loop,
  *                                  ends, range}
- * share {threads}               → {}; from now on the process computes with so many threads at most
- * gradient {worker, round}      → {loss, rows}; the answer is the gradient at x
- * steps {worker, round, count}  → {loss, rows, …}; the answer is x − x′, where count steps lead from x to x′
- * look {part, worker, rows}     → {loss, …, rows}; whatever the process measures at x
- * export {path}                 → {}; a model file of x
+ * share {threads}               → {}; limits the process's compute threads
+ * gradient {worker, round}      → {loss, rows}; the result is the gradient at x
+ * steps {worker, round, count}  → {loss, rows, …}; the result is x − x′, where count steps lead from x to x′
+ * look {part, worker, rows}     → {loss, …, rows}; evaluates the model at x
+ * export {path}                 → {}; writes x to a model file
  * </pre>
  *
- * A question's name is its field {@code do}. {@code alpha} is there for {@code split = dirichlet} only. {@code memory} is in bytes, and may
- * be absent. {@code loss} is absent where no row of the batch has a target that counts. Before an answer there may be lines
- * {@code {progress: true}}. In its place there may be {@code {error: a sentence}}, after which the process ends. At the end of the channel
- * it ends, too.
+ * The field {@code do} names the request. {@code alpha} is sent only for {@code split = dirichlet}. {@code memory} is in bytes, and
+ * optional. {@code loss} is absent if no row of the batch has a target that counts. Lines {@code {progress: true}} may precede a reply. The
+ * reply may be {@code {error: a sentence}}, after which the process exits. It also exits when the channel closes.
  *
- * <p>A process that <b>serves</b> a model takes the steps that it is asked for. <b>Its answer depends on its question alone</b>. So several
- * may answer for the same workers, and one that was lost is replaced and the new one asked the same.
+ * <p>A process that <b>serves</b> a model computes what is requested. <b>Its reply depends only on the request</b>. So several processes
+ * may serve the same workers, and a lost process's request is retried on its replacement.
  *
- * <p>A process with a <b>training loop</b> ({@code loop} is true) is one worker's; begin with {@link laconic.process.TrainingLoop}. {@code ends}
- * says whether its script ends the run. {@code steps} also tells it whether it is {@code returning}, whether workers are
- * {@code sampled}, and the run's {@code first} round. After its last step it answers {@code {left: 1}}. Its error has an exit {@code code}, and it then stays to write the
- * model. A line with the field {@code bytes} is followed by that many bytes: for {@code look}, {@code export} and {@code end} the mean of the
- * workers' buffers. It gets four more questions, and may say more before an answer:
+ * <p>A process with a <b>training loop</b> ({@code loop} is true) belongs to one worker; begin with {@link laconic.process.TrainingLoop}.
+ * {@code ends} is whether its script ends the run. {@code steps} also carries whether the loop is {@code returning}, whether workers are
+ * {@code sampled}, and the run's {@code first} round. After its last step the loop replies {@code {left: 1}}. Its errors have an exit
+ * {@code code}, and it then stays alive to write the model. A line with the field {@code bytes} is followed by that many bytes: for
+ * {@code look}, {@code export} and {@code end}, the mean of the workers' buffers. A loop has four more requests, and more progress lines:
  *
  * <pre>
- * keep {}                       → {}; it saves its state beside a checkpoint of the run
- * state {bytes}                 → {bytes}; what another worker has asked for
+ * keep {}                       → {}; the loop saves its state beside a checkpoint of the run
+ * state {bytes}                 → {bytes}; the state that another worker has requested
  * end {}                        → {}; the run is over, and x is its model
- * start {}                      → {}; it writes its parameters before any training
+ * start {}                      → {}; the loop writes its parameters before any training
  *
  * {progress, copy: "read", range}, {progress, copy: "rounded", range}, {progress, copy: "write", range}
- * {progress, steps, trained, waited, samples, tokens, loss}; of the round, as far as they are known
- *     {…, step, epoch, done, validation_loss}; in the same line or alone: where the loop is
- * {progress, ask: "stop"}; each loop's next {@code steps} says {@code stop}
+ * {progress, steps, trained, waited, samples, tokens, loss}; the round's figures, as far as known
+ *     {…, step, epoch, done, validation_loss}; in the same line or alone: the loop's position
+ * {progress, ask: "stop"}; each loop's next {@code steps} sets {@code stop}
  * {progress, understood: a sentence}, {progress, warning: a sentence}
  * {progress, publish: key, bytes}, {progress, publish: "buffers", round, bytes}
  * {progress, ask: "gather", key, round}, {progress, ask: "mean", round}, {progress, ask: "state", worker, bytes}
  * </pre>
  *
- * A loop that has said a {@code range} length maps two ranges in place of the vectors; range k has the place k mod 2. With {@code copy} it
- * has a range of x put there, says to what its parameters have rounded that range, or gives its parameters after the steps. The reply to
- * each is an empty object. A loop without {@code range}, as that of release 467f363, maps whole vectors.
+ * A loop that reported a {@code range} length maps two ranges instead of whole vectors; range k uses slot k mod 2. With {@code copy} it
+ * requests a range of x, returns that range as its parameters rounded it, or delivers its parameters after the steps. Each reply is an
+ * empty object. A loop without {@code range}, as in release 467f363, maps whole vectors.
  *
- * <p>With a {@link laconic.process.MergeVector}, {@code steps} names its file as {@code vector}. It also has the {@code delay}, perhaps how
- * many steps the loop may be {@code ahead}, whether the vector holds a change to {@code merge}, and whether the model keeps the
- * {@code residual}. The loop writes its parameters there. On a cluster {@code steps} names the {@code folder} for the loop's states, and says
- * {@code keep} if the worker has written a checkpoint of this round.
+ * <p>With a {@link laconic.process.MergeVector}, {@code steps} names its file as {@code vector}, and the loop writes its parameters there.
+ * Further fields are the {@code delay}, optionally how many steps the loop may be {@code ahead}, whether the vector holds a change to
+ * {@code merge}, and whether the {@code residual} stays in the model. On a cluster {@code steps} names the {@code folder} for the loop's
+ * states, and sets {@code keep} if the worker has written a checkpoint of this round.
  *
- * <p>The reply to {@code ask} is a line without {@code do}. Questions for its {@code state} may come before it.
+ * <p>The reply to {@code ask} is a line without {@code do}. {@code state} requests may precede it.
  */
 package laconic.process;

@@ -12,41 +12,41 @@ import laconic.compress.Size;
 import laconic.compress.TopK;
 
 /**
- * The settings that a run chooses itself: rounds and compression with which a step's progress reaches the other workers soonest.
+ * The local steps and compression ratio that a run chooses from measured times, so that updates reach other workers soonest.
  *
- * @param steps of a round
- * @param ratio the share of the entries that a message has; 1 for no compression
+ * @param steps local steps in a round
+ * @param ratio the share of the entries that a message contains; 1 for no compression
  */
 public record AutomaticChoice(int steps, double ratio) {
 
-    /** With which a run begins: it suits the slowest link. */
+    /** The initial choice, which suits the slowest link. */
     public static final AutomaticChoice FIRST = new AutomaticChoice(1, 0.0025);
 
-    /** Above it the positions hardly save anything. */
+    /** Above this ratio, a sparse message hardly saves anything. */
     static final double RATIO_MAX = 0.5;
 
     /**
-     * An entry waits 1 / ratio rounds for its turn, and one round for the answer. Waiting for the answer harms the training so many times as
-     * much. Settings that were tried by hand in the race suggest 11 to 20.
+     * An entry waits 1 / ratio rounds to be sent, and one round for the answer. The wait for the answer harms training this many times as
+     * much. Manually tuned settings suggest 11 to 20.
      */
     private static final double DELAY_WEIGHT = 16;
 
-    /** By so many steps a round is longer than planned, on average. That weighs most on the shortest rounds. */
+    /** The steps by which a round exceeds its plan, on average. This matters most for the shortest rounds. */
     private static final double OVERRUN_STEPS = 0.25;
 
-    /** Rounds may be so many times as long if that makes compression needless. */
+    /** Rounds may be longer by this factor if that makes compression unnecessary. */
     private static final int LONGER_IF_DENSE = 2;
 
-    /** Of an entry, besides log₂(1 / ratio): the rest of its position, its sign and its exponent. */
+    /** An entry's bits besides log₂(1 / ratio): the rest of its position, its sign and its exponent. */
     private static final double ENTRY_BITS = 4;
 
     /**
-     * The choice for what was measured. All times are in seconds.
+     * The best choice for these measured times, all in seconds.
      *
-     * @param step of the script
-     * @param fixed of an exchange of empty messages: latency and Laconic's own work
-     * @param perBit that an exchange takes longer if its messages have one more bit for each parameter
-     * @param dense of an exchange without compression
+     * @param step one step of the script
+     * @param fixed an exchange of empty messages: latency and Laconic's own work
+     * @param perBit the extra time of an exchange for one more bit per parameter
+     * @param dense an exchange without compression
      */
     public static AutomaticChoice of(double step, double fixed, double perBit, double dense) {
         AutomaticChoice best = DoubleStream.iterate(RATIO_MAX, ratio -> ratio >= FIRST.ratio, ratio -> 0.98 * ratio)
@@ -63,7 +63,7 @@ public record AutomaticChoice(int steps, double ratio) {
         return (steps + OVERRUN_STEPS) * (DELAY_WEIGHT + 1 / ratio);
     }
 
-    /** The least steps of a round whose exchange takes so long. */
+    /** The fewest steps that cover an exchange. */
     private static int steps(double exchange, double step) {
         return (int) Math.max(1, Math.min(1_000_000, Math.ceil(exchange / step - 1e-9)));
     }

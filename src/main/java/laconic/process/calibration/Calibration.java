@@ -15,16 +15,16 @@ import laconic.math.Draw;
 import laconic.node.Report;
 
 /**
- * Finds a run's {@link AutomaticChoice} in its first rounds, and compresses as the present one says. A JVM has one. That of worker 0 measures, and
- * the others follow it. A message says its own format, so they need not change in the same round.
+ * Times a run's first exchanges to choose local steps and compression, and acts as the compressor for the current {@link AutomaticChoice}.
+ * Each JVM has one. Worker 0's JVM measures, and the others follow. Messages are self-describing, so JVMs may switch in different rounds.
  *
- * <p>It sends more and more until the exchanges get clearly longer. Then it measures the smallest messages again, now that the code is
- * compiled. The rounds train all the while: what is not sent stays in the workers' models. The loops are at most one step ahead in
- * them. So they report together, and a message that is too large costs time, but no loss.
+ * <p>The ratio grows until exchanges take clearly longer. Then the smallest messages are measured again, with JIT-compiled code. These
+ * rounds train as usual: what is not sent stays in the workers' models. The loops are at most one step ahead meanwhile. So they report
+ * together, and an oversized message costs time but does not raise the loss.
  */
 public final class Calibration implements Compressor.Contractive {
 
-    /** Rounds of one ratio that are measured. One more goes before them, in which the other workers hear of it. */
+    /** Measured rounds for each ratio. One more round precedes them, in which the other workers receive the ratio. */
     private static final int ROUNDS = 3;
 
     private static final int GROWTH = 4;
@@ -53,10 +53,9 @@ public final class Calibration implements Compressor.Contractive {
     private Measured largest;
     private double fixed;
     private double perBit;
-    /** Null for none. */
+    /** Where the choice is stored; null for nowhere. */
     private Path file;
 
-    /** The present settings. */
     public AutomaticChoice choice() {
         return choice;
     }
@@ -66,11 +65,11 @@ public final class Calibration implements Compressor.Contractive {
     }
 
     /**
-     * Takes a round of worker 0.
+     * Records a round of worker 0.
      *
-     * @param seconds that its steps took
-     * @param exchange seconds from its report until the next model was there
-     * @return the text of a {@link Report.Script.Kind#CHOICE} if this round has decided; else null
+     * @param seconds the time of the round's steps
+     * @param exchange seconds from the worker's report until the next model arrived
+     * @return the text of a {@link Report.Script.Kind#CHOICE} if this round decided the choice; else null
      */
     public synchronized String measured(int steps, double seconds, double exchange) {
         if (phase == Phase.CHOSEN) {
@@ -117,7 +116,7 @@ public final class Calibration implements Compressor.Contractive {
         return null;
     }
 
-    /** Draws a line through the smallest and the largest messages. Dense messages are tried only where they may be the choice. */
+    /** Fits a line through the times of the smallest and largest messages. Dense messages are tried only if they may be chosen. */
     private String fit(Measured smallest, double step) {
         double longer = Math.max(0, largest.exchange - smallest.exchange);
         perBit = longer / (AutomaticChoice.bits(largest.ratio) - AutomaticChoice.bits(smallest.ratio));
@@ -145,7 +144,7 @@ public final class Calibration implements Compressor.Contractive {
         return Report.Script.CHOSEN + choice.explained(step, exchange) + "\n" + choice.keys();
     }
 
-    /** What the other JVMs {@link #follow}. */
+    /** The encoded choice, for {@link #follow} in other JVMs. */
     public synchronized byte[] bytes() {
         return ByteBuffer.allocate(BYTES)
                 .putInt(choice.steps())
@@ -154,7 +153,7 @@ public final class Calibration implements Compressor.Contractive {
                 .array();
     }
 
-    /** @param leader its {@link #bytes}; null if it has not answered */
+    /** Adopts the leader's {@link #bytes}, which are null if it has not replied. */
     public synchronized void follow(byte[] leader) {
         if (leader != null && !hasChosen()) {
             ByteBuffer said = ByteBuffer.wrap(leader);
@@ -166,17 +165,17 @@ public final class Calibration implements Compressor.Contractive {
         }
     }
 
-    /** The same for a JVM that may be measuring, too. */
+    /** Adopts only a final choice, because the other JVM may be measuring too. */
     public void followIfChosen(byte[] other) {
         follow(other != null && other.length == BYTES && other[BYTES - 1] == 1 ? other : null);
     }
 
-    /** Takes the choice that an earlier process has left in a file, and leaves its own there. */
+    /** Loads the choice that an earlier process stored in this file, and stores a new choice there. */
     public synchronized void keepIn(Path place) {
         try {
             followIfChosen(Files.readAllBytes(place));
         } catch (IOException e) {
-            // There is none, so the run measures.
+            // No stored choice, so the run measures.
         }
         file = place;
     }

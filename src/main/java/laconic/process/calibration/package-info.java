@@ -1,5 +1,2 @@
-/**
- * The automatic settings: measuring the link, and choosing rounds and compression. Begin with
- * {@link laconic.process.calibration.Calibration}.
- */
+/** Chooses local steps and compression by measuring the link. Begin with {@link laconic.process.calibration.Calibration}. */
 package laconic.process.calibration;

@@ -6,7 +6,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A process that somebody else starts and ends, and that waits at a named socket. */
+/** Connects to a script process that the user starts and stops, and that listens on a named Unix socket. */
 public record AttachedProcess(Path socket) implements ProcessSource {
 
     private static final int PAUSE_MILLIS = 500;
@@ -44,7 +44,7 @@ public record AttachedProcess(Path socket) implements ProcessSource {
         return true;
     }
 
-    /** Nobody here can tell, so it always seems to do something. */
+    /** The process cannot be observed from here, so it always counts as active. */
     @Override
     public long signs() {
         return System.nanoTime();
@@ -62,7 +62,7 @@ public record AttachedProcess(Path socket) implements ProcessSource {
 
     @Override
     public boolean end(boolean atOnce) {
-        return false; // it is not ours, and may go on
+        return false; // this JVM does not own the process
     }
 
     @Override

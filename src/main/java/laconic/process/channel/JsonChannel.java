@@ -15,18 +15,20 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** The channel to one process: a line of JSON for each question and for each answer. A line's field {@code bytes} announces bytes after it.
- * A script may give a measurement the name of any field, so a field counts by its type: measurements are floats. */
+/**
+ * Sends requests to a script process and reads its replies, each as one line of JSON on a Unix socket. A line's field {@code bytes}
+ * announces binary data after it. A script's metric may have any field's name, so fields are recognized by type: metrics are floats.
+ */
 public final class JsonChannel implements Closeable {
 
-    /** A line, and the bytes after it. */
+    /** A JSON line, and the binary data after it. */
     public record Line(JsonNode fields, byte[] bytes) {}
 
-    /** Takes the lines that come before an answer. */
+    /** Receives the progress lines that precede a reply. */
     @FunctionalInterface
     public interface Listener {
 
-        /** Returns the reply where the process waits for one, else null. */
+        /** Returns the reply if the process waits for one, else null. */
         byte[] hears(Line line, JsonChannel lines) throws IOException, ProcessGoneException;
     }
 
@@ -52,11 +54,7 @@ public final class JsonChannel implements Closeable {
         channel.configureBlocking(false);
     }
 
-    /**
-     * The answer to a question.
-     *
-     * @throws ProcessException if it is an error. The process ends then, unless the error has an exit code
-     */
+    /** Blocks until the reply. An error reply throws {@link ProcessException}; the process then exits, unless the error has a code. */
     public Line ask(Map<String, Object> question, byte[] bytes) throws ProcessGoneException {
         try {
             write(question, bytes);
@@ -78,7 +76,7 @@ public final class JsonChannel implements Closeable {
                         origin + ": " + answer.fields.get("error").textValue(), origin.output(), code);
             }
             return answer;
-        } catch (IOException e) { // as when it was killed between two questions
+        } catch (IOException e) { // as when it was killed between two requests
             throw new ProcessGoneException(origin.ending());
         }
     }
@@ -93,7 +91,7 @@ public final class JsonChannel implements Closeable {
         timeout.watch(channel, SelectionKey.OP_READ);
     }
 
-    /** In pieces: the JDK copies all that it is given before each attempt. */
+    /** Writes in pieces, because the JDK copies the whole buffer before each attempt. */
     private void write(byte[] bytes) throws IOException, ProcessGoneException {
         for (int at = 0; at < bytes.length; ) {
             int count = channel.write(ByteBuffer.wrap(bytes, at, Math.min(WRITE_BYTES, bytes.length - at)));
@@ -122,7 +120,7 @@ public final class JsonChannel implements Closeable {
         return new Line(fields, bytes);
     }
 
-    /** The buffer, with at least one byte. */
+    /** Blocks until the receive buffer has at least one byte, and returns it. */
     private ByteBuffer filled() throws IOException, ProcessGoneException {
         while (!arrived.hasRemaining()) {
             int count = channel.read(arrived.clear());

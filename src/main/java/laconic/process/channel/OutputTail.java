@@ -8,28 +8,24 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** Reads the lines that a script adds to its output file. Of a line that a progress bar rewrites it keeps the last state. */
+/** Reads the lines that a script appends to its output file, like {@code tail -f}. A progress bar yields only its last state. */
 public final class OutputTail implements Closeable {
 
     private static final int READ_BYTES = 1 << 16;
 
     private final FileChannel file;
-    /** One character for each byte, so that a letter may be split between two reads. */
+    /** One char for each byte, because a UTF-8 character may be split between two reads. */
     private final StringBuilder line = new StringBuilder();
 
     private boolean returned;
 
-    /** Begins at the file's present end. It can be read to its end even after it was deleted. */
+    /** Starts at the file's current end. The file stays readable after it is deleted. */
     public OutputTail(Path path) throws IOException {
         file = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.READ);
         file.position(file.size());
     }
 
-    /**
-     * The next complete lines; null where nothing was added.
-     *
-     * @param last whether the script has ended, so that a line without an end counts
-     */
+    /** The next complete lines; null if nothing was appended. Set {@code last} after the script's exit to get an unterminated line. */
     public synchronized String next(boolean last) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(READ_BYTES);
         if (!file.isOpen() || file.read(bytes) <= 0 && (!last || line.isEmpty())) {

@@ -2,7 +2,7 @@ package laconic.process.channel;
 
 import java.util.List;
 
-/** Says in one sentence why a process gave no answer, and what can be done. */
+/** Thrown when a request to a script process fails for good. The message is one sentence with the cause and the remedy. */
 public final class ProcessException extends RuntimeException {
 
     private static final long serialVersionUID = 1;
@@ -21,12 +21,12 @@ public final class ProcessException extends RuntimeException {
         this.code = code;
     }
 
-    /** The exit code that a training loop has given its error; 0 for any other failure. */
+    /** The exit code of a training loop's error; 0 for any other failure. */
     int code() {
         return code;
     }
 
-    /** The last lines that the process printed; none where it was not started from here. */
+    /** The last lines that the process printed; empty if this JVM did not start it. */
     public List<String> output() {
         return output;
     }

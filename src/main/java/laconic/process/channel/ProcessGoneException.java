@@ -1,6 +1,6 @@
 package laconic.process.channel;
 
-/** Says that a process ended or was given up before it answered: another one may be asked the same. */
+/** Thrown when a script process exits or times out before it replies. The request may be retried on a new process. */
 public final class ProcessGoneException extends Exception {
 
     private static final long serialVersionUID = 1;

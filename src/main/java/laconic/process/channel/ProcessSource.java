@@ -5,70 +5,61 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Where the processes of one model come from, and what is known of the last. {@code toString} names it in sentences. */
+/** Starts or attaches to a script's process, and reports the state of the latest one. {@code toString} names it in messages. */
 public interface ProcessSource {
 
-    /** A folder in which this end and the process may share files. */
+    /** A folder in which this JVM and the process can share files. */
     Path folder() throws IOException;
 
-    /**
-     * A channel to a new process.
-     *
-     * @param own an empty folder that only this user may enter
-     */
+    /** Opens a channel to a new process. The given folder is empty, and only this user may access it. */
     SocketChannel connect(Path own, Watchdog timeout) throws IOException, ProcessGoneException;
 
-    /** Whether another process comes by itself when one is asked for. */
+    /** Whether this source can start a replacement process itself. */
     default boolean renews() {
         return true;
     }
 
-    /** Whether the process may still answer. */
     boolean alive();
 
-    /** A number that changes while the process does anything. */
+    /** A number that changes while the process is active. */
     long signs();
 
-    /** What became of a process that hung up, as a sentence's beginning. */
+    /** How a disconnected process ended, as the start of an error message. */
     String ending();
 
-    /** Whether the last process was ended by a signal from elsewhere, so that another one may fare better. */
+    /** Whether a signal killed the latest process, so that a restart may succeed. */
     default boolean killed() {
         return false;
     }
 
-    /** The exit code of the last process, once {@link #ending} has been asked; 0 where it is not known. */
+    /** The latest process's exit code, valid after {@link #ending}; 0 if unknown. */
     default int exitCode() {
         return 0;
     }
 
-    /** What it printed last. */
+    /** The last lines that the process printed. */
     List<String> output();
 
-    /**
-     * Sees to it that the process ends, when its channel is closed.
-     *
-     * @return whether it has
-     */
+    /** Makes the process exit after its channel was closed. Returns whether it has exited. */
     boolean end(boolean atOnce);
 
-    /** Waits until the process ends by itself, or does nothing for long. */
+    /** Waits until the process exits by itself, or is inactive for long. */
     default void awaitEnd() {
-        // It is not ours.
+        // This JVM does not own the process.
     }
 
-    /** The file to which the processes print; null where they are not started from here. */
+    /** The file to which the processes print; null if this JVM does not start them. */
     default Path outputFile() {
         return null;
     }
 
-    /** Whether that file stays after {@link #discard}. */
+    /** Whether the output file outlives {@link #discard}. */
     default boolean storesOutput() {
         return false;
     }
 
-    /** There will be no other process: what was kept of them is not needed. */
+    /** Deletes temporary files. No further process will start. */
     default void discard() {
-        // Nothing was.
+        // Nothing to delete.
     }
 }

@@ -3,16 +3,16 @@ package laconic.process.channel;
 import java.util.List;
 import java.util.Set;
 
-/** The errors of one worker's script, over all its processes. A signal from elsewhere is no error of the script, unless the run is over. */
+/** Records a script's errors across restarts, and decides whether to restart it. External signals count only after the run's end. */
 public final class ScriptErrors {
 
-    /** The exit codes of SIGILL, SIGABRT, SIGBUS, SIGFPE and SIGSEGV on Linux, which a process brings on itself. */
+    /** Linux's exit codes for SIGILL, SIGABRT, SIGBUS, SIGFPE and SIGSEGV: crashes, as opposed to external signals. */
     private static final Set<Integer> CRASHES = Set.of(132, 134, 135, 136, 139);
 
     private int count;
     private boolean exitedEarly;
     private int firstCode;
-    /** Of the present process; null while it has none. */
+    /** The current process's error; null for none. */
     private ProcessException last;
 
     private String refusal;
@@ -25,18 +25,17 @@ public final class ScriptErrors {
         }
     }
 
-    /** A process has answered with an error. */
     public synchronized void answered(ProcessException error) {
         add(error);
         refusal = refusal == null && error.code() == ScriptExit.REFUSED ? error.getMessage() : refusal;
     }
 
-    /** The first process has not come to its first round, so none will. */
+    /** Records a failure before the first round as a refusal, since a restart would fail too. */
     public synchronized void beforeTraining(ProcessException error) {
         answered(new ProcessException(error.getMessage(), error.output(), ScriptExit.REFUSED));
     }
 
-    /** A process has hung up during the run, or was given up. */
+    /** Records that a process disconnected or timed out during the run. */
     public synchronized void gone(ProcessSource origin, String why) {
         int code = origin.exitCode();
         if (code != 0 && (!origin.killed() || CRASHES.contains(code))) {
@@ -45,12 +44,12 @@ public final class ScriptErrors {
         exitedEarly |= code == 0 && origin.renews() && !origin.alive();
     }
 
-    /** Whether a process has exited with 0 during the run, as by {@code os._exit}: its script is over. */
+    /** Whether a process exited with 0 during the run, as by {@code os._exit}. The script then counts as finished. */
     public synchronized boolean exitedEarly() {
         return exitedEarly;
     }
 
-    /** A process has had the run's model, and the time to exit. */
+    /** Records how a process exited after it received the final model. */
     public synchronized void exited(ProcessSource origin) {
         String how = origin.ending();
         if (origin.exitCode() != 0) {
@@ -65,7 +64,7 @@ public final class ScriptErrors {
         firstCode = firstCode == 0 ? code : firstCode;
     }
 
-    /** A new process has taken a round's steps. */
+    /** Clears the current error, after a new process has completed a round. */
     public synchronized void recovered() {
         last = null;
     }
@@ -74,7 +73,7 @@ public final class ScriptErrors {
         return last != null;
     }
 
-    /** @throws ProcessException the last error, if the script has failed more often than so many restarts allow, or was refused */
+    /** @throws ProcessException the last error, if the script was refused or has failed more than {@code restarts} times */
     public synchronized void checkRestart(int restarts) {
         if (last != null && (count > restarts || refusal != null)) {
             throw last;

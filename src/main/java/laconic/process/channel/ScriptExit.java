@@ -3,14 +3,14 @@ package laconic.process.channel;
 import java.nio.charset.StandardCharsets;
 
 /**
- * How a worker's script has ended.
+ * The exit code and error message with which a worker's script ended.
  *
- * @param code the exit code of its first error; 0 for none. A script that was killed during the run has made no error
- * @param error what its last process failed with; empty if a restart has mended the error
+ * @param code the exit code of the first error; 0 for none. Being killed during the run is no error
+ * @param error the last process's error; empty if a restart recovered from it
  */
 public record ScriptExit(int code, String error) {
 
-    /** The code of a script that Laconic cannot train. */
+    /** The exit code of a script that Laconic cannot train. */
     public static final int REFUSED = 2;
 
     public byte[] bytes() {

@@ -7,15 +7,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/**
- * A way to a Unix socket that fits into an address, which holds about a hundred bytes. A longer path goes by a link to its folder,
- * which is there until this is closed.
- */
+/** Shortens a Unix socket's path to the address limit of about 100 bytes, through a symbolic link that lasts until {@link #close}. */
 public record SocketPath(Path path, Path link) implements Closeable {
 
     private static final int BYTES_MAX = 100;
 
-    /** Not java.io.tmpdir, which may be what is long. */
+    /** Not java.io.tmpdir, which may be the cause of the long path. */
     private static final Path SHORT = Path.of("/tmp");
 
     public static SocketPath of(Path socket) throws IOException {

@@ -10,11 +10,10 @@ import java.util.Arrays;
 import java.util.concurrent.CancellationException;
 
 /**
- * Waits for a process, but not for ever: it is given up after some time without a sign of life, which is ten times the
- * median of what its last answers took, and never less than a given time. A process that uses its processor and still
- * says nothing gets {@link #WHILE_BUSY} times as long.
+ * Waits on a script process's socket, and times out if the process hangs. The time-out is ten times the median of recent reply times, but
+ * at least a given minimum. A process that uses the CPU without replying gets {@link #WHILE_BUSY} times as long.
  *
- * <p>Looks are counted, not time: where everything was suspended for an hour, nobody is to blame.
+ * <p>It counts polls, not elapsed time, so that suspending the machine causes no time-out.
  */
 public final class Watchdog implements Closeable {
 
@@ -32,12 +31,11 @@ public final class Watchdog implements Closeable {
         selector = Selector.open();
     }
 
-    /** Learns how long the process took to say something. */
+    /** Records how long the process took to send a line. */
     void answered(long millis) {
         recentMillis[answers++ % recentMillis.length] = millis;
     }
 
-    /** After how long without a sign of life a process is given up. */
     long limitMillis() {
         long[] sorted = Arrays.copyOf(recentMillis, Math.min(answers, recentMillis.length));
         Arrays.sort(sorted);
@@ -45,10 +43,10 @@ public final class Watchdog implements Closeable {
     }
 
     /**
-     * Returns when the channel is ready.
+     * Blocks until the channel is ready.
      *
      * @param operation of {@link java.nio.channels.SelectionKey}
-     * @throws ProcessGoneException if the process has ended, or is given up
+     * @throws ProcessGoneException if the process has exited or timed out
      * @throws CancellationException after {@link #end}
      */
     public void await(SelectableChannel channel, int operation, ProcessSource origin)
@@ -74,12 +72,12 @@ public final class Watchdog implements Closeable {
         }
     }
 
-    /** Sets what {@link #ready} looks for. */
+    /** Sets the event that {@link #ready} waits for. */
     void watch(SelectableChannel channel, int operation) throws IOException {
         channel.register(selector, operation);
     }
 
-    /** Waits for some time, or until something is ready. */
+    /** Waits at most {@code millis}, and returns whether the channel is ready. */
     public boolean ready(long millis) throws IOException {
         selector.selectedKeys().clear();
         int ready = over || millis == 0 ? selector.selectNow() : selector.select(millis);
@@ -89,12 +87,12 @@ public final class Watchdog implements Closeable {
         return ready > 0;
     }
 
-    /** Has whoever waits look again at once. */
+    /** Wakes the waiting thread, so that it checks the process at once. */
     public void look() {
         selector.wakeup();
     }
 
-    /** Ends all waiting. */
+    /** Cancels the current wait and all later ones. */
     public void end() {
         over = true;
         selector.wakeup();

@@ -9,23 +9,23 @@ import laconic.node.SliceMessage;
 import laconic.process.TimeSpent;
 
 /**
- * Notes when a node sends and receives the messages of its rounds. Two nodes' notes give the time that their messages are under way.
+ * Records when a node sends and receives uplinks and downlinks, so that two nodes' records yield the time in transit.
  *
- * <p>Their clocks differ. But as in NTP, the difference cancels in a sum over as many messages in each direction.
+ * <p>The nodes' clocks differ. As in NTP, the offset cancels in a sum over equally many messages in each direction.
  */
 final class LinkClock {
 
-    /** In virtual time nobody takes the notes. */
+    /** Bounds the records, which nothing collects in virtual time. */
     private static final int ROUNDS_MAX = 2048;
 
     private static final int SUM_BYTES = 2 * Integer.BYTES + 2 * Long.BYTES;
 
     /**
-     * One end's notes about another node.
+     * One node's summed timestamps for another node.
      *
-     * @param messages in each direction
+     * @param messages the number in each direction
      * @param rounds the sum of their rounds, which shows whether both ends mean the same messages
-     * @param nanos the times of receiving, less the times of sending
+     * @param nanos the receive times minus the send times
      */
     record Sum(int messages, long rounds, long nanos) {
 
@@ -33,7 +33,7 @@ final class LinkClock {
             return new Sum(messages + other.messages, rounds + other.rounds, nanos + other.nanos);
         }
 
-        /** For one message there and one back; NaN unless the other end has noted the same messages. */
+        /** The mean round-trip time; NaN unless the other end has recorded the same messages. */
         double secondsWith(Sum other) {
             return other != null && messages == other.messages && rounds == other.rounds
                     ? Math.max(0, nanos + other.nanos) / 1e9 / messages
@@ -43,7 +43,7 @@ final class LinkClock {
 
     private record Note(int peer, int slice, boolean sent) {}
 
-    /** A retry does not count, so a lost message is under way until its retry arrives. */
+    /** Retries are not recorded, so a lost message counts as in transit until its retry arrives. */
     private final TreeMap<Long, Map<Note, Long>> rounds = new TreeMap<>();
 
     private long newest = -1;
@@ -68,7 +68,7 @@ final class LinkClock {
         return newest;
     }
 
-    /** Sums up the rounds before this one for each other node, and forgets them. */
+    /** Sums the rounds before {@code end} for each other node, and removes them. */
     Map<Integer, Sum> takeBefore(long end) {
         Map<Integer, Sum> sums = new HashMap<>();
         rounds.headMap(end)
@@ -92,7 +92,7 @@ final class LinkClock {
         return out.array();
     }
 
-    /** The sums at the end of an {@link #answer}. */
+    /** Parses the sums at the end of an {@link #answer}. */
     static Map<Integer, Sum> read(ByteBuffer in) {
         Map<Integer, Sum> sums = new HashMap<>();
         while (in.remaining() >= SUM_BYTES) {

@@ -26,33 +26,33 @@ import laconic.process.vector.Float32Bytes;
 import laconic.store.OpenFile;
 
 /**
- * The hub of a run with training loops, around a server or coordinator. It passes the workers' {@link RemoteCalls} on, and it ends their scripts:
- * the run is finished when every script has had the final model and has exited.
+ * Wraps the server or coordinator of a run with training loops, to relay the workers' {@link RemoteCalls} and end their scripts. The run
+ * finishes when every script has received the final model and has exited.
  */
 public final class LoopHub implements Node {
 
-    /** A call to the hub, for a range of the final model as float32: its first coordinate, and its length. */
+    /** Call to the hub: returns a range of the final model as float32. Arguments: first coordinate and length. */
     static final String MODEL = "model";
 
-    /** A call to the hub: the scripts cannot be trained, for the reason in the argument. */
+    /** Call to the hub: fails the run, because the script cannot be trained. The argument is the reason. */
     static final String REFUSE = "refuse";
 
     /**
-     * A call to a worker, with the round of the last model file and the number of rounds: it is to write a file of its
-     * newest model. The result has the model's round, and the file's number of chunks.
+     * Call to a worker: exports its newest model. Arguments: the last model file's round, and the number of rounds. The result is the
+     * model's round and the file's number of chunks.
      */
     static final String EXPORT = "export";
 
-    /** A call to that worker, for the chunk with this number. */
+    /** Call to the exporting worker: returns the chunk with the given number. */
     static final String CHUNK = "chunk";
 
     /**
-     * A call to a worker, with the number of rounds and whether its replica is the final model: its script is to
-     * finish. The result is an {@link ScriptExit}.
+     * Call to a worker: finishes its script, and returns a {@link ScriptExit}. Arguments: the number of rounds, and whether the worker's
+     * replica is the final model.
      */
     static final String END = "end";
 
-    /** Likewise for a run without a result: the script is to exit at once. */
+    /** Like {@link #END} for a run without a result: the script exits at once. */
     static final String ABORT = "abort";
 
     private final Node hub;
@@ -73,7 +73,7 @@ public final class LoopHub implements Node {
 
     /**
      * @param process a number that no other hub of this run has
-     * @param everyModel whether each evaluation has left a model file
+     * @param everyModel whether each evaluation produces a model file
      */
     public LoopHub(Node hub, Plan plan, long process, boolean everyModel) {
         this.everyModel = everyModel;
@@ -184,7 +184,7 @@ public final class LoopHub implements Node {
         }
     }
 
-    /** Asks one worker after the other. Any of them may know a round that this hub was not told of, as with slices. */
+    /** Requests a model file from each worker in turn. A worker may have a round that this hub does not know, as with slices. */
     private void saveNewestModel(int worker) {
         if (worker == plan.n()) {
             endScripts(ABORT);
@@ -274,7 +274,7 @@ public final class LoopHub implements Node {
         return hub.lost();
     }
 
-    /** The host's outbox, whose reports this hub sees first. */
+    /** Wraps the host's outbox, to time messages and intercept reports. */
     private final Outbox watched = new ForwardingOutbox() {
         @Override
         protected Outbox host() {
@@ -285,7 +285,7 @@ public final class LoopHub implements Node {
         public void send(int to, Message message) {
             if (message instanceof Message.EvaluationRequest request) {
                 held = request.x().length == 0;
-                meter.poll(); // The answers come while the worker evaluates, in time for the row.
+                meter.poll(); // The replies arrive while the worker evaluates, in time for the row.
             }
             link.note(to, message, true, host.nanos());
             host.send(to, message);

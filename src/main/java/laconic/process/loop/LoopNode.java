@@ -27,7 +27,7 @@ import laconic.process.channel.JsonChannel;
 import laconic.process.channel.ScriptExit;
 import laconic.process.vector.Parameters;
 
-/** A worker or peer with a training loop. Beside its rounds it carries the loop's {@link RemoteCalls} and reports, and ends the script. */
+/** Wraps a worker or peer node that has a training loop, to carry the loop's {@link RemoteCalls} and reports and end its script. */
 public final class LoopNode implements Node {
 
     private static final long FINAL_MODEL_MINUTES = 10;
@@ -38,7 +38,7 @@ public final class LoopNode implements Node {
     private final Plan plan;
     private final LoopSettings terms;
     private final RemoteCalls calls;
-    /** Work of the script for which the hub waits, and of which the host has not been told. */
+    /** Script tasks that the hub waits for, not yet registered with the host. */
     private final List<CompletableFuture<?>> work = new ArrayList<>();
 
     private final LinkClock link = new LinkClock();
@@ -84,16 +84,12 @@ public final class LoopNode implements Node {
         };
     }
 
-    /**
-     * The run's model, from this worker's replica or from the hub; null if it does not arrive.
-     *
-     * @param held whether the model file was made from a replica
-     */
+    /** The final model: this worker's replica if the model file was made from a replica, else the hub's. Null if it does not arrive. */
     private CompletableFuture<Parameters> finalModel(long rounds, boolean held) {
         CompletableFuture<Ranges> own = new CompletableFuture<>();
         lookForFinalModel = () -> {
             Ranges replica = held && !own.isDone() ? node.heldModel(rounds) : null;
-            if (replica != null || !held || !terms.sliced()) { // Else it is on its way from the slices.
+            if (replica != null || !held || !terms.sliced()) { // Else the slices have yet to send it.
                 own.complete(replica);
             }
         };
@@ -112,7 +108,7 @@ public final class LoopNode implements Node {
         return result;
     }
 
-    /** A file of this worker's newest model, if that is later than a round. The replica has it if the hub's last round has arrived. */
+    /** Exports this worker's newest model if it is later than round {@code after}. Uses the replica if the hub's last round has arrived. */
     private CompletableFuture<Report.ModelFile> newestModel(long after, long rounds) {
         Ranges replica = rounds > after && loop.hasTrained() ? node.heldModel(rounds) : null;
         return replica == null || replica.length() == 0
@@ -162,7 +158,7 @@ public final class LoopNode implements Node {
         on(out, () -> node.onPeers(reachable, watched));
     }
 
-    /** Reports go first: the event may send what ends the run. */
+    /** Sends reports before handling the event, which may send a message that ends the run. */
     private void on(Outbox out, Runnable event) {
         host = out;
         if (loop == null) {
@@ -214,7 +210,7 @@ public final class LoopNode implements Node {
         node.restore(snapshot, entries);
     }
 
-    /** The host's outbox, whose messages the link's clock notes. */
+    /** Wraps the host's outbox, to record send times. */
     private final Outbox watched = new ForwardingOutbox() {
         @Override
         protected Outbox host() {

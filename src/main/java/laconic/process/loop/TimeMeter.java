@@ -33,15 +33,16 @@ import laconic.node.Timer;
 import laconic.process.TimeSpent;
 
 /**
- * The hub's meter of the training loops: where they are, and in which shares of their time they train, wait for the link, and wait for other
+ * Polls the workers from the hub for their progress, and splits their time into training, waiting for the network, and waiting for other
  * workers.
  *
- * <p>The slowest worker has the shortest exchange, because it waits for nobody. What the slowest link does not explain of that is Laconic's own
- * work. A worker waits for others as far as its exchange takes longer than this work and its own link. The rest of its wait counts as the link's.
+ * <p>The slowest worker waits for nobody, so it has the shortest exchange. That exchange minus the slowest link's time is Laconic's
+ * overhead. A worker waits for others as far as its exchange exceeds this overhead plus its own link's time. The rest of its wait counts as
+ * the link's.
  */
 final class TimeMeter {
 
-    /** A call to a worker, with a round. The result is {@link LinkClock#answer}, for the time since the last such call. */
+    /** Call to a worker, with a round as argument. The result is {@link LinkClock#answer} for the time since the last such call. */
     static final String SPENT = "spent";
 
     static final Timer POLL = new Timer(Timer.Cause.CALL, 2);
@@ -49,20 +50,19 @@ final class TimeMeter {
     private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long POLL_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
 
-    /** A server stores its reports, so they get rarer: the interval is this part of the run's age. */
+    /** The poll interval is the run's age divided by this. Reports get rarer, because the server stores them. */
     private static final int POLLS = 200;
 
-    /** What is known of one worker. */
     private static final class Worker {
         private TimeSpent total = TimeSpent.NONE;
         private TimeSpent unreported = TimeSpent.NONE;
         private TimeSpent reported = TimeSpent.NONE;
         private Map<Integer, LinkClock.Sum> links = Map.of();
-        /** For one message in each direction. */
+        /** The round-trip time. */
         private double linkSeconds = Double.NaN;
 
         private long round = -1;
-        /** Whether its last call has ended. Never in virtual time. */
+        /** Whether the last call to the worker has completed. Never true in virtual time. */
         private boolean idle;
     }
 
@@ -74,10 +74,7 @@ final class TimeMeter {
 
     private boolean started;
 
-    /**
-     * @param link the hub's
-     * @param call gets a worker and a topic; completes on the hub's thread
-     */
+    /** {@code link} is the hub's clock. {@code call} takes a worker and a topic, and completes on the hub's thread. */
     TimeMeter(int workers, LinkClock link, BiFunction<Integer, String, CompletableFuture<byte[]>> call) {
         this.call = call;
         this.link = link;
@@ -89,11 +86,11 @@ final class TimeMeter {
         out.alarm(POLL).run();
     }
 
-    /** Reports the newest answers, and asks for the next. */
+    /** Reports the latest replies, and polls again. */
     void onTimer(long rounds, Outbox out) {
         if (started) {
             report(rounds, out);
-            // All have been in this round, so the messages of earlier ones have arrived.
+            // All workers have reached this round, so the messages of earlier rounds have arrived.
             long end = workers.stream()
                     .mapToLong(each -> each.round)
                     .filter(round -> round >= 0)
@@ -108,7 +105,7 @@ final class TimeMeter {
         out.wakeAfter(Math.max(POLL_NANOS, Math.min(POLL_NANOS_MAX, out.nanos() / POLLS)), POLL);
     }
 
-    /** Asks all workers that have answered the last call. */
+    /** Polls all workers that have replied to the last call. */
     void poll() {
         poll(-1);
     }
@@ -123,7 +120,7 @@ final class TimeMeter {
         }
     }
 
-    /** @param bytes null from a worker that is lost, or of an earlier release */
+    /** @param bytes null from a worker that is lost, or runs an earlier release */
     private static void add(Worker worker, byte[] bytes) {
         worker.idle = true;
         if (bytes == null) {
@@ -140,7 +137,7 @@ final class TimeMeter {
         worker.links = in.hasRemaining() ? LinkClock.read(in) : worker.links;
     }
 
-    /** Reports each worker's newest rounds, and where it is. */
+    /** Reports each worker's latest rounds and position. */
     void report(long rounds, Outbox out) {
         IntStream.range(0, workers.size()).forEach(this::measureLink);
         workers.forEach(each ->
@@ -159,7 +156,7 @@ final class TimeMeter {
         }
     }
 
-    /** With slices a worker has a link to each other one. The slow link of one of those must not count as its own. */
+    /** With slices a worker has a link to every other worker. The median prevents another worker's slow link from counting as its own. */
     private void measureLink(int number) {
         Worker worker = workers.get(number);
         double[] seconds = worker.links.entrySet().stream()
@@ -176,7 +173,7 @@ final class TimeMeter {
         return node < workers.size() ? workers.get(node).links : links;
     }
 
-    /** Sets the columns for all rounds so far, if a worker has measured one. */
+    /** Sets the time-share columns over all rounds so far, if any worker has measured a round. */
     void fill(Row row) {
         LoopProgress all = new LoopProgress(lines(each -> each.total));
         if (!all.lines().isEmpty()) {

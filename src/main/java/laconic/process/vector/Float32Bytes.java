@@ -3,7 +3,7 @@ package laconic.process.vector;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
-/** A range of a vector as float32 in bytes, little-endian. */
+/** Converts float32 arrays to and from little-endian bytes. */
 public final class Float32Bytes {
 
     private Float32Bytes() {}

@@ -1,13 +1,13 @@
 package laconic.process.vector;
 
-/** The parameters x at which a process is asked. They are computed range by range, when the process takes them. */
+/** A read-only view of the model parameters x for a request to a script. Ranges are computed when they are read. */
 @FunctionalInterface
 public interface Parameters {
 
     /** Writes the coordinates {@code from} … {@code from + count} − 1 to {@code into}, from {@code at} on. */
     void read(int from, int count, float[] into, int at);
 
-    /** A copy that stays as it is; null if the point has changed meanwhile. */
+    /** An immutable copy; null if the parameters were overwritten meanwhile. */
     default Parameters copy(int dimension) {
         float[] x = new float[dimension];
         read(0, dimension, x, 0);

@@ -5,8 +5,8 @@ import laconic.math.Kernels;
 import laconic.math.ParallelPasses;
 
 /**
- * One thread's arrays for some coordinates of a long vector. They stay in the processor's second cache. The processor takes several numbers
- * at a time only where all arrays have the same index, so a pass copies its operands here first.
+ * Thread-local scratch arrays, small enough for the L2 cache, for processing a long vector block by block. Loops are vectorized only if all
+ * arrays have the same index, so a pass copies its operands here first.
  */
 public final class ScratchBlock {
 
@@ -26,7 +26,7 @@ public final class ScratchBlock {
 
     private ScratchBlock() {}
 
-    /** Goes through the coordinates from {@code from} to {@code to} − 1 in this thread. */
+    /** Runs a pass over the coordinates from {@code from} to {@code to} − 1 in this thread. */
     static void each(int from, int to, Pass pass) {
         ScratchBlock block = OWN.get();
         for (int at = from; at < to; at += LENGTH) {
@@ -34,7 +34,7 @@ public final class ScratchBlock {
         }
     }
 
-    /** The same on all cores. */
+    /** Runs a pass over {@code length} coordinates on all cores. */
     public static void inParallel(int length, Pass pass) {
         ParallelPasses.each(length, (from, to) -> each(from, to, pass));
     }

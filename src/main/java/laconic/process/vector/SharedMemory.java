@@ -10,16 +10,15 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The float32 numbers of a file that a process and this end both map. */
+/** A memory-mapped file of float32 numbers that this JVM shares with a script's process. */
 public final class SharedMemory implements Closeable {
 
-    /** Numbers in one buffer, which can map 2 GB at most. */
+    /** Floats in one buffer. A buffer can map at most 2 GB. */
     private static final int MAPPED = 1 << 28;
 
     private final FileChannel file;
     private final List<FloatBuffer> buffers = new ArrayList<>();
 
-    /** Maps a file that a process has made. */
     public SharedMemory(Path path, long numbers) throws IOException {
         file = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
         for (long at = 0; at < numbers; at += MAPPED) {
@@ -54,7 +53,7 @@ public final class SharedMemory implements Closeable {
         }
     }
 
-    /** Gives the memory back, which would else wait for a garbage collection. Nobody may use it any more, here or in the process. */
+    /** Releases the memory without waiting for a garbage collection. Neither this JVM nor the process may use it afterwards. */
     public void free() throws IOException {
         file.truncate(0);
     }

@@ -6,8 +6,8 @@ import laconic.coding.StateWriter;
 import laconic.replica.Local;
 
 /**
- * What a worker's step needs of its last one, such as momentum: a {@link Local} of float32, which is what the process works with. It is
- * kept in the same format.
+ * A worker's float32 state between steps, such as momentum, whose update is committed only if the step counts. It works like a
+ * {@link Local}, and has the same checkpoint format.
  */
 public final class StepState {
 
@@ -21,19 +21,19 @@ public final class StepState {
         next = new float[length];
     }
 
-    /** Writes the value that counts to {@code into}, which is returned. */
+    /** Copies the committed value to {@code into}, and returns that array. */
     public float[] now(float[] into) {
         System.arraycopy(now, 0, into, 0, now.length);
         return into;
     }
 
-    /** Sets the value after this step. */
+    /** Sets the provisional value after this step. */
     public void next(float[] state) {
         System.arraycopy(state, 0, next, 0, next.length);
         written = true;
     }
 
-    /** Ends the transaction: the step counted, or it never happened. */
+    /** Commits the provisional value if the step counts, else discards it. */
     public void settle(boolean counts) {
         if (counts && written) {
             float[] held = now;

@@ -9,25 +9,25 @@ import laconic.math.Vectors;
 import laconic.store.OpenFile;
 
 /**
- * A vector of float32 that never changes, such as a model's start x⁰. If it has several ranges it lies in a temporary file, which the
- * system's file cache holds as far as there is memory.
+ * An append-only float32 vector, such as the initial model x⁰, stored in a temporary file if it is longer than one range. The operating
+ * system caches the file as far as memory allows.
  */
 public final class StoredVector implements Parameters {
 
-    /** Coordinates that are read at a time. They stay in the processor's second cache. */
+    /** Coordinates that are read at a time. They fit in the L2 cache. */
     private static final int BLOCK = 1 << 15;
 
     private static final ThreadLocal<ByteBuffer> BUFFER = ThreadLocal.withInitial(
             () -> ByteBuffer.allocateDirect(Float.BYTES * BLOCK).order(ByteOrder.LITTLE_ENDIAN));
 
-    /** Null where the file has it. */
+    /** Null if the vector is in the file. */
     private final float[] small;
 
     private final OpenFile file;
     private int length;
     private long digest;
 
-    /** An empty one, to which {@link #append} adds the ranges. */
+    /** Creates an empty vector, to which {@link #append} adds the ranges. */
     public StoredVector(int dimension, int range) {
         small = dimension <= range ? new float[dimension] : null;
         file = small == null ? OpenFile.temporary() : null;
@@ -65,7 +65,7 @@ public final class StoredVector implements Parameters {
         }
     }
 
-    /** This vector plus z. It reads z when it is read itself. */
+    /** A lazy view of this vector plus z. */
     public Parameters plus(Ranges z) {
         return (from, count, into, at) -> ParallelPasses.each(count, (start, end) -> {
             read(from + start, end - start, into, at + start);
@@ -86,7 +86,7 @@ public final class StoredVector implements Parameters {
         });
     }
 
-    /** The same for a z of float32. */
+    /** A lazy view of this vector plus a float32 z. */
     public Parameters plus(Parameters z) {
         return (from, count, into, at) -> {
             float[] way = new float[count];
