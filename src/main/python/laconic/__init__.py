@@ -1,8 +1,8 @@
 """Trains a PyTorch model across many machines, and compresses what they send to each other.
 
-`laconic.sync` goes around a training loop, and `laconic.steps` is its one-line form. `laconic.prepare` takes a trainer of
-Hugging Face or Lightning. `laconic.serve` lends a model, and Laconic takes the steps. These are called in a script that
-Laconic starts. At the desk, `laconic.run` runs an experiment, and `laconic.read` reads what runs have left.
+In a script that Laconic starts: `laconic.sync` goes around a training loop, and `laconic.steps` is its one-line form.
+`laconic.prepare` takes a trainer of Hugging Face or Lightning. `laconic.serve` provides a model, and Laconic takes the steps.
+In a notebook or any other program: `laconic.run` runs an experiment, and `laconic.read` reads the results.
 """
 
 from __future__ import annotations
@@ -45,9 +45,9 @@ def sync(
                     ...
                 run.average()                       # optional: the common model, for validation
 
-    The workers exchange after every `local.steps` steps of the optimizer. Behind the block every worker has the run's model,
-    also after `break`, and after `stop` has left the block early. If the run is interrupted or fails, nothing behind the block
-    runs. Where Laconic has not started the script, it trains alone.
+    The workers exchange after every `local.steps` steps of the optimizer. After the block every worker has the run's model,
+    also after `break`, and after `stop` has left the block early. If the run is interrupted or fails, nothing after the block
+    runs. If Laconic has not started the script, it trains alone.
 
     model: a module, or a list or dict of modules.
     optimizer: whose steps count. Of a list the last one counts.
@@ -60,9 +60,9 @@ def sync(
         from laconic import loop
         from laconic.worker_block import WorkerBlock
 
-        if loop.current and loop.current.channel.called:  # A notebook may attach to one run after the other.
+        if loop.current and loop.current.channel.is_child:  # A notebook may attach to one run after the other.
             raise UsageError("a script has one block of laconic.sync, and no laconic.steps: put all of its training into that block")
-        connected = loop.connected(model, state, evaluate, "laconic.sync")
+        connected = loop.connect(model, state, evaluate, "laconic.sync")
         if connected:
             return WorkerBlock(connected, optimizer)
     return Block(optimizer)
@@ -80,8 +80,8 @@ def steps(
         for inputs, targets in laconic.steps(model, train_loader):     # was: in train_loader
 
     The workers exchange after every `local.steps` iterations, and after every pass. Inside another loop, such as one over
-    epochs, this is one pass over the worker's share. Else the batches repeat until `stop` ends the run. Where Laconic has not
-    started the script this is the loader itself.
+    epochs, this is one pass over the worker's share. Else the batches repeat until `stop` ends the run. If Laconic has not
+    started the script, this is the loader itself.
 
     loader: a DataLoader, a sequence such as `range(0, length, 35)`, or any other iterable.
     model, evaluate, state: as for `sync`.
@@ -94,12 +94,12 @@ def steps(
 
 
 def prepare(trainer: T) -> T:
-    """Has a `Trainer` of Hugging Face or Lightning take part in a run::
+    """Makes a `Trainer` of Hugging Face or Lightning take part in a run::
 
         trainer = laconic.prepare(trainer)     # before trainer.train() or trainer.fit(…)
 
     The workers share the training data, and steps count this worker's share. Evaluations and checkpoints see the common
-    model, and only rank 0 writes files. Early stopping ends all workers. Afterwards every worker has the run's model. Where
+    model, and only rank 0 writes files. Early stopping ends all workers. Afterwards every worker has the run's model. If
     Laconic has not started the script, the trainer stays as it is.
     """
     kinds = {each.__module__ for each in type(trainer).__mro__ if each.__name__ == "Trainer"}
@@ -126,16 +126,15 @@ def _is_worker() -> bool:
 
 
 def log(**numbers: Any) -> None:
-    """Has the run record numbers of a training loop, as in `laconic.log(loss=loss, lr=schedule.get_last_lr()[0], tokens=512)`.
+    """Records numbers of a training loop in the run, as in `laconic.log(loss=loss, lr=schedule.get_last_lr()[0], tokens=512)`.
 
-    A whole number counts something: `tokens` becomes the column tokens_per_s, over the last 50 rounds. Of any other number the
-    mean over the last round is recorded.
-    Outside a run this does nothing.
+    An `int` is a count: `tokens` becomes the column tokens_per_s, over the last 50 rounds. Of any other number the mean over
+    the last round is recorded. Outside a run this does nothing.
     """
     if "laconic.loop" in sys.modules:
         from laconic import loop
 
-        if loop.current and not loop.current.over:
+        if loop.current and not loop.current.ended:
             loop.current.logged.add(numbers)
 
 
@@ -182,15 +181,15 @@ def serve(
     measure: Any = None,
     attach: str | None = None,
 ) -> None:
-    """Answers Laconic's questions about a model until Laconic hangs up.
+    """Computes gradients, local steps and evaluations of a model at Laconic's request, until Laconic disconnects.
 
-    A torch module, with the data as one has them::
+    A torch module, with its DataLoaders::
 
         laconic.serve(Net(), torch.nn.functional.cross_entropy,
                       train=DataLoader(training_set, batch_size=32), test=DataLoader(test_set, batch_size=500))
 
     model: any torch.nn.Module; what requires a gradient is trained. Seed torch before making it, so that every process
-        makes the same.
+        has the same initial model.
     loss: (outputs, targets) -> the mean over the batch. Without it `outputs.loss` is taken, which Hugging Face's models have.
     train, test: DataLoaders of (inputs, targets), or of dicts, which the model gets as keywords; their targets are
         `labels`, or the whole dict. The loaders' dataset, batch_size and collate_fn are used; Laconic shares the rows
@@ -204,16 +203,16 @@ def serve(
         laconic.serve(gradient=f, start=x0, train=(inputs, targets), batch_size=32)
 
     gradient: (x, inputs, targets) -> (mean loss, gradient), with as many arrays as train has.
-    start: x at the beginning, an array or a dict of them; x and the gradient are the same.
-    train, test: arrays with a row for each sample. `train=(numpy.arange(count),)` gives the function numbers of rows.
+    start: x at the beginning, an array or a dict of them; x and the gradient have the same structure.
+    train, test: arrays with a row for each sample. `train=(numpy.arange(count),)` gives the function row numbers.
 
     measure: what else evaluations should show, as a dict of means over a batch: (outputs, targets) -> dict, and for a
         function (x, inputs, targets) -> dict.
     attach: a path at which this process waits for Laconic instead of being started by it: in a notebook, or where
-        another program starts processes. The environment variable LACONIC_ATTACH says the same.
+        another program starts processes. The environment variable LACONIC_ATTACH does the same.
 
-    Answers must depend on their question alone. So whatever draws random numbers, such as augmentation, must take them
-    from the global generators of torch, numpy or random; Laconic seeds these.
+    A result must depend only on its request. So all random numbers, such as those of augmentation, must come from the
+    global generators of torch, numpy or random, which Laconic seeds.
     """
 
     def make() -> Model:
@@ -225,4 +224,4 @@ def serve(
 
         return Module(model, loss, train, test, optimizer, device, measure, scheduler)
 
-    channel.answer(make, attach)
+    channel.serve(make, attach)

@@ -1,8 +1,7 @@
-"""Laconic's questions about a model, and their answers.
+"""Handles the JVM's requests to a model of `laconic.serve`: gradients, local steps, evaluation and export.
 
-One rule makes everything else easy: an answer depends on its question alone. The rows of a batch come from (seed,
-worker, step), and so does whatever the model or the data draw. Asked again, here or in another process, a question has
-the same answer. So a process that dies is replaced, and nothing here needs to be saved or undone.
+A reply depends only on its request. (seed, worker, step) determines a batch's rows, and all random numbers of model and data.
+So any process gives the same reply to a repeated request, and a dead process is replaced without saving or undoing anything.
 """
 
 from __future__ import annotations
@@ -15,69 +14,67 @@ import numpy as np
 
 from laconic.errors import UsageError
 from laconic.generators import seed_all
-from laconic.protocol import check, mapped, memory, share
+from laconic.protocol import check, limit_threads, mapped, memory
 from laconic.rows import Rows
 
 ROWS_COMPARED = 256
-"""Of the training data, at all members: enough to notice where one row in fifty differs, and read in a moment."""
+"""Training rows that members compare. Enough to notice a difference in one row of fifty, and quick to read."""
 
 T = TypeVar("T")
 
 
 class Model(Protocol):
-    """What is served: a torch module, or a function over arrays. Its data have two parts, `train` and `test`."""
+    """The interface of a served model: a torch module, or a function over arrays. Its data have the parts `train` and `test`."""
 
-    software: str
-    """What computes, with its version."""
+    software: str  # the library that computes, with its version
 
     @property
     def layers(self) -> Mapping[str, Sequence[int]]:
-        """The shapes of what is trained, by name; x has them one after the other."""
+        """The shapes of the trained tensors by name, in their order in x."""
 
     def size(self, part: str) -> tuple[int, int]:
-        """The number of rows, and how many of them make a batch."""
+        """The number of rows, and the batch size."""
 
     def labels(self) -> np.ndarray:
         """The class of every row of the training set."""
 
     def contents(self, rows: np.ndarray) -> Iterable[bytes]:
-        """Rows of the training set, as the model gets them."""
+        """The bytes of these training rows, for the digest."""
 
-    def try_out(self, rows: np.ndarray, steps: bool) -> tuple[float | None, int]:
-        """Trains for a step that leaves no trace. Returns the loss, and how many numbers besides x moved: s."""
+    def dry_run(self, rows: np.ndarray, steps: bool) -> tuple[float | None, int]:
+        """Takes one training step and undoes it. Returns the loss, and the length of the step state s."""
 
     def bind(self, x: np.ndarray, g: np.ndarray, s: np.ndarray) -> None:
-        """Writes the start into x. From now on questions come with x and s, and answers leave g and s."""
+        """Writes the initial parameters to x. From now on a request's input is in x and s, and its output in g and s."""
 
     def gradient(self, rows: np.ndarray) -> float | None:
-        """Writes the gradient at x to g, and returns the loss; None where no row has a target that counts."""
+        """Writes the gradient at x to g, and returns the loss; None if the loss ignores all targets."""
 
     def steps(self, first: int, batches: Iterable[np.ndarray]) -> float | None:
-        """Takes a step for each batch, writes x minus where they led to g, and returns the mean loss.
-
-        first: the number of the first of these steps, counted from the beginning of the run.
-        """
+        """Takes a step per batch, writes x minus the result to g, and returns the mean loss. first: the run's number of the first step."""
 
     def measure(self, part: str, batches: Iterable[np.ndarray]) -> Iterator[tuple[int, Mapping[str, float]]]:
-        """The loss at x, and whatever else can be said of the model, as means over each batch, and over how many targets."""
+        """For each batch: the number of counted targets, and the mean loss and other metrics at x."""
 
     def export(self, path: str) -> None:
         """Writes the model at x to a file."""
 
 
-class Answers:
-    """Answers questions about a model."""
+class RequestHandler:
+    """Executes requests on a served model, and builds the replies."""
 
     def __init__(self, make: Callable[[], Model], progress: Callable[[], None] = lambda: None) -> None:
-        """make: makes the model when the first question comes. progress: is called whenever an answer has come on."""
+        """make: creates the model at the first request. progress: is called after each batch of a long request."""
         self._make = make
         self._progress = progress
 
-    def to(self, question: dict[str, Any]) -> dict[str, Any]:
-        """The answer to a question, whose `do` names one of the methods below, with what that method takes."""
-        methods = (self.begin, share, self.gradient, self.steps, self.look, self.export)
-        answer: Callable[..., dict[str, Any]] = {method.__name__: method for method in methods}[question.pop("do")]
-        return answer(**question)
+    def handle(self, request: dict[str, Any]) -> dict[str, Any]:
+        """The reply to a request. Its field `do` selects the handler, and its other fields are the arguments."""
+        handlers: dict[str, Callable[..., dict[str, Any]]] = {
+            "begin": self.begin, "share": limit_threads, "gradient": self.gradient,
+            "steps": self.steps, "look": self.evaluate, "export": self.export,
+        }
+        return handlers[request.pop("do")](**request)
 
     def begin(
         self,
@@ -89,10 +86,9 @@ class Answers:
         vectors: str,
         alpha: float | None = None,
     ) -> dict[str, Any]:
-        """What the model is. Its start is in x.
+        """Creates the model, writes its initial parameters to x, and describes it.
 
-        steps: whether local steps will be asked. vectors: the file to make for x, g and s, one after the other.
-        alpha: of split = dirichlet.
+        steps: whether local steps will be requested. vectors: the file to create for x, g and s. alpha: of split = dirichlet.
         """
         check(protocol)
         if split == "own":
@@ -107,7 +103,7 @@ class Answers:
             "test": Rows(*model.size("test"), workers, "contiguous", seed, model.labels),
         }
         self._seed_all(0, 0, 0)
-        loss, state = model.try_out(self._rows["train"].batch(0, 0), steps)
+        loss, state = model.dry_run(self._rows["train"].batch(0, 0), steps)
         if loss is not None and not np.isfinite(loss):
             raise UsageError(f"the loss is {loss} before any training: look at the model's start and at the data")
         dimension = sum(int(np.prod(shape)) for shape in model.layers.values())
@@ -128,22 +124,22 @@ class Answers:
         """The gradient of the mean loss over the worker's batch of this round."""
         self._seed_all(worker, round, 1)
         rows = self._rows["train"].batch(worker, round)
-        return _trained(self._model.gradient(rows), len(rows))
+        return _training_reply(self._model.gradient(rows), len(rows))
 
     def steps(self, worker: int, round: int, count: int) -> dict[str, Any]:
-        """How far so many steps of the model's own optimiser lead."""
+        """Takes `count` local steps with the model's optimiser, and writes the displacement to g."""
         self._seed_all(worker, round, count)
         batches = [self._rows["train"].batch(worker, round * count + step) for step in range(count)]
-        return _trained(self._model.steps(round * count, self._coming_on(batches)), sum(map(len, batches)))
+        return _training_reply(self._model.steps(round * count, self._with_progress(batches)), sum(map(len, batches)))
 
-    def look(self, part: str, rows: int, worker: int | None = None) -> dict[str, Any]:
-        """Means over at most so many rows of a part: of a worker's share or, without a worker, of all."""
+    def evaluate(self, part: str, rows: int, worker: int | None = None) -> dict[str, Any]:
+        """Mean metrics over at most `rows` rows of a part: of a worker's share or, without a worker, of the whole part."""
         self._seed_all(0, 0, 0)
-        of = self._rows[part]
-        batches = of.batches(of.sample(worker, rows))
+        data = self._rows[part]
+        batches = data.batches(data.sample(worker, rows))
         sums: dict[str, float] = {}
         total = 0
-        for count, measured in self._model.measure(part, self._coming_on(batches)):
+        for count, measured in self._model.measure(part, self._with_progress(batches)):
             total += count
             for name, value in measured.items() if count else ():
                 sums[name] = sums.get(name, 0) + value * count
@@ -152,7 +148,6 @@ class Answers:
         return {**{name: value / total for name, value in sums.items()}, "rows": sum(map(len, batches))}
 
     def export(self, path: str) -> dict[str, Any]:
-        """Writes the model to a file for its users."""
         self._seed_all(0, 0, 0)
         self._model.export(path)
         return {}
@@ -160,13 +155,13 @@ class Answers:
     def _seed_all(self, *address: int) -> None:
         seed_all(self._seed, *address)
 
-    def _coming_on(self, items: Iterable[T]) -> Iterator[T]:
+    def _with_progress(self, items: Iterable[T]) -> Iterator[T]:
         for item in items:
             yield item
             self._progress()
 
     def _digest(self) -> str:
-        """Tells whether members have the same model and data: by shapes, shares, and some rows."""
+        """A hash of the shapes, the shares and sample rows. It shows whether members have the same model and data."""
         shapes = {name: list(shape) for name, shape in self._model.layers.items()}
         digest = hashlib.blake2b(repr(shapes).encode(), digest_size=8)
         for rows in self._rows["train"].shares:
@@ -177,5 +172,5 @@ class Answers:
         return digest.hexdigest()
 
 
-def _trained(loss: float | None, rows: int) -> dict[str, Any]:
+def _training_reply(loss: float | None, rows: int) -> dict[str, Any]:
     return {"rows": rows} if loss is None else {"loss": loss, "rows": rows}

@@ -1,4 +1,4 @@
-"""Batches as the user's DataLoader makes them, of rows that Laconic chooses."""
+"""Loads the rows that Laconic chooses for a served model, with the data set and `collate_fn` of the user's DataLoader."""
 
 from __future__ import annotations
 
@@ -14,47 +14,44 @@ from torch.utils.data import DataLoader, IterableDataset, RandomSampler, Sequent
 from laconic.errors import UsageError
 
 LABELS = ("labels", "label")
-"""The targets' names in a dict. Hugging Face's models take them by the first, and its data sets often have the second."""
+"""The keys of the targets in a dict batch. Hugging Face's models take the first, and its data sets often have the second."""
 
 
 class Batch(NamedTuple):
-    """What a model and its loss take."""
+    """The arguments of a model, and the targets of its loss."""
 
     inputs: tuple[Any, ...]
     named: Mapping[str, Any]
     targets: Any
-    parts: Iterable[Any]
-    """As the DataLoader gave them."""
+    parts: Iterable[Any]  # the batch's fields, as the DataLoader gave them
 
 
 class Batches:
-    """A part of the data, by the numbers of its rows."""
+    """Loads batches of the training or test set by row number."""
 
     def __init__(self, name: str, loader: Any, model: torch.nn.Module, device: str) -> None:
         """model: the module itself, without a wrapper that takes any keyword."""
-        self._name, self._loader, self._device = name, _chosen_by_number(name, loader), device
+        self._name, self._loader, self._device = name, _checked_loader(name, loader), device
         keywords = inspect.signature(model.forward).parameters
         any_name = any(each.kind is each.VAR_KEYWORD for each in keywords.values())
         self._labels_as = next((name for name in LABELS if name in keywords), LABELS[0] if any_name else None)
 
     def size(self) -> tuple[int, int]:
-        """The number of rows, and how many of them make a batch."""
+        """The number of rows, and the batch size."""
         return len(self._loader.dataset), self._loader.batch_size or 1  # type: ignore[arg-type]
 
     def labels(self) -> np.ndarray:
-        """The class of every row."""
         return labels(self._loader.dataset)
 
-    def of(self, batches: Iterable[np.ndarray]) -> Iterator[Batch]:
-        """The data of these rows."""
+    def load(self, batches: Iterable[np.ndarray]) -> Iterator[Batch]:
         data = self._loader.dataset
-        together = getattr(data, "__getitems__", None)
+        get_many = getattr(data, "__getitems__", None)
         for rows in batches:
             chosen = rows.tolist()
-            batch = self._loader.collate_fn(together(chosen) if together else [data[row] for row in chosen])
-            yield self._taken(_to(self._device, {**batch} if isinstance(batch, Mapping) else batch))
+            batch = self._loader.collate_fn(get_many(chosen) if get_many else [data[row] for row in chosen])
+            yield self._as_batch(_to(self._device, {**batch} if isinstance(batch, Mapping) else batch))
 
-    def _taken(self, batch: Any) -> Batch:
+    def _as_batch(self, batch: Any) -> Batch:
         if isinstance(batch, Mapping):
             name = _target(batch)
             named = {key: value for key, value in batch.items() if key != name}
@@ -72,8 +69,8 @@ class Batches:
 def labels(data: Any) -> np.ndarray:
     """The class of every row of a data set."""
     count = len(data)
-    known = getattr(data, "targets", None)  # as torchvision calls them; reading every row may take long
-    if known is None or len(known) != count:  # those of more rows than the data set has, as where it is a part
+    known = getattr(data, "targets", None)  # torchvision's attribute; reading every row may take long
+    if known is None or len(known) != count:  # A subset may still have the targets of the whole data set.
         known = [_label(data[row]) for row in range(count)]
     found = np.asarray(known)
     if found.ndim != 1:
@@ -94,8 +91,8 @@ def _label(row: Any) -> Any:
     return row[name]
 
 
-def _chosen_by_number(name: str, loader: Any) -> DataLoader[Any]:
-    """Refuses data of which Laconic cannot choose the rows."""
+def _checked_loader(name: str, loader: Any) -> DataLoader[Any]:
+    """Returns the loader. Raises a UsageError unless Laconic can choose its rows by number."""
     if not isinstance(loader, DataLoader):
         raise UsageError(f"{name} is a {type(loader).__name__}: make it a DataLoader, as in DataLoader(data, batch_size=32)")
     if isinstance(loader.dataset, IterableDataset):
@@ -114,7 +111,7 @@ def _chosen_by_number(name: str, loader: Any) -> DataLoader[Any]:
 
 
 def _to(device: str, value: Any) -> Any:
-    """Moves a tensor, or whatever holds tensors."""
+    """Moves a tensor, or a container of tensors, to a device."""
     if hasattr(value, "to"):
         return value.to(device)
     if isinstance(value, dict):

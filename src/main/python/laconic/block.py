@@ -1,4 +1,4 @@
-"""What `laconic.sync` returns where the script runs alone."""
+"""The base class of the context manager that `laconic.sync` returns. By itself it serves a script that runs without Laconic."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ class Block:
         for each in given or [optimizer]:
             if not isinstance(each, Optimizer):
                 raise UsageError(f"the optimizer is a {type(each).__name__}: it must be a torch.optim.Optimizer, or a list of them")
-        self._counted = given[-1]
+        self._counted_optimizer = given[-1]
         self._hooks: list[Any] = []
         self._stepping = False
         self._step = 0
@@ -51,11 +51,11 @@ class Block:
         return range(self.step, count)
 
     def epochs(self, *bounds: int) -> Iterable[int]:
-        """As `range(n)` or `range(1, n + 1)`, without the epochs that are over."""
+        """As `range(n)` or `range(1, n + 1)`, without the epochs that were completed before a restart."""
         return range(*bounds)
 
     def shard(self, loader: Iterable[T]) -> Iterable[T]:
-        """This worker's batches of one pass over the loader. All workers get the same number, which `len` tells."""
+        """This worker's batches of one pass over the loader. All workers get the same number of them, which `len` returns."""
         return loader
 
     def average(self) -> None:
@@ -71,19 +71,19 @@ class Block:
     def __exit__(self, kind: type[BaseException] | None, error: BaseException | None, traceback: TracebackType | None) -> bool:
         for hook in self._hooks:
             hook.remove()
-        return self._leave(error)
+        return self._on_exit(error)
 
     def _pre_hook(self, optimizer: Optimizer, *_: Any) -> None:
-        self._stepping |= optimizer is self._counted
+        self._stepping |= optimizer is self._counted_optimizer
 
     def _post_hook(self, optimizer: Optimizer, *_: Any) -> None:
-        if self._stepping and optimizer is self._counted:  # once, also if a subclass calls its parent's step
+        if self._stepping and optimizer is self._counted_optimizer:  # once, also if a subclass calls its parent's step
             self._stepping = False
-            self._stepped()
+            self._on_step()
 
-    def _stepped(self) -> None:
+    def _on_step(self) -> None:
         self._step += 1
 
-    def _leave(self, error: BaseException | None) -> bool:
-        """Returns whether the script goes on behind the block in spite of the error."""
+    def _on_exit(self, error: BaseException | None) -> bool:
+        """Returns whether to suppress the error, so that the script continues after the block."""
         return False

@@ -1,7 +1,7 @@
-"""Tensors that change outside the exchanged vector: batch norm's statistics, an EMA, a layer that is unfrozen later.
+"""Averages the tensors that change outside the exchanged vector: batch norm's statistics, an EMA, a layer that is unfrozen later.
 
-The workers average them without compression. Buffers are averaged when the script gets the common model, and trained
-parameters after every round. A tensor that never changes costs no traffic.
+They are not compressed. Buffers are averaged when the script gets the common model, and trained parameters after every round.
+A tensor that never changes costs no traffic.
 """
 
 from __future__ import annotations
@@ -17,10 +17,10 @@ import torch
 from laconic.errors import UsageError
 
 SAMPLE = 4096
-"""So many numbers of a tensor show whether it has changed. Its version counter misses changes through `.data`."""
+"""The size of the sample that shows whether a tensor has changed. Its version counter misses changes through `.data`."""
 
 COPIED = "="
-"""Before the name of whole numbers, such as a counter. Laconic takes the first worker's, which travel as pieces of 16 bits."""
+"""The name prefix of an integer tensor, such as a counter. The first worker's values replace the mean, and travel in 16-bit pieces."""
 
 
 class Buffers:
@@ -39,17 +39,17 @@ class Buffers:
                     self._places[f"{prefix}.{name}".lstrip(".")] = module, name
         self.names = [*self._places, *self.outside]
         self.changed: list[str] = []
-        self.trained: list[str] = []  # those among the changed ones that an optimizer moves
-        self._unchanged = {name: _marks(self[name]) for name in self.names}
+        self.trained: list[str] = []  # the changed tensors that an optimizer updates
+        self._unchanged = {name: _fingerprint(self[name]) for name in self.names}
 
     def __getitem__(self, name: str) -> torch.Tensor:
         tensor: torch.Tensor = self.outside[name] if name in self.outside else getattr(*self._places[name])
         return tensor
 
     def find_changes(self) -> list[str]:
-        """Notes what has changed. Returns the parameters that are trained from now on."""
+        """Updates `changed` and `trained`. Returns the names that are new in `trained`."""
         for name, (version, sample) in list(self._unchanged.items()):
-            now = _marks(self[name])
+            now = _fingerprint(self[name])
             if now[0] != version or not torch.equal(now[1], sample):
                 del self._unchanged[name]
                 self.changed.append(name)
@@ -72,13 +72,13 @@ class Buffers:
         return b"".join(parts)
 
     def load_mean(self, packed: bytes, only_trained: bool = False) -> None:
-        """Takes the mean that Laconic has computed."""
+        """Loads the workers' mean, which the JVM has computed."""
         means = _unpacked(packed)
         self.load({name: means[name] for name in means if name in (self.trained if only_trained else self.names)})
 
     @contextmanager
     def using(self, packed: bytes) -> Iterator[list[torch.Tensor]]:
-        """Has the mean inside the block, and this worker's own values again after it. Gives the tensors that have a mean."""
+        """Loads the mean for the `with` block, and then restores this worker's values. Yields the tensors that have a mean."""
         own = {name: self[name].detach().clone() for name in _unpacked(packed) if name in self.names}
         self.load_mean(packed)
         try:
@@ -99,8 +99,8 @@ class Buffers:
             if name in self.names and self[name].numel() == value.numel():
                 self[name].copy_(value.view(self[name].shape))
 
-    def take_start(self, values: Mapping[str, torch.Tensor], digests: Mapping[str, str], worker: str) -> None:
-        """Copies another worker's tensors, and refuses a model that has others."""
+    def load_initial(self, values: Mapping[str, torch.Tensor], digests: Mapping[str, str], worker: str) -> None:
+        """Loads another worker's initial tensors. Raises a UsageError if their names or shapes differ."""
         theirs = {name: digest.rpartition(" ")[0] for name, digest in digests.items()}
         own = {name: str(list(self[name].shape)) for name in self.names}
         for name in {**own, **theirs}:
@@ -110,7 +110,7 @@ class Buffers:
                     f" {theirs.get(name, 'missing')} in the first worker; all must build the same model"
                 )
         self.load(values)
-        self._unchanged.update({name: _marks(self[name]) for name in values if name in self._unchanged})
+        self._unchanged.update({name: _fingerprint(self[name]) for name in values if name in self._unchanged})
 
 
 def _is_trained(tensor: torch.Tensor) -> bool:
@@ -121,7 +121,7 @@ def _bytes(tensor: torch.Tensor) -> torch.Tensor:
     return tensor.detach().resolve_conj().reshape(-1).clone(memory_format=torch.contiguous_format).view(torch.uint8)
 
 
-def _marks(tensor: torch.Tensor) -> tuple[int, torch.Tensor]:
+def _fingerprint(tensor: torch.Tensor) -> tuple[int, torch.Tensor]:
     step = tensor.numel() // SAMPLE | 1  # odd, so that the sample is not one column
     return 0 if tensor.is_inference() else tensor._version, _bytes(tensor.detach().reshape(-1)[::step]).cpu()
 

@@ -1,4 +1,4 @@
-"""This process's end of the channel to Laconic: a line of JSON for each question and answer, on a Unix socket.
+"""The Unix socket connection between a script and the JVM. Each request or reply is one line of JSON.
 
 A line with the field `bytes` is followed by that many bytes.
 """
@@ -20,17 +20,17 @@ from contextlib import closing, suppress
 from pathlib import Path
 from typing import Any, Callable
 
-from laconic.answers import Answers, Model
+from laconic.answers import Model, RequestHandler
 from laconic.errors import BadRowError, UsageError
 
-FAREWELL_SECONDS = 10
-"""What a process has after the end of the channel for whatever its script does then."""
+EXIT_GRACE_SECONDS = 10
+"""The time that a script gets to finish after the channel has closed."""
 
 ADDRESS_BYTES = 100
 
 
 def _end_with_parent(parent: int) -> None:
-    """Ends this process if Laconic was killed while the script still loads; later the end of the channel tells."""
+    """Exits if the JVM is killed while the script still loads. Afterwards the closed channel signals that."""
     while "LACONIC_SOCKET" in os.environ:
         if os.getppid() != parent:
             os._exit(1)
@@ -41,170 +41,170 @@ if "LACONIC_SOCKET" in os.environ:
     threading.Thread(target=_end_with_parent, args=[os.getppid()], daemon=True).start()
 
 
-def answer(make: Callable[[], Model], attach: str | None) -> None:
-    """Answers Laconic's questions about a model until the channel ends."""
-    channel = opened(attach)
+def serve(make: Callable[[], Model], attach: str | None) -> None:
+    """Handles requests to a served model until the channel closes."""
+    channel = open_channel(attach)
     if channel is None:
         raise SystemExit("laconic.serve: nobody asks; let Laconic start this script, or wait for it at attach=PATH")
     with closing(channel):
-        answers = Answers(make, channel.progress)
-        for question in channel.questions():
+        handler = RequestHandler(make, channel.progress)
+        for request in channel.requests():
             try:
-                reply = answers.to(question)
+                reply = handler.handle(request)
             except Exception as error:
-                channel.refuse(error)
-                raise  # a new process is sure to be sound; this one's accelerator may not be
+                channel.send_error(error)
+                raise  # The accelerator may be in a bad state, so a new process takes over.
             except SystemExit:
-                channel.leave()
+                channel.on_script_exit()
                 raise
-            channel.say(reply)
+            channel.send(reply)
 
 
-def opened(attach: str | None = None) -> Channel | None:
-    """The channel to Laconic, which has started this process, or will come to the socket `attach`; None where nobody asks."""
-    caller = os.environ.pop("LACONIC_SOCKET", None)  # for this process, not for those that it starts
+def open_channel(attach: str | None = None) -> Channel | None:
+    """Connects to the JVM that started this process, or waits for one at the socket `attach`. None if neither applies."""
+    address = os.environ.pop("LACONIC_SOCKET", None)  # Child processes must not inherit it.
     attach = attach or os.environ.get("LACONIC_ATTACH")
-    if not caller:
-        return Channel(_visitor(attach), False) if attach else None
+    if not address:
+        return Channel(_accept_connection(attach), False) if attach else None
     connection = socket.socket(socket.AF_UNIX)
-    connection.connect(caller)
+    connection.connect(address)
     if threading.current_thread() is threading.main_thread():
-        signal.signal(signal.SIGINT, signal.SIG_IGN)  # a terminal sends it to all; Laconic then ends the channel
+        signal.signal(signal.SIGINT, signal.SIG_IGN)  # A terminal sends it to all processes. The JVM then closes the channel.
     channel = Channel(connection, True)
-    threading.Thread(target=channel.end_with_it, daemon=True).start()
+    threading.Thread(target=channel.exit_on_disconnect, daemon=True).start()
     return channel
 
 
 class Channel:
-    def __init__(self, connection: socket.socket, called: bool) -> None:
-        """called: whether Laconic has started this process."""
-        self._connection, self.called = connection, called
-        self._said = time.monotonic()
-        self._answering = False
-        self._free = False
+    def __init__(self, connection: socket.socket, is_child: bool) -> None:
+        """is_child: whether the JVM has started this process."""
+        self._connection, self.is_child = connection, is_child
+        self._last_sent = time.monotonic()
+        self._handling = False
+        self._released = False
         self._input = connection.makefile("rb")
         self.has_loop = False
-        """A training loop ends by an exception when Laconic hangs up, so it gets time even in the midst of an answer."""
-        self.hung_up = False
+        """A training loop ends by an exception when the channel closes, so it gets time to finish even during a request."""
+        self.disconnected = False
 
     def close(self) -> None:
         self._input.close()
         self._connection.close()
 
-    def questions(self) -> Iterator[dict[str, Any]]:
+    def requests(self) -> Iterator[dict[str, Any]]:
         return iter(self.receive, None)
 
     def receive(self) -> dict[str, Any] | None:
-        """The next line, with its bytes in place of their number; None when Laconic has hung up."""
+        """The next message, with its payload in the field `bytes`; None once the JVM has disconnected."""
         with suppress(ConnectionError):
             line = self._input.readline()
             if line.endswith(b"\n"):
-                self._answering = True
-                said: dict[str, Any] = json.loads(line)
-                if "bytes" not in said:
-                    return said
-                data = self._input.read(said["bytes"])
-                if len(data) == said["bytes"]:
-                    return {**said, "bytes": data}
-        self.hung_up = True
+                self._handling = True
+                message: dict[str, Any] = json.loads(line)
+                if "bytes" not in message:
+                    return message
+                data = self._input.read(message["bytes"])
+                if len(data) == message["bytes"]:
+                    return {**message, "bytes": data}
+        self.disconnected = True
         return None
 
     def has_line(self, within: float = 0) -> bool:
-        """Whether `receive` would not wait, at the latest after so many seconds. Laconic says one line at a time, so none is left in the buffer."""
+        """Whether a message arrives within so many seconds. The JVM sends one line at a time, so none waits in the read buffer."""
         readable = select.poll()
         readable.register(self._connection, select.POLLIN)
         return bool(readable.poll(1000 * within))
 
-    def say(self, reply: dict[str, Any], data: bytes = b"") -> None:
-        self._answering = "progress" in reply
-        with suppress(ConnectionError):  # then there are no more questions either
+    def send(self, reply: dict[str, Any], data: bytes = b"") -> None:
+        self._handling = "progress" in reply
+        with suppress(ConnectionError):  # `receive` will notice.
             self._connection.sendall(json.dumps({**reply, "bytes": len(data)} if data else reply).encode() + b"\n")
             if data:
                 self._connection.sendall(data)
-        self._said = time.monotonic()
+        self._last_sent = time.monotonic()
 
     def progress(self) -> None:
-        """Says that an answer comes on, at most once a second; or Laconic would take this process for stuck."""
-        if time.monotonic() - self._said > 1:
-            self.say({"progress": True})
+        """Sends a heartbeat, at most once a second. Without it the JVM would consider this process stuck."""
+        if time.monotonic() - self._last_sent > 1:
+            self.send({"progress": True})
 
-    def refuse(self, error: Exception) -> None:
-        """Says what is wrong. Where that was given wrongly the sentence says it all, and the script ends here."""
-        self.say({"error": sentence(error)})
-        if self.called and isinstance(error, UsageError):
+    def send_error(self, error: Exception) -> None:
+        """Replies with an error. After a UsageError a child process exits without a traceback, because the message is enough."""
+        self.send({"error": describe_error(error)})
+        if self.is_child and isinstance(error, UsageError):
             raise SystemExit(1) from None
 
-    def leave(self) -> None:
-        """The script ends by itself, with an exit code of its own."""
-        self._answering = False
+    def on_script_exit(self) -> None:
+        """The script is exiting with its own exit code, which `exit_on_disconnect` must not replace."""
+        self._handling = False
 
     def release(self) -> None:
-        """The run is over. From now on this process is the script's own, however long that takes."""
-        self._free = True
+        """The run is over. From now on the script may take any time after the channel has closed."""
+        self._released = True
 
-    def end_with_it(self) -> None:
-        """Ends this process when Laconic has hung up or was killed: at once in the midst of an answer, else soon."""
-        hangs_up = select.poll()
-        hangs_up.register(self._connection, 0)
-        hangs_up.poll()
-        if self._free:
+    def exit_on_disconnect(self) -> None:
+        """Waits for the channel to close, and exits: at once during a served request, else after `EXIT_GRACE_SECONDS`."""
+        poller = select.poll()
+        poller.register(self._connection, 0)
+        poller.poll()
+        if self._released:
             return
-        self.hung_up = True
-        if self.has_loop or not self._answering:
-            time.sleep(FAREWELL_SECONDS)
+        self.disconnected = True
+        if self.has_loop or not self._handling:
+            time.sleep(EXIT_GRACE_SECONDS)
         os._exit(1)
 
 
 class SilentChannel(Channel):
-    """That of a process whose leader talks for it: see `group`."""
+    """The channel of a follower, which sends nothing: only the leader is connected to the JVM. See `group`."""
 
     def __init__(self) -> None:
-        self.called, self.hung_up, self._said = True, False, 0.0
+        self.is_child, self.disconnected, self._last_sent = True, False, 0.0
 
     def has_line(self, within: float = 0) -> bool:
         return True
 
-    def say(self, reply: dict[str, Any], data: bytes = b"") -> None:
+    def send(self, reply: dict[str, Any], data: bytes = b"") -> None:
         pass
 
 
-def _visitor(path: str) -> socket.socket:
-    """Waits at a socket that only this user may connect to, until Laconic does."""
-    with socket.socket(socket.AF_UNIX) as door:
+def _accept_connection(path: str) -> socket.socket:
+    """Waits for the JVM's connection at a socket that only this user may connect to."""
+    with socket.socket(socket.AF_UNIX) as listener:
         if Path(path).is_socket():
-            os.unlink(path)  # of a process that was killed while it waited
+            os.unlink(path)  # left by a process that was killed while it waited
         mask = os.umask(0o177)
         try:
-            _bind(door, os.path.abspath(path))
+            _bind(listener, os.path.abspath(path))
         finally:
             os.umask(mask)
-        door.listen(1)
+        listener.listen(1)
         print(f"laconic: waiting at {path}", file=sys.stderr)
         try:
-            return door.accept()[0]
+            return listener.accept()[0]
         finally:
             os.unlink(path)
 
 
-def _bind(door: socket.socket, path: str) -> None:
-    """Binds at a path of any length. An address holds about a hundred bytes, so a longer one goes by a link to its folder."""
+def _bind(listener: socket.socket, path: str) -> None:
+    """Binds to a path of any length. A socket address holds about 100 bytes, so a longer path goes through a symbolic link."""
     if len(os.fsencode(path)) <= ADDRESS_BYTES:
-        door.bind(path)
+        listener.bind(path)
         return
-    with tempfile.TemporaryDirectory(dir="/tmp") as folder:  # the usual one may be what is long
+    with tempfile.TemporaryDirectory(dir="/tmp") as folder:  # The default temporary folder may be the long one.
         link = os.path.join(folder, "to")
         os.symlink(os.path.dirname(path), link)
-        door.bind(os.path.join(link, os.path.basename(path)))
+        listener.bind(os.path.join(link, os.path.basename(path)))
 
 
-def sentence(error: BaseException) -> str:
-    """What went wrong, and at which line of the user's; the traceback is in this process's output."""
+def describe_error(error: BaseException) -> str:
+    """A one-line error message, with the place in the user's code. The traceback is in this process's output."""
     if isinstance(error, UsageError):
         return str(error)
     if isinstance(error, BadRowError) and isinstance(error.__cause__, Exception):
-        return f"{error}: {sentence(error.__cause__)}"
-    said = traceback.format_exception_only(type(error), error)[-1].strip()
+        return f"{error}: {describe_error(error.__cause__)}"
+    text = traceback.format_exception_only(type(error), error)[-1].strip()
     for frame in reversed(traceback.extract_tb(error.__traceback__)):
         if os.path.dirname(os.path.abspath(frame.filename)) == os.path.abspath(sys.path[0]):
-            return f"{said} ({os.path.basename(frame.filename)}, line {frame.lineno})"
-    return said
+            return f"{text} ({os.path.basename(frame.filename)}, line {frame.lineno})"
+    return text

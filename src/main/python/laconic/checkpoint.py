@@ -1,4 +1,4 @@
-"""What a training loop needs from its past besides the model: its position, its optimizers and its schedules."""
+"""Saves and loads a training loop's state apart from the common model: its position, optimizers and schedulers."""
 
 from __future__ import annotations
 
@@ -19,39 +19,33 @@ from laconic.errors import UsageError
 
 EVERY_SECONDS = 5
 COST = 50
-"""Saving takes at most one part in so many of the time."""
+"""The pause between periodic saves is at least so many times as long as the last save."""
 
-Saved = dict[str, Any]
-"""The next `round`, the `position`, the `states` of objects, changed `buffers`, and the generators as `drawn`.
-
-With a delay also the steps `taken` of that round, and beside a checkpoint the worker's own `model`.
+SavedState = dict[str, Any]
+"""The next `round`, the `position`, the `states` of objects, changed `buffers`, and the random generators' states as `drawn`.
+With a delay also the steps `taken` in that round, and beside a checkpoint the worker's own `model`.
 """
 
 
 @dataclass
 class Position:
-    """Where a script is in its training."""
+    """A script's step, epoch and batch. The field names are keys of the saved state."""
 
     step: int = 0
-    epoch: tuple[int, int] | None = None
-    """Which call of `run.epochs`, and which epoch of it."""
-    passes: int = 0
-    """Passes begun in this epoch; without `run.epochs`, in the whole run."""
-    passes_before: int = 0
-    """Passes of the previous epoch."""
-    batches: dict[int, int] = field(default_factory=dict)
-    """For each unfinished pass, how many batches the script has had."""
+    epoch: tuple[int, int] | None = None  # the number of the call of `run.epochs`, and the epoch's index in it
+    passes: int = 0  # begun in this epoch; without `run.epochs`, in the whole run
+    passes_before: int = 0  # of the previous epoch
+    batches: dict[int, int] = field(default_factory=dict)  # for each unfinished pass, the batches that the script has received
     unfinished: str | None = None
     """`iteration` or `epoch` if the script has yet to run its last lines, such as `schedule.step()`."""
-    verdicts: list[dict[str, Any]] = field(default_factory=list)
-    """How the loaders are shared."""
+    verdicts: list[dict[str, Any]] = field(default_factory=list)  # how each loader is shared; see `comparison`
 
     def skips_epoch(self) -> bool:
         """Whether a script that continues from here would find no batch in this epoch."""
         return self.epoch is not None and not self.batches and self.passes >= max(1, self.passes_before)
 
 
-def position_of(saved: Saved) -> Position:
+def position_of(saved: SavedState) -> Position:
     """Also reads the states of release 467f363, which counted finished passes and no steps."""
     if "position" in saved:
         return Position(**copy.deepcopy(saved["position"]))
@@ -59,7 +53,7 @@ def position_of(saved: Saved) -> Position:
 
 
 def check(state: Mapping[str, Any] | None) -> dict[str, Any]:
-    """Refuses what cannot be saved."""
+    """Returns the user's `state` as a dict. Raises a UsageError for an entry that cannot be saved."""
     if state is not None and not isinstance(state, Mapping):
         raise UsageError(f'state is a {type(state).__name__}: it must be a dict, as in state={{"schedule": schedule}}')
     for name, each in (state or {}).items():
@@ -76,7 +70,7 @@ def states_of(objects: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def load(objects: Mapping[str, Any], states: Mapping[str, Any]) -> list[str]:
-    """Gives the objects their states. Returns the names of those that have none, or one that does not fit."""
+    """Loads each object's state. Returns the names of the objects whose state is missing or does not fit."""
     failed = [name for name in objects if name not in states]
     for name, each in objects.items():
         if isinstance(each, dict):
@@ -100,7 +94,7 @@ def finish_schedules(schedulers: list[Any], position: Position) -> None:
                 scheduler.step()
 
 
-class Files:
+class StateFiles:
     """A worker's saved states: the newest periodic one, and one beside each of the run's last two checkpoints."""
 
     def __init__(self, path: str | None, warn: Callable[[str], None]) -> None:
@@ -108,7 +102,7 @@ class Files:
         self._path, self._warn = path, warn
         self._next = time.monotonic() + EVERY_SECONDS
 
-    def newest(self, round: int) -> Saved | None:
+    def newest(self, round: int) -> SavedState | None:
         """The last state up to a round. Later ones are of rounds that were lost with a checkpoint."""
         if not self._path:
             return None
@@ -124,36 +118,36 @@ class Files:
     def _beside_checkpoints(self) -> dict[int, str]:
         return {int(each.rpartition("-")[2]): each for each in glob.glob(f"{glob.escape(str(self._path))}-*")}
 
-    def save_periodically(self, saved: Callable[[], Saved]) -> None:
+    def save_periodically(self, saved: Callable[[], SavedState]) -> None:
         began = time.monotonic()
         if self._path and began >= self._next:
             self._write(saved(), self._path)
             self._next = time.monotonic() + max(EVERY_SECONDS, COST * (time.monotonic() - began))
 
-    def save_beside_checkpoint(self, saved: Saved) -> None:
-        """The file before this one stays, because the run's checkpoint is not complete yet."""
+    def save_beside_checkpoint(self, saved: SavedState) -> None:
+        """Retains the previous file too, because the run's new checkpoint is not complete yet."""
         if self._path:
             self._write(saved, f"{self._path}-{saved['round']}")
             beside = self._beside_checkpoints()
             for old in sorted(beside)[:-2]:
                 os.remove(beside[old])
 
-    def _write(self, saved: Saved, path: str) -> None:
-        """The file is there whole or not at all. If it cannot be written, the training goes on."""
-        aside = f"{self._path}.new"
+    def _write(self, saved: SavedState, path: str) -> None:
+        """Writes atomically. After a failure it warns and stops saving, and the training continues."""
+        temporary = f"{self._path}.new"
         try:
             os.makedirs(os.path.dirname(path), 0o700, exist_ok=True)
-            with open(aside, "wb") as file:
+            with open(temporary, "wb") as file:
                 torch.save(saved, file)
                 file.flush()
                 os.fsync(file.fileno())
-            os.replace(aside, path)
+            os.replace(temporary, path)
         except Exception as error:  # noqa: BLE001 (a full disk, or any error of an object that cannot be pickled)
             self._warn(f"What the training loop needs after a crash cannot be saved: {error}.")
             self._path = None
 
 
-def _read(path: str) -> Saved:
+def _read(path: str) -> SavedState:
     """A follower reads its leader's file, and must stay off the leader's GPU."""
-    saved: Saved = torch.load(path, "cpu" if group.current.process else None, weights_only=False)
+    saved: SavedState = torch.load(path, "cpu" if group.current.process else None, weights_only=False)
     return saved

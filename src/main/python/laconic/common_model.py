@@ -1,4 +1,4 @@
-"""Answers Laconic's questions about the common model, which the script's own model holds for that long."""
+"""Evaluates, exports and finally installs the common model in a training loop, by loading it into the script's own model."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ import torch
 
 from laconic import group, state, tensorfile
 from laconic.errors import UsageError
-from laconic.generators import undisturbed
+from laconic.generators import preserving_generators
 
 if TYPE_CHECKING:
     from laconic.loop import Loop
@@ -18,7 +18,7 @@ Evaluate = Callable[[], Mapping[str, Any]]
 
 
 class CommonModel:
-    """Each method takes the mean of the workers' buffers."""
+    """Handles a loop's requests about the common model. Each argument `buffers` is the packed mean of the workers' buffers."""
 
     def __init__(self, loop: Loop, evaluate: Evaluate | None) -> None:
         self._loop, self._evaluate = loop, evaluate
@@ -31,7 +31,7 @@ class CommonModel:
         modes = [(module, module.training) for module in loop.model.modules()]
         loop.model.eval()
         loop.evaluating = True
-        with loop.rounds.own_model_kept(), torch.no_grad(), undisturbed(), loop.buffers.using(buffers):
+        with loop.rounds.preserving_own_model(), torch.no_grad(), preserving_generators(), loop.buffers.using(buffers):
             loop.ranges.load()
             numbers = self._evaluate()
             if not isinstance(numbers, Mapping):
@@ -44,17 +44,17 @@ class CommonModel:
 
     def export(self, path: str, buffers: bytes) -> None:
         loop = self._loop
-        with loop.rounds.own_model_kept(), loop.buffers.using(buffers) as changed:
+        with loop.rounds.preserving_own_model(), loop.buffers.using(buffers) as changed:
             loop.ranges.load()
             trained = [*loop.trained.parameters, *changed]
             tensorfile.write(path, *state.arrays(loop.model, set(map(id, trained))))
 
-    def take_final(self, buffers: bytes) -> None:
+    def load_final(self, buffers: bytes) -> None:
         loop = self._loop
         if loop.failed:
             return
-        unsent = loop.rounds.unsent
-        warning = unsent and group.current.on_leader(lambda: unsent.warning(loop.sharing.worker))
+        residual_check = loop.rounds.residual_check
+        warning = residual_check and group.current.on_leader(lambda: residual_check.warning(loop.sharing.worker))
         if warning:
             loop.warn(warning)
         loop.ranges.load()
@@ -64,7 +64,7 @@ class CommonModel:
 
     @torch.no_grad()
     def restore_final(self) -> None:
-        """Undoes what the script has done to the model on its way out of the block."""
+        """Restores the final model, which the script may have changed while it left the block."""
         if self._final:
             for p, final in zip(self._loop.trained.parameters, self._final[0]):
                 p.copy_(final)

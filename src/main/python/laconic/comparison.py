@@ -1,4 +1,4 @@
-"""Compares the workers' data when a loader is used for the first time."""
+"""Compares the workers' data at a loader's first use, to decide whether they split its batches or each has its own."""
 
 from __future__ import annotations
 
@@ -21,10 +21,10 @@ from laconic.shard import Block, FixedRows, Sampled, Shard, Stream, Whole, lengt
 ROWS = 16
 FIELDS = 8
 LOADERS = 8
-"""So many loaders of different lengths are compared. A script may make a new one for each epoch."""
+"""At most so many loaders of different lengths are compared. A script may make a new one for each epoch."""
 
 TOLERANCE = 1e-4
-"""Other processors round otherwise."""
+"""Relative. Other CPUs may round differently."""
 
 OWN = "set problem.split = own if each worker has data of its own"
 
@@ -32,22 +32,19 @@ Verdict = dict[str, Any]
 """`signatures` of all workers' loaders, whether each has its `own` batches, the `longest` of these, and sample `rows`."""
 
 
-class Comparison:
-    """Decides how a loader is shared. All workers come to the same verdict."""
+class DataComparison:
+    """Decides how a loader is shared. All workers reach the same verdict."""
 
     def __init__(self, gather: Callable[[str, Any], list[Any]], warn: Callable[[str], None]) -> None:
-        """gather: gives all workers' values for a key; None for a worker that has none."""
+        """gather: returns all workers' values for a key, with None for a worker that has none."""
         self._gather, self._warn = gather, warn
         self._seen: set[str] = set()
 
-    def agreed(self, shard: Shard, verdicts: list[Verdict]) -> Shard:
-        """The shard to use.
-
-        verdicts: of the run so far. They are part of the checkpoint, so a worker that returns does as the others do.
-        """
+    def agreed_shard(self, shard: Shard, verdicts: list[Verdict]) -> Shard:
+        """The shard to use. verdicts: of the run so far. They are in the checkpoint, so a restarted worker follows them too."""
         if shard.sharing.workers == 1:
             return shard
-        if isinstance(shard, Stream):  # Reading a stream may use it up, so the pass itself brings the first batch.
+        if isinstance(shard, Stream):  # Reading may consume a stream, so the pass itself supplies the first batch.
             shard.differs = lambda batch: bool(self._verdict(shard, verdicts, lambda: _summaries(batch))["own"])
             return shard
         verdict = self._verdict(shard, verdicts, lambda: _first_indexes(shard))
@@ -73,7 +70,7 @@ class Comparison:
             "batches": length(shard.loader),
             "count": length(_rows_of(shard)),
             "rows": _sample(shard),
-            "first": group.current.shared(first) if shard.sharing.processes > 1 else first(),
+            "first": group.current.from_leader(first) if shard.sharing.processes > 1 else first(),
         }
         facts = {k: each for k, each in enumerate(self._gather(f"data {len(verdicts)}", mine)) if each}
         verdicts.append(self._decide(shard, mine, facts or {shard.sharing.worker: mine}))
@@ -121,12 +118,12 @@ def _differing_row(rows: dict[str, Any], others: dict[str, Any]) -> str | None:
 
 
 def _rows_of(shard: Shard) -> Any:
-    """What has rows with numbers, which must be the same in all workers; None for nothing."""
+    """The indexable data behind a shard, which must be equal in all workers; None if it has none."""
     return shard.inner.dataset if isinstance(shard, Sampled) else shard.loader if isinstance(shard, Block) else None
 
 
 def _sample(shard: Shard) -> dict[str, Any]:
-    """Summaries of some rows. A field that changes from one reading to the next is augmented, and left out."""
+    """Summaries of sample rows. A field that differs between two readings counts as augmented, and is left out."""
     data = _rows_of(shard)
     if not length(data):
         return {}
@@ -146,7 +143,7 @@ def _sample(shard: Shard) -> dict[str, Any]:
 
 
 def _first_indexes(shard: Shard) -> Any:
-    """How the sampler begins with a seed that all workers have."""
+    """A summary of the sampler's first batches under a common seed; None if there is nothing to compare."""
     if not isinstance(shard, Sampled) or isinstance(shard, FixedRows) or isinstance(shard.sampler(), Iterator):
         return None
     return _summaries(list(islice(shard.common(shard.sampler(), ("order",)), shard.sharing.workers)))
@@ -168,7 +165,7 @@ def _fields(value: Any) -> Iterator[Any]:
 
 
 def _summary(field: Any) -> Any:
-    """Exact for whole numbers and texts, two sums for floats, and None for what cannot be compared."""
+    """A hash for integers and strings, two sums for floats, and None for other types."""
     if isinstance(field, str):
         return None if os.path.isabs(field) else _digest(field.encode(errors="replace"))  # Machines have their own paths.
     if isinstance(field, torch.Tensor):

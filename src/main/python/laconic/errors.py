@@ -1,9 +1,9 @@
-"""The errors that this package raises of its own."""
+"""The package's exception types: for wrong use, and for a data row that fails."""
 
 
 class UsageError(ValueError):
-    """Something that was given to this package does not do; the message is one sentence that says what does."""
+    """The package was used wrongly. The message is one sentence that says what to change."""
 
 
 class BadRowError(Exception):
-    """One row of the data cannot be used; the cause is the error that it gave."""
+    """One row of the data cannot be used. The cause is the error that the row raised."""

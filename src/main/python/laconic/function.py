@@ -1,4 +1,4 @@
-"""Serves any function over arrays."""
+"""Adapts a gradient function over NumPy arrays, such as one from JAX, to the model interface of `laconic.serve`."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ Arrays = Union[np.ndarray, Mapping[str, np.ndarray]]
 
 
 class Function:
-    """A function (x, batch) -> (loss, gradient), with its data and its start."""
+    """A function (x, batch) -> (loss, gradient), with its data and initial parameters."""
 
     def __init__(
         self,
@@ -54,10 +54,10 @@ class Function:
     def contents(self, rows: np.ndarray) -> Iterable[bytes]:
         return [array[rows].tobytes() for array in self._data["train"]]
 
-    def try_out(self, rows: np.ndarray, steps: bool) -> tuple[float, int]:
+    def dry_run(self, rows: np.ndarray, steps: bool) -> tuple[float, int]:
         if steps:
             raise UsageError("a function has no optimiser that could take local steps: let Laconic ask for gradients")
-        return self._ask(self._start, rows)[0], 0
+        return self._checked_gradient(self._start, rows)[0], 0
 
     def bind(self, x: np.ndarray, g: np.ndarray, s: np.ndarray) -> None:
         self._x, self._g = self._parts(x), self._parts(g)
@@ -72,17 +72,17 @@ class Function:
         }
 
     def gradient(self, rows: np.ndarray) -> float:
-        loss, gradient = self._ask(self._x, rows)
+        loss, gradient = self._checked_gradient(self._x, rows)
         for name, part in gradient.items():
             self._g[name][...] = part
         return loss
 
-    def _ask(self, x: Mapping[str, np.ndarray], rows: np.ndarray) -> tuple[float, dict[str, np.ndarray]]:
-        """The function's loss and gradient, if they are what they should be."""
-        answer = self._gradient(*self._arguments("train", x, rows))
-        if not isinstance(answer, tuple) or len(answer) != 2:
-            raise UsageError(f"gradient must return (loss, gradient), it returned a {type(answer).__name__}")
-        loss, gradient = answer
+    def _checked_gradient(self, x: Mapping[str, np.ndarray], rows: np.ndarray) -> tuple[float, dict[str, np.ndarray]]:
+        """Calls the user's function, and checks the type and shapes of its result."""
+        result = self._gradient(*self._arguments("train", x, rows))
+        if not isinstance(result, tuple) or len(result) != 2:
+            raise UsageError(f"gradient must return (loss, gradient), it returned a {type(result).__name__}")
+        loss, gradient = result
         parts = {name: np.asarray(part) for name, part in (gradient if self._named else {"x": gradient}).items()}
         shapes = {name: part.shape for name, part in parts.items()}
         if shapes != self.layers:
@@ -102,5 +102,5 @@ class Function:
             yield len(rows), {name: float(value) for name, value in measured.items()}
 
     def export(self, path: str) -> None:
-        kept = {name: start.dtype for name, start in self._start.items() if start.dtype.kind == "f"}
-        tensorfile.write(path, {name: x.astype(kept.get(name, x.dtype)) for name, x in self._x.items()}, {})
+        dtypes = {name: start.dtype for name, start in self._start.items() if start.dtype.kind == "f"}
+        tensorfile.write(path, {name: x.astype(dtypes.get(name, x.dtype)) for name, x in self._x.items()}, {})

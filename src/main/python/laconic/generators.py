@@ -1,4 +1,4 @@
-"""The random number generators that models and data draw from."""
+"""Seeds, saves and restores the random number generators of Python, NumPy and torch."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ import numpy as np
 
 
 def seed_of(*address: object) -> int:
-    """A seed of 32 bits that depends on the address alone."""
+    """A 32-bit seed that depends only on the arguments."""
     return int.from_bytes(hashlib.blake2b(repr(address).encode(), digest_size=4).digest(), "little")
 
 
@@ -34,7 +34,6 @@ def _seed_cpu(seed: int) -> None:
 
 
 def states(cuda: bool = True) -> tuple[Any, ...]:
-    """The states of the global generators."""
     torch = sys.modules["torch"]
     found = random.getstate(), np.random.get_state(), torch.get_rng_state()
     return (*found, torch.cuda.get_rng_state()) if cuda and torch.cuda.is_initialized() else found
@@ -51,8 +50,8 @@ def restore(saved: tuple[Any, ...]) -> None:
 
 
 @contextmanager
-def undisturbed() -> Iterator[None]:
-    """Draws inside the block change no draw after it."""
+def preserving_generators() -> Iterator[None]:
+    """Restores the global generators after the `with` block."""
     before = states()
     try:
         yield

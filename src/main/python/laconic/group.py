@@ -1,7 +1,7 @@
-"""The processes of one worker, as with `--processes-per-worker 8`. DistributedDataParallel keeps their models equal.
+"""Coordinates the processes of one worker, as with `--processes-per-worker 8`. DistributedDataParallel keeps their models equal.
 
-Only the first process, the leader, talks to Laconic. The followers run the same code, and get the leader's results: each
-line from Laconic, and the parameters whenever an exchange has changed them. So all processes take the same decisions.
+Only the first process, the leader, is connected to the JVM. The followers run the same code, and get the leader's results: each
+message from the JVM, and the parameters whenever an exchange has changed them. So all processes take the same decisions.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ from multiprocessing.connection import Connection, Pipe
 from queue import SimpleQueue
 from typing import TYPE_CHECKING, Any, Callable, NamedTuple, NoReturn, TypeVar, cast
 
-from laconic.channel import sentence
+from laconic.channel import describe_error
 from laconic.errors import UsageError
 
 if TYPE_CHECKING:
@@ -30,10 +30,10 @@ T = TypeVar("T")
 Method = TypeVar("Method", bound=Callable[..., Any])
 
 NOTICE_SECONDS = 5
-"""For the leader to notice a follower's error, and to report it. Then the leader just exits."""
+"""The leader's time to notice and report a follower's error. Afterwards it exits without a report."""
 
 FOLLOWER = "import sys; sys.path[0] = sys.path[1]; from laconic.launch import main; main()"
-"""Until the script begins, its folder is not on the path: a file there may have the name of one of Python's modules."""
+"""The script's folder is not on the path until the script begins, because a file there may shadow a standard module."""
 
 SIGNALS = 128
 """A shell adds this to the number of the signal that has killed a process."""
@@ -43,20 +43,20 @@ class Failure(NamedTuple):
     """A follower's last message."""
 
     text: str
-    refused: bool
+    is_usage_error: bool
 
 
 class Group:
-    """A worker with one process."""
+    """The operations among a worker's processes. This base class implements them for a worker with one process."""
 
     process, size = 0, 1
 
     def on_leader(self, compute: Callable[[], T]) -> T | None:
-        """Runs in the leader alone."""
+        """Runs `compute` in the leader only. Followers get None."""
         return compute()
 
-    def shared(self, compute: Callable[[], T]) -> T:
-        """Runs in the leader. All processes get the result."""
+    def from_leader(self, compute: Callable[[], T]) -> T:
+        """Runs `compute` in the leader. All processes get the result."""
         return compute()
 
     def gather(self, value: T) -> list[T]:
@@ -64,12 +64,12 @@ class Group:
         return [value]
 
     def broadcast(self, tensors: Iterable[torch.Tensor]) -> None:
-        """Gives the followers the leader's numbers."""
+        """Copies the leader's tensors to the followers."""
 
     def release(self) -> None:
         """The run is over. From now on one process's error does not end the others."""
 
-    def disband(self, error: BaseException) -> BaseException:
+    def abort(self, error: BaseException) -> BaseException:
         """Ends the followers after an error in any process. Returns the error that came first."""
         return error
 
@@ -83,7 +83,7 @@ class Leader(Group):
 
     def __init__(self, size: int) -> None:
         self.size = size
-        self._alone = self._released = self._disbanded = False
+        self._leader_only = self._released = self._aborted = False
         self._followers: list[tuple[subprocess.Popen[bytes], Connection, SimpleQueue[Any]]] = []
         self._error: BaseException | None = None
         self._failed = threading.Event()
@@ -110,7 +110,7 @@ class Leader(Group):
             while not isinstance(value := connection.recv(), Failure):
                 values.put(value)
             text = f"process {process} of the worker: {value.text}"
-            self._error = self._error or (UsageError(text) if value.refused else RuntimeError(text))
+            self._error = self._error or (UsageError(text) if value.is_usage_error else RuntimeError(text))
             self._failed.set()
 
     def _watch(self, process: int, follower: subprocess.Popen[bytes], values: SimpleQueue[Any]) -> None:
@@ -118,20 +118,20 @@ class Leader(Group):
         if code >= 0:
             values.put(Failure(f"process {process} of the worker has ended with exit code {code}", False))
             time.sleep(NOTICE_SECONDS)
-        if code and not self._released and not self._disbanded:
+        if code and not self._released and not self._aborted:
             if code < 0:  # Else its own last line says why.
                 print(f"laconic: process {process} of this worker was killed by signal {-code}", file=sys.stderr)
             self.end(waits=False)
             os._exit(_exit_code(code))
 
     def on_leader(self, compute: Callable[[], T]) -> T:
-        before, self._alone = self._alone, True
+        before, self._leader_only = self._leader_only, True
         try:
             return compute()
         finally:
-            self._alone = before
+            self._leader_only = before
 
-    def shared(self, compute: Callable[[], T]) -> T:
+    def from_leader(self, compute: Callable[[], T]) -> T:
         result = self.on_leader(compute)
         for _, connection, _ in self._followers if self._is_followed() else ():
             with suppress(ConnectionError):  # `_watch` deals with that.
@@ -150,13 +150,13 @@ class Leader(Group):
             _broadcast(tensors)
 
     def _is_followed(self) -> bool:
-        return not self._alone and not self._disbanded
+        return not self._leader_only and not self._aborted
 
     def release(self) -> None:
         self._released = True
 
-    def disband(self, error: BaseException) -> BaseException:
-        if self._disbanded:
+    def abort(self, error: BaseException) -> BaseException:
+        if self._aborted:
             return error
         # The error may only be torch's complaint that a follower is gone. If that one was killed, `_watch` exits meanwhile.
         if not isinstance(error, UsageError) and self._failed.wait(1):
@@ -165,17 +165,17 @@ class Leader(Group):
         return error
 
     def end(self, waits: bool) -> int:
-        if waits and not self._disbanded:
+        if waits and not self._aborted:
             self._released = True
             return next(filter(None, [_exit_code(follower.wait()) for follower, _, _ in self._followers]), 0)
-        self._disbanded = True
+        self._aborted = True
         for follower, _, _ in self._followers:
             follower.kill()
         return 0
 
 
 class Follower(Group):
-    """Exits when its leader does."""
+    """Any process of a worker but the first. It exits when its leader does."""
 
     def __init__(self, descriptor: int) -> None:
         self.process, self.size = int(os.environ["RANK"]), int(os.environ["WORLD_SIZE"])
@@ -187,13 +187,13 @@ class Follower(Group):
     def on_leader(self, compute: Callable[[], T]) -> None:
         return None
 
-    def shared(self, compute: Callable[[], T]) -> T:
+    def from_leader(self, compute: Callable[[], T]) -> T:
         try:
             name, result = self._leader.recv()
         except (EOFError, ConnectionError):
             os._exit(1)
         if name != compute.__name__:
-            self.disband(UsageError("all processes of a worker must take the same steps, and make the same calls of run"))
+            self.abort(UsageError("all processes of a worker must take the same steps, and make the same calls of run"))
         return cast(T, result)
 
     def gather(self, value: T) -> list[T]:
@@ -203,36 +203,35 @@ class Follower(Group):
     def broadcast(self, tensors: Iterable[torch.Tensor]) -> None:
         _broadcast(tensors)
 
-    def disband(self, error: BaseException) -> NoReturn:
+    def abort(self, error: BaseException) -> NoReturn:
         with suppress(ConnectionError):
-            self._leader.send(Failure(sentence(error), isinstance(error, UsageError)))
+            self._leader.send(Failure(describe_error(error), isinstance(error, UsageError)))
         os._exit(1)
 
 
 current = Group()
-"""This process's."""
 
 
 def start() -> None:
-    """Takes the part that Laconic or the leader has given this process. `sys.argv` is the script's."""
+    """Makes this process a leader, a follower or a single process, as the environment says. `sys.argv` must be the script's."""
     global current
     size, leader = int(os.environ.pop("LACONIC_PROCESSES", "1")), os.environ.pop("LACONIC_LEADER", None)
     current = Follower(int(leader)) if leader else Leader(size) if size > 1 else Group()
 
 
-def led(method: Method) -> Method:
+def runs_on_leader(method: Method) -> Method:
     """The method runs in the leader. All processes get its result."""
 
     @functools.wraps(method)
     def in_leader(*arguments: Any, **named: Any) -> Any:
-        return current.shared(functools.wraps(method)(lambda: method(*arguments, **named)))
+        return current.from_leader(functools.wraps(method)(lambda: method(*arguments, **named)))
 
     return cast(Method, in_leader)
 
 
 def sets_parameters(method: Method) -> Method:
     """The method runs in the leader. All processes then get the leader's `self.parameters`."""
-    in_leader = led(method)
+    in_leader = runs_on_leader(method)
 
     @functools.wraps(method)
     def then_broadcast(self: Any, *arguments: Any, **named: Any) -> None:

@@ -1,4 +1,4 @@
-"""`laconic.prepare` for the `Trainer` of Hugging Face's `transformers`."""
+"""Connects the `Trainer` of Hugging Face's `transformers` to a run, for `laconic.prepare`."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from laconic.trainer_loop import Method, TrainerLoop, override, rows_of, wrap
 
 
 class HuggingFaceLoop(TrainerLoop):
-    """A worker that returns has the trainer resume from a folder with nothing but the trainer's state."""
+    """Hooks into a Hugging Face trainer. After a restart the trainer resumes from a temporary folder with only its `TrainerState`."""
 
     def __init__(self, trainer: Any) -> None:
         super().__init__(trainer)
@@ -40,7 +40,7 @@ class HuggingFaceLoop(TrainerLoop):
         wrap(trainer, "evaluate", self._evaluate)
         wrap(trainer, "save_model", self.with_common_model)
         wrap(trainer, "_load_best_model", self._load_best_model)
-        if not self.writes:
+        if not self.writes_files:
             override(trainer.args, should_save=False, should_log=False)
             trainer.is_world_process_zero = lambda: False
             trainer._save_checkpoint = lambda *_, **__: self.average()
@@ -49,7 +49,7 @@ class HuggingFaceLoop(TrainerLoop):
         model: torch.nn.Module = self.trainer.model
         return model
 
-    def place(self) -> dict[str, Any]:
+    def trainer_state(self) -> dict[str, Any]:
         callbacks = {type(each).__name__: each.state()["attributes"] for each in self._stateful_callbacks()}
         return {"state": dataclasses.asdict(self.trainer.state), "callbacks": callbacks}
 
@@ -103,7 +103,7 @@ class HuggingFaceLoop(TrainerLoop):
 
     def _on_train_begin(self) -> None:
         state = self.trainer.state
-        self.arrive()
+        self.finish_restore()
         saved = self.restored["callbacks"] if self.restored else {}
         for callback in self._stateful_callbacks():
             vars(callback).update(saved.get(type(callback).__name__, {}))
@@ -113,7 +113,7 @@ class HuggingFaceLoop(TrainerLoop):
     def _on_epoch_end(self) -> None:
         self._epoch += 1
         self.restored = None
-        self.trainer.control.should_training_stop |= self.ended
+        self.trainer.control.should_training_stop |= self.should_stop
 
     def _training_step(self, step: Method, model: Any, inputs: Any, *more: Any, **named: Any) -> Any:
         tokens = {"tokens": inputs["input_ids"].numel()} if "input_ids" in inputs else {}
@@ -131,17 +131,17 @@ class HuggingFaceLoop(TrainerLoop):
         self.loop.logged.add({"loss": self._loss})
         self._loss = None
         self.after_step()
-        self.trainer.control.should_training_stop |= self.ended
+        self.trainer.control.should_training_stop |= self.should_stop
 
     def _evaluate(self, evaluate: Method, *arguments: Any, **named: Any) -> Any:
         metrics = self.with_common_model(evaluate, *arguments, **named)
         if self.training:
             self.loop.status.validation_loss = metrics.get("eval_loss")
-            self.trainer.control.should_training_stop |= self.ended
+            self.trainer.control.should_training_stop |= self.should_stop
         return metrics
 
     def _load_best_model(self, load: Method) -> None:
         """Only the first worker has the checkpoints."""
         self.leave()
-        if self.writes:
+        if self.writes_files:
             load()

@@ -1,4 +1,4 @@
-"""Runs a worker's script as `python train.py` would, and sees how it ends.
+"""Runs a worker's script as `python train.py` would, and stays in the run after the script has ended or failed.
 
 The run needs this process after the script's last line, for evaluations and the model file. An `atexit` handler would be
 too late: by then torch has closed its loaders.
@@ -52,9 +52,8 @@ def _finish(error: BaseException | None, failed: bool) -> None:
 
 
 def _set_ranks(script: str) -> None:
-    """Scripts with `laconic.steps` get the variables of torchrun. Others would start a process group when they see them.
-
-    So would Accelerate, but not for `RANK` alone.
+    """Sets torchrun's rank variables, except for scripts with `laconic.sync` or `laconic.prepare`: these would start a process group.
+    Accelerate would too, so it gets only `RANK`.
     """
     used = source.names_used(script)
     given = set(RANKS)
@@ -70,13 +69,13 @@ def _set_ranks(script: str) -> None:
 
 
 def _seed(seed: int) -> None:
-    """A script that sets no seed draws the same model and the same split of its data in all workers."""
+    """Gives a script that sets no seed the same initial model and the same data split in all workers."""
     generators.seed_all(seed, "script")
     sys.meta_path.insert(0, _TorchSeeder(generators.seed_of(seed, "script")))
 
 
 class _TorchSeeder:
-    """Seeds torch when the script imports it. A script may set variables before that, which torch reads once."""
+    """Seeds torch when the script imports it. An earlier import would miss environment variables that the script sets for torch."""
 
     def __init__(self, seed: int) -> None:
         self._seed = seed

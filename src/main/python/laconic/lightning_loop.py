@@ -1,4 +1,4 @@
-"""`laconic.prepare` for the `Trainer` of Lightning."""
+"""Connects the `Trainer` of PyTorch Lightning to a run, for `laconic.prepare`."""
 
 from __future__ import annotations
 
@@ -17,11 +17,11 @@ from laconic.loop import SHARDED
 from laconic.trainer_loop import Method, TrainerLoop, override, rows_of, wrap
 
 STAGES = "ready", "started", "processed", "completed"
-"""Lightning counts epochs and batches at each."""
+"""Lightning counts epochs and batches at each of these stages."""
 
 
 class LightningLoop(TrainerLoop):
-    """A step is a batch in which an optimizer has stepped. A worker that returns sets the trainer's counters."""
+    """Hooks into a Lightning trainer. A step is a batch in which an optimizer has stepped. A restart sets the trainer's counters."""
 
     def __init__(self, trainer: Any, package: str) -> None:
         """package: `lightning.pytorch` or `pytorch_lightning`."""
@@ -48,13 +48,13 @@ class LightningLoop(TrainerLoop):
         wrap(trainer.fit_loop, "on_run_end", self._on_run_end)
         wrap(epoch_loop, "on_run_start", self._begin_epoch)
         wrap(epoch_loop.val_loop, "run", self._validate)
-        if not self.writes:
+        if not self.writes_files:
             override(trainer.strategy, is_global_zero=False)
             self._mute()
 
     def _mute(self) -> None:
-        """Loggers go by this rank, which a strategy sets when it starts its process group."""
-        if not self.writes:
+        """Silences the loggers of all workers but the first. A strategy resets this rank when it starts its process group."""
+        if not self.writes_files:
             self._package.utilities.rank_zero_only.rank = 1
 
     def model(self) -> torch.nn.Module:
@@ -65,7 +65,7 @@ class LightningLoop(TrainerLoop):
         loop = self._epoch_loop
         return [loop.automatic_optimization.optim_progress, loop.manual_optimization.optim_step_progress]
 
-    def place(self) -> dict[str, Any]:
+    def trainer_state(self) -> dict[str, Any]:
         return {
             "next": self._next,
             "batches": self._epoch_loop.batch_progress.total.processed,
@@ -94,7 +94,7 @@ class LightningLoop(TrainerLoop):
             self.refuse("all workers must validate and save at the same step: give the intervals in steps or epochs, not in time")
         self._checkpoint = ckpt_path or (data[3:] or [None])[0]
         fit(model, *data[:3], **named)
-        if not self.writes:  # Only the first worker has the checkpoints. The others test the run's model.
+        if not self.writes_files:  # Only the first worker has the checkpoints. The others test the run's model.
             trainer._checkpoint_connector._select_ckpt_path = lambda *_, **__: None
 
     def _loader(self, process: Method, loader: Any) -> Any:
@@ -104,8 +104,8 @@ class LightningLoop(TrainerLoop):
         with self.in_run(self._checkpoint, {"precision": self.trainer.precision_plugin}):
             if self.restored:
                 self._restore(self.restored)
-            self.arrive()
-            self.trainer.should_stop |= self.ended
+            self.finish_restore()
+            self.trainer.should_stop |= self.should_stop
             self.trainer.fit_loop.setup_data()
             steps = self.trainer.estimated_stepping_batches
             self.loop.status.steps = steps if 0 < steps < float("inf") else None
@@ -146,10 +146,10 @@ class LightningLoop(TrainerLoop):
             self.after_step()
         if any(map(self._may_save, trainer.checkpoint_callbacks)):
             self.average()
-        trainer.should_stop |= self.ended
+        trainer.should_stop |= self.should_stop
 
     def _may_save(self, checkpoint: Any) -> bool:
-        """Whether it does may depend on this worker's training loss. But all workers must average together."""
+        """Whether the callback may save now. Its decision can depend on this worker's loss, but all workers must average together."""
         every = getattr(checkpoint, "_every_n_train_steps", 0)
         return bool(self.trainer.global_step % every == 0 if every else self.trainer.is_last_batch)
 
@@ -158,7 +158,7 @@ class LightningLoop(TrainerLoop):
         if self.training:
             loss = self.trainer.callback_metrics.get("val_loss")
             self.loop.status.validation_loss = None if loss is None else float(loss)
-            self.trainer.should_stop |= self.ended
+            self.trainer.should_stop |= self.should_stop
         return outputs
 
     def _on_run_end(self, end: Method) -> None:

@@ -1,7 +1,7 @@
-"""A training loop's rounds: the core of `laconic.sync`, `laconic.steps` and `laconic.prepare`.
+"""Connects a script's training loop to a run, and handles the JVM's requests: the core of `laconic.sync`, `steps` and `prepare`.
 
-Laconic asks for the steps of a round, and the script's own code takes them. The answer is how far they moved the model.
-Between two rounds this process answers Laconic's other questions. `laconic.process` in the Java sources lists them all.
+The JVM requests a round's local steps, and the script's own code takes them. The result is the model's displacement.
+Between two rounds this process handles all other requests. `laconic.process` in the Java sources lists them.
 """
 
 from __future__ import annotations
@@ -20,10 +20,10 @@ from torch.optim.swa_utils import AveragedModel
 
 from laconic import group, state
 from laconic.buffers import Buffers
-from laconic.channel import Channel, SilentChannel, opened, sentence
+from laconic.channel import Channel, SilentChannel, describe_error, open_channel
 from laconic.common_model import CommonModel, Evaluate
 from laconic.errors import UsageError
-from laconic.logged import Logged
+from laconic.logged_metrics import LoggedMetrics
 from laconic.peers import Peers
 from laconic.protocol import check, memory
 from laconic.ranges import Ranges
@@ -31,10 +31,10 @@ from laconic.recovery import Recovery
 from laconic.rounds import Rounds
 from laconic.shard import Sharing
 from laconic.status import Status
-from laconic.trained import Trained
+from laconic.trained_parameters import TrainedParameters
 
 LEFT = {"left": 1}
-"""The answer of a worker that takes no further part."""
+"""The reply of a worker that takes no further part."""
 
 SCRIPT_ERROR, BAD_INPUT = 1, 2
 """The exit codes of the command."""
@@ -44,10 +44,10 @@ SHARDED = "the model is sharded, as by FSDP: Laconic needs a whole model in each
 current: Loop | None = None
 
 
-def connected(model: Any, objects: Mapping[str, Any] | None, evaluate: Evaluate | None, interface: str) -> Loop | None:
-    """A new loop, which is this process's; None where there is no run."""
+def connect(model: Any, objects: Mapping[str, Any] | None, evaluate: Evaluate | None, interface: str) -> Loop | None:
+    """Connects to the JVM, and makes a new loop the `current` one. None if there is no run."""
     global current
-    channel = SilentChannel() if group.current.process else opened()
+    channel = SilentChannel() if group.current.process else open_channel()
     if channel is None:
         return None
     current = Loop(channel, model, objects, evaluate, interface)
@@ -57,8 +57,8 @@ def connected(model: Any, objects: Mapping[str, Any] | None, evaluate: Evaluate 
 
 
 def finish(error: BaseException | None) -> None:
-    """The script has run its last line, or has raised an error."""
-    if current and not current.over and not current.channel.hung_up:
+    """Leaves the run after the script's last line, or reports the script's error."""
+    if current and not current.ended and not current.channel.disconnected:
         with suppress(SystemExit):
             if error:
                 current.fail(error)
@@ -68,29 +68,29 @@ def finish(error: BaseException | None) -> None:
 
 
 class Loop:
-    """This process's part in a run."""
+    """A training process's connection to its run, with the state that the other modules share."""
 
     def __init__(
         self, channel: Channel, model: Any, objects: Mapping[str, Any] | None, evaluate: Evaluate | None, interface: str
     ) -> None:
         """interface: such as `laconic.sync`, for messages."""
         self.channel, self.interface = channel, interface
-        self.logged, self.status = Logged(), Status()
+        self.logged, self.status = LoggedMetrics(), Status()
         self.round = 0  # the open one; between rounds the next one
         self.first_round = 0  # -1 for a method with a dense start, such as EF21
-        self.started = self.over = self.left = self.failed = self.evaluating = False
+        self.started = self.ended = self.left = self.failed = self.evaluating = False
         self.stopping = False  # whether a worker has asked all to stop early
         self.left_by: str | None = None  # the exception that has left the block of laconic.sync
         self.peers = Peers(self)
         self.rounds, self.common = Rounds(self), CommonModel(self, evaluate)
-        self._question: dict[str, Any] | None = None  # for steps, until the loop has answered it
-        self._answering = False  # any other question
+        self._request: dict[str, Any] | None = None  # the request for steps, until the loop has replied
+        self._handling = False  # whether any other request is being handled
         channel.has_loop = True
         self._begin = begin = self.receive()
-        worker = int(os.environ.get("LACONIC_RANK", "-1"))  # A process that Laconic has not started hears it in its first round.
+        worker = int(os.environ.get("LACONIC_RANK", "-1"))  # An attached process learns its number in its first round.
         processes = group.current.process, group.current.size
         self.sharing = Sharing(worker, begin["workers"], begin["split"], begin.get("alpha"), begin["seed"], *processes)
-        with self.refusing():
+        with self.reporting_errors():
             check(begin["protocol"])
             if not begin["steps"]:
                 raise UsageError(
@@ -101,19 +101,19 @@ class Loop:
             self.recovery = Recovery(self, objects)
 
     def start(self, ends: bool, caller: FrameType | None) -> None:
-        """Says what the model is, and opens the first round.
+        """Describes the model to the JVM, and opens the first round.
 
-        ends: whether the script ends the run. caller: where the script's variables are.
+        ends: whether the script ends the run. caller: the frame with the script's variables.
         """
-        with self.refusing():
+        with self.reporting_errors():
             _check_processes(self.model, self.interface)
-            self.trained = trained = Trained(self.model)
+            self.trained = trained = TrainedParameters(self.model)
             self.recovery.find_objects(caller)
             self.buffers: Buffers = self.recovery.buffers
-            self.ranges = Ranges(trained, self._begin["vectors"], self.channel.say, self.receive)
-            self.peers.introduce()
+            self.ranges = Ranges(trained, self._begin["vectors"], self.channel.send, self.receive)
+            self.peers.publish_start()
         self.started = True
-        self.channel.say(
+        self.channel.send(
             {
                 "dimension": trained.size,
                 "layers": [{"name": name, "shape": list(shape)} for name, shape in trained.layers.items()],
@@ -128,15 +128,15 @@ class Loop:
                 "range": self.ranges.length,
             }
         )
-        question = self.next_round()
-        if question:
-            with self.refusing():
-                self.rounds.begin(question)
-                self.recovery.join(question.get("returning", False), question.get("folder"))
+        request = self.next_round()
+        if request:
+            with self.reporting_errors():
+                self.rounds.begin(request)
+                self.recovery.join(request.get("returning", False), request.get("folder"))
             self.rounds.start_clock()
 
     def count_step(self) -> None:
-        if self.channel.hung_up:
+        if self.channel.disconnected:
             self._interrupted()
         self.rounds.count_step()
         self.recovery.position.step += 1
@@ -147,7 +147,7 @@ class Loop:
         """Gives the script the common model now, buffers included."""
         self.recovery.averaging = True
         self.rounds.average()
-        if self.buffers.changed and not self.over:
+        if self.buffers.changed and not self.ended:
             self.buffers.load_mean(self.peers.mean())
         self.recovery.averaging = False
 
@@ -155,13 +155,13 @@ class Loop:
         """The script has no more steps. Returns when the run is over, with the run's model."""
         if not self.started:
             self.fail(UsageError(f"the script ended before it began to train with {self.interface}"))
-        if not self.over:
+        if not self.ended:
             self.recovery.check_schedules()
-            self.depart(self.rounds.finish())
+            self.withdraw(self.rounds.finish())
 
-    def depart(self, reports: bool) -> None:
+    def withdraw(self, reports: bool) -> None:
         """Takes no further part. reports: whether the steps of the open round count."""
-        if self.over:
+        if self.ended:
             return
         self.left = True
         if reports:
@@ -170,77 +170,73 @@ class Loop:
             self.reply(LEFT)
         self.next_round()
 
-    def reply(self, answer: dict[str, Any]) -> None:
-        """Answers the question for steps."""
-        self._question = None
-        self.channel.say(answer)
+    def reply(self, fields: dict[str, Any]) -> None:
+        """Replies to the request for steps."""
+        self._request = None
+        self.channel.send(fields)
 
     def next_round(self, wait: bool = True) -> dict[str, Any] | None:
-        """Answers questions until Laconic asks for steps, and returns that question.
-
-        None when the run is over, or without `wait` if the question is not there yet.
-        """
-        while not self._question and not self.over and (wait or group.current.shared(self.channel.has_line)):
-            question = self.receive()
-            if question["do"] != "steps":
-                self.answer(question)
+        """Handles requests until one for steps arrives, and returns it. None if the run is over, or without `wait` if none is there."""
+        while not self._request and not self.ended and (wait or group.current.from_leader(self.channel.has_line)):
+            request = self.receive()
+            if request["do"] != "steps":
+                self.handle(request)
             elif self.left or self.failed:
-                self.channel.say(LEFT)
+                self.channel.send(LEFT)
             else:
-                self.recovery.opens(question["round"], question.get("sampled", False))
-                self.sharing = self.sharing._replace(worker=question["worker"])
-                self.round, self.first_round, self._question = question["round"], question.get("first", 0), question
-                self.stopping |= question.get("stop", False)
-        return None if self.over else self._question
+                self.recovery.on_round_opened(request["round"], request.get("sampled", False))
+                self.sharing = self.sharing._replace(worker=request["worker"])
+                self.round, self.first_round, self._request = request["round"], request.get("first", 0), request
+                self.stopping |= request.get("stop", False)
+        return None if self.ended else self._request
 
     def receive(self) -> dict[str, Any]:
-        """Laconic's next line."""
-        line = group.current.shared(self.channel.receive)
+        line = group.current.from_leader(self.channel.receive)
         return self._interrupted() if line is None else line
 
     def _interrupted(self) -> NoReturn:
         raise SystemExit(1 if self.failed else "laconic: the run was interrupted or has failed, so this script ends here")
 
-    def answer(self, question: dict[str, Any]) -> None:
-        """Answers any question but that for steps."""
-        do, data = question["do"], question.get("bytes", b"")
+    def handle(self, request: dict[str, Any]) -> None:
+        """Handles any request except that for steps."""
+        do, data = request["do"], request.get("bytes", b"")
         reply, attached = {}, b""
-        self._answering = True
-        with self.refusing():
+        self._handling = True
+        with self.reporting_errors():
             if do == "start":
                 self.ranges.send()
             elif do == "look":
                 reply = self.common.evaluation(data)
             elif do == "export":
-                group.current.on_leader(lambda: self.common.export(question["path"], data))
+                group.current.on_leader(lambda: self.common.export(request["path"], data))
             elif do == "keep":
                 self.recovery.save_beside_checkpoint()
             elif do == "state":
-                attached = group.current.on_leader(lambda: self.recovery.for_peer(data)) or b""
+                attached = group.current.on_leader(lambda: self.recovery.reply_to_peer(data)) or b""
             elif do == "end":
-                self.common.take_final(data)
-                self.over = True
+                self.common.load_final(data)
+                self.ended = True
                 self.channel.release()
                 group.current.release()
-            self.channel.say(reply, attached)
-        self._answering = False
+            self.channel.send(reply, attached)
+        self._handling = False
 
-    def tell(self, kind: str, text: str) -> None:
-        """Says a `warning`, or what was `understood`, for the terminal and the summary."""
-        if not self.over:
-            self.channel.say({"progress": True, kind: text})
+    def notify(self, kind: str, text: str) -> None:
+        """Sends a text for the terminal and the summary. kind: `warning`, or `understood` for the description of the loop."""
+        if not self.ended:
+            self.channel.send({"progress": True, kind: text})
 
-    def tell_place(self) -> None:
-        """Says where the loop is between two reports, as after a trainer's last evaluation."""
-        if not self.over:
-            self.channel.say({"progress": True, **self.status.place(self.recovery.position.step)})
+    def report_position(self) -> None:
+        """Sends the step and epoch between two rounds, as after a trainer's last evaluation."""
+        if not self.ended:
+            self.channel.send({"progress": True, **self.status.position(self.recovery.position.step)})
 
     def warn(self, text: str) -> None:
-        self.tell("warning", text)
+        self.notify("warning", text)
 
     @contextmanager
-    def refusing(self) -> Iterator[None]:
-        """An error in the block is this worker's answer, even if the script would catch it."""
+    def reporting_errors(self) -> Iterator[None]:
+        """Reports an error in the `with` block to the JVM and ends the script, even if the script would catch the error."""
         try:
             yield
         except Exception as error:  # noqa: BLE001 (the script's evaluate may raise any)
@@ -249,24 +245,24 @@ class Loop:
             self.fail(error)
 
     def fail(self, error: BaseException) -> NoReturn:
-        """Says what went wrong. The process stays until Laconic hangs up, so that it can still write the newest model."""
-        error = group.current.disband(error)
+        """Reports an error and exits. The process first waits for the JVM to disconnect, so that it can still export the newest model."""
+        error = group.current.abort(error)
         if self.started:
             self.recovery.stop_saving()
-            if not self._answering:
-                self.next_round()  # An error is an answer, so it needs a question.
+            if not self._handling:
+                self.next_round()  # An error is a reply, so it needs a request.
         self.failed = True
-        if not self.started or not self.channel.called:
-            self.channel.say({"error": sentence(error)})
-            self.over = True
-            raise SystemExit(1 if self.channel.called else f"laconic: {sentence(error)}")
-        self.reply({"error": sentence(error), "code": BAD_INPUT if isinstance(error, UsageError) else SCRIPT_ERROR})
+        if not self.started or not self.channel.is_child:
+            self.channel.send({"error": describe_error(error)})
+            self.ended = True
+            raise SystemExit(1 if self.channel.is_child else f"laconic: {describe_error(error)}")
+        self.reply({"error": describe_error(error), "code": BAD_INPUT if isinstance(error, UsageError) else SCRIPT_ERROR})
         self.next_round()
         raise SystemExit(1)
 
 
 def _check_processes(model: torch.nn.Module, interface: str) -> None:
-    """Refuses a model that is cut among processes, and a group whose processes cannot reach each other."""
+    """Refuses a sharded model, and a group whose processes cannot reach each other."""
     kinds = {kind.__name__ for part in [*model.modules(), *model.parameters()] for kind in type(part).__mro__}
     if kinds & {"FullyShardedDataParallel", "FSDPModule", "DTensor"}:
         raise UsageError(SHARDED)
@@ -280,7 +276,7 @@ def _check_processes(model: torch.nn.Module, interface: str) -> None:
 
 
 def _one_module(model: Any) -> torch.nn.Module:
-    """Several modules become one, whose names begin with their numbers or keys."""
+    """Wraps several modules in one. Their parameters' names then begin with their indexes or keys."""
     if isinstance(model, torch.nn.Module):
         return model
     modules = list(model.values() if isinstance(model, Mapping) else model if isinstance(model, Sequence) else [model])

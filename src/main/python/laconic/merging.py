@@ -1,7 +1,7 @@
-"""A training loop's own model, which goes on while its exchange is under way.
+"""Merges the server's answers into a worker's own model, which keeps training during an exchange.
 
-The loop reports the model in a vector that Laconic maps, too. Laconic later writes there what the loop must add to its model.
-Each is one copy, and neither waits for Laconic. `MergeVector` in the Java sources is the other end.
+The loop writes its model to a vector in shared memory. The JVM later writes there what the loop must add to its model.
+Each direction takes one copy, and does not wait for the JVM. `MergeVector` in the Java sources is the other end.
 """
 
 from __future__ import annotations
@@ -18,36 +18,36 @@ import torch
 
 from laconic import group
 from laconic.step_state import as_real
-from laconic.trained import Trained
+from laconic.trained_parameters import TrainedParameters
 
 
-class Merging:
-    """The trained parameters, and the vector."""
+class MergeVector:
+    """Copies between the trained parameters and the vector in shared memory."""
 
-    def __init__(self, trained: Trained, path: str) -> None:
+    def __init__(self, trained: TrainedParameters, path: str) -> None:
         with open(path, "r+b") as file:
             self.vector = np.frombuffer(mmap.mmap(file.fileno(), 0), np.float32)
         self.parameters, self._parts = trained.parameters, trained.parts(self.vector)
-        self._lost: dict[int, torch.Tensor] = {}
-        """What a parameter of 16 bits has rounded away. Without it, that would count as this worker's progress."""
-        self._aside = False
+        self._rounding_errors: dict[int, torch.Tensor] = {}
+        """The rounding errors of 16-bit parameters. Without them, rounding would count as this worker's progress."""
+        self._has_residual = False
 
     def _tensors(self) -> list[torch.Tensor]:
         return [as_real(p.detach()) for p in self.parameters]
 
     def _exact(self) -> Iterator[torch.Tensor]:
         for index, tensor in enumerate(self._tensors()):
-            yield tensor.float() + self._lost[index] if index in self._lost else tensor
+            yield tensor.float() + self._rounding_errors[index] if index in self._rounding_errors else tensor
 
     def _set(self, index: int, tensor: torch.Tensor, exact: torch.Tensor) -> None:
         tensor.copy_(exact)
         if tensor.element_size() < exact.element_size():
-            self._lost[index] = (exact.to(tensor.device) - tensor).to(torch.bfloat16)
+            self._rounding_errors[index] = (exact.to(tensor.device) - tensor).to(torch.bfloat16)
 
-    @group.led
+    @group.runs_on_leader
     def report(self) -> None:
-        """Writes the model to the vector. A GPU copies to pinned memory, and is waited for once."""
-        self.put_back()
+        """Writes the model to the vector. Copies from a GPU go to pinned memory, with one synchronization for all."""
+        self.restore_residual()
         values: Iterable[torch.Tensor] = self._exact()
         devices = {p.device for p in self.parameters if p.is_cuda}
         if devices:
@@ -57,14 +57,14 @@ class Merging:
         for part, value in zip(self._parts, values):
             part.copy_(value)
 
-    @group.led
+    @group.runs_on_leader
     def digest(self) -> str:
-        """Of what was reported."""
+        """A hash of the reported model."""
         return hashlib.sha1(self.vector.data, usedforsecurity=False).hexdigest()
 
     @group.sets_parameters
     def merge(self) -> None:
-        """Adds the vector to the model. A GPU is not waited for."""
+        """Adds the vector to the model, without waiting for a GPU."""
         for index, (tensor, exact, part) in enumerate(zip(self._tensors(), self._exact(), self._parts)):
             change = part.pin_memory().to(tensor.device, non_blocking=True) if tensor.is_cuda else part.to(tensor.device)
             if tensor.element_size() < change.element_size():
@@ -74,16 +74,16 @@ class Merging:
 
     @group.sets_parameters
     def replace(self, model: Callable[[Callable[[int, torch.Tensor], None]], None], keep_residual: bool = False) -> None:
-        """Takes the common model.
+        """Loads the common model.
 
-        model: calls its argument with the position and the numbers of each of its ranges.
-        keep_residual: whether this worker's difference to it waits in the vector, for `put_back`.
+        model: calls its argument with the offset and the values of each range.
+        keep_residual: whether to store this worker's difference to the common model in the vector, for `restore_residual`.
         """
         vector = torch.from_numpy(self.vector)
         if keep_residual:
             self.report()
-        self._aside = keep_residual
-        self._lost.clear()
+        self._has_residual = keep_residual
+        self._rounding_errors.clear()
         tensors, offsets = self._tensors(), np.cumsum([0, *(part.numel() for part in self._parts)]).tolist()
         index, exact = 0, torch.empty(0)
 
@@ -104,15 +104,15 @@ class Merging:
         model(take)
 
     @group.sets_parameters
-    def put_back(self) -> None:
-        """Adds the residual that `replace` has kept."""
-        if self._aside:
-            self._aside = False
+    def restore_residual(self) -> None:
+        """Adds the residual that `replace` has stored."""
+        if self._has_residual:
+            self._has_residual = False
             self.merge()
 
     @contextmanager
-    def kept(self) -> Iterator[None]:
-        """The block may overwrite the parameters. They wait in a temporary file."""
+    def preserving(self) -> Iterator[None]:
+        """Saves the parameters in a temporary file, and restores them after the `with` block."""
         with tempfile.TemporaryFile() as file:
             for tensor in self._tensors():
                 file.write(tensor.cpu().reshape(-1).view(torch.uint8).numpy().data)
@@ -125,9 +125,9 @@ class Merging:
 
     def saved(self) -> dict[str, Any]:
         """A copy of the model, for a checkpoint."""
-        return {"parameters": [tensor.to("cpu", copy=True) for tensor in self._tensors()], "lost": dict(self._lost)}
+        return {"parameters": [tensor.to("cpu", copy=True) for tensor in self._tensors()], "lost": dict(self._rounding_errors)}
 
     def restore(self, saved: dict[str, Any]) -> None:
         for tensor, value in zip(self._tensors(), saved["parameters"]):
             tensor.copy_(value)
-        self._lost = dict(saved["lost"])
+        self._rounding_errors = dict(saved["lost"])

@@ -1,4 +1,4 @@
-"""Serves a torch module."""
+"""Adapts a torch module, with its loss and DataLoaders, to the model interface of `laconic.serve`."""
 
 from __future__ import annotations
 
@@ -13,28 +13,24 @@ from torch.nn.modules.batchnorm import _BatchNorm as BatchNorm
 from torch.utils.data import DataLoader
 
 from laconic import state, tensorfile
+from laconic.accuracy import accuracy_counts
 from laconic.batches import Batches
-from laconic.classes import compared
 from laconic.errors import BadRowError, UsageError
 from laconic.schedule import Schedule
 from laconic.step_state import StepState, as_real
-from laconic.trained import Trained
+from laconic.trained_parameters import TrainedParameters
 
 STATISTICS_ROWS = 512
-"""Over how many rows batch norm's means and variances are taken: 0.2 s for a small network."""
+"""The rows over which batch norm's statistics are recomputed: 0.2 s for a small network."""
 
-DRAWN_SEED = 1 << 32
-"""Where nobody gives torch a seed it draws one of 53 bits; people write smaller ones."""
+RANDOM_SEED_MIN = 1 << 32
+"""Without a seed torch draws one of 53 bits. Seeds that people write are smaller than this."""
 
 Measure = Callable[[Any, Any], Mapping[str, Any]]
 
 
 class Module:
-    """A torch module with its loss and data.
-
-    On a processor its parameters and gradients are the very numbers that Laconic reads and writes. Elsewhere, and in
-    other types than float32, they are copied.
-    """
+    """A torch module with its loss and data. Float32 parameters and gradients on the CPU lie in shared memory. Others are copied."""
 
     def __init__(
         self,
@@ -47,7 +43,7 @@ class Module:
         measure: Measure | None,
         scheduler: Any = None,
     ) -> None:
-        if torch.initial_seed() >= DRAWN_SEED:
+        if torch.initial_seed() >= RANDOM_SEED_MIN:
             warnings.warn(
                 "torch is not seeded: unless the model's start is read from a file, each process makes another one, and this run"
                 " cannot be resumed; put torch.manual_seed(1) before the model",
@@ -68,7 +64,7 @@ class Module:
             raise UsageError(f'device="{device}" cannot be used here ({why}); "cpu" always can') from error
         self._loss, self._measure = loss or _own_loss, measure
         self._optimizer, self._scheduler = optimizer, scheduler
-        self._trained = Trained(model)
+        self._trained = TrainedParameters(model)
         self._parameters, self.layers = self._trained.parameters, self._trained.layers
         self._frozen = _frozen(model)
         self.software = f"torch {torch.__version__}"
@@ -80,11 +76,11 @@ class Module:
         return self._data["train"].labels()
 
     def contents(self, rows: np.ndarray) -> Iterable[bytes]:
-        for batch in self._data["train"].of([rows]):
+        for batch in self._data["train"].load([rows]):
             for tensor in filter(torch.is_tensor, batch.parts):
                 yield tensor.cpu().double().numpy().tobytes()
 
-    def try_out(self, rows: np.ndarray, steps: bool) -> tuple[float | None, int]:
+    def dry_run(self, rows: np.ndarray, steps: bool) -> tuple[float | None, int]:
         if steps and self._optimizer is None:
             raise UsageError(
                 "local steps need an optimiser: give serve one, as in optimizer=torch.optim.AdamW(net.parameters())"
@@ -100,7 +96,7 @@ class Module:
         loss = self._backward(rows)
         if self._optimizer and steps:
             self._schedule = Schedule(self._optimizer, self._scheduler)
-            for p in self._parameters:  # each gets moments now, also one that had no part in this batch
+            for p in self._parameters:  # Each gets its moments now, even if this batch gave it no gradient.
                 p.grad = torch.zeros_like(p) if p.grad is None else p.grad
             self._optimizer.step()
         with torch.no_grad():
@@ -114,7 +110,7 @@ class Module:
         self._x, self._g = self._trained.parts(x), self._trained.parts(g)
         for p, here in zip(self._parameters, self._x):
             here.copy_(as_real(p))
-            if _shares(p, here):
+            if _can_share(p, here):
                 p.data = here
 
     def gradient(self, rows: np.ndarray) -> float | None:
@@ -122,7 +118,7 @@ class Module:
         self._train()
         for p, g in zip(self._parameters, self._g):
             g.zero_()
-            p.grad = g if _shares(p, g) else None
+            p.grad = g if _can_share(p, g) else None
         loss = self._backward(rows)
         for p, g in zip(self._parameters, self._g):
             if p.grad is not None and p.grad is not g:
@@ -135,11 +131,11 @@ class Module:
         self._load()
         self._train()
         start = [
-            g.copy_(p.detach()) if _shares(p, g) else p.detach().clone() for p, g in zip(self._parameters, self._g)
+            g.copy_(p.detach()) if _can_share(p, g) else p.detach().clone() for p, g in zip(self._parameters, self._g)
         ]
         losses = []
         for step, rows in enumerate(batches, first):
-            self._schedule.to(step)
+            self._schedule.set_step(step)
             self._optimizer.zero_grad()
             losses.append(self._backward(rows))
             self._optimizer.step()
@@ -154,51 +150,50 @@ class Module:
 
     @torch.no_grad()
     def measure(self, part: str, batches: Iterable[np.ndarray]) -> Iterator[tuple[int, Mapping[str, float]]]:
-        self._prepare()
+        self._prepare_for_evaluation()
         for rows in batches:
             outputs, targets, loss = self._forward(part, rows)
             measured = {"loss": loss}
-            classes = compared(self._loss, outputs, targets)
-            if classes and classes.counted and classes.right is not None:
-                measured["accuracy"] = classes.right / classes.counted
+            classes = accuracy_counts(self._loss, outputs, targets)
+            if classes and classes.counted and classes.correct is not None:
+                measured["accuracy"] = classes.correct / classes.counted
             if self._measure and (not classes or classes.counted):
                 measured.update(self._measure(outputs, targets))
             yield classes.counted if classes else len(rows), {name: float(value) for name, value in measured.items()}
 
     @torch.no_grad()
     def export(self, path: str) -> None:
-        """Writes what `load_state_dict` takes."""
-        self._prepare()
+        self._prepare_for_evaluation()
         tensorfile.write(path, *state.arrays(self._model))
 
     @torch.no_grad()
     def _load(self) -> None:
-        """Puts the question's x and s where the model has them."""
+        """Loads the request's x and s into the model."""
         for p, x in zip(self._parameters, self._x):
             if p.data_ptr() != x.data_ptr():
                 as_real(p).copy_(x)
         self._step_state.load(self._s)
 
     def _train(self) -> None:
-        """Training mode, but for what the user has frozen."""
+        """Sets training mode, except in the parts that the user has frozen."""
         self._model.train()
         for part in self._frozen:
             part.eval()
 
     def _backward(self, rows: np.ndarray) -> float | None:
-        """Takes the gradient and returns the loss; None where no target of the batch counts."""
+        """Computes the gradient and returns the loss; None if the loss ignores all targets of the batch."""
         outputs, targets, loss = self._forward("train", rows)
         loss.backward()
         value = float(loss.item())
         if not math.isfinite(value):
             with torch.no_grad():
-                classes = compared(self._loss, outputs, targets)
+                classes = accuracy_counts(self._loss, outputs, targets)
             if classes and not classes.counted:
                 return None
         return value
 
     def _forward(self, part: str, rows: np.ndarray) -> tuple[Any, Any, Any]:
-        """A batch's outputs, targets and loss. Where single rows make it fail, the error names the first."""
+        """A batch's outputs, targets and loss. If only some rows fail, a BadRowError names the first."""
         try:
             return self._outcome(part, rows)
         except Exception:
@@ -210,31 +205,30 @@ class Module:
             raise BadRowError(f"row {row} of {part}") from error
 
     def _outcome(self, part: str, rows: np.ndarray) -> tuple[Any, Any, Any]:
-        (batch,) = self._data[part].of([rows])
+        (batch,) = self._data[part].load([rows])
         outputs = self._model(*batch.inputs, **batch.named)
         return outputs, batch.targets, self._loss(outputs, batch.targets)
 
     @torch.no_grad()
     def _error(self, part: str, row: int) -> Exception | None:
-        self._model.eval()  # batch norm takes no single row otherwise
+        self._model.eval()  # In training mode batch norm refuses a single row.
         try:
             self._outcome(part, np.array([row]))
         except Exception as error:  # noqa: BLE001 (the user's code may raise any)
             return error
         return None
 
-    def _prepare(self) -> None:
-        """Makes the model at x ready for use.
+    def _prepare_for_evaluation(self) -> None:
+        """Loads x for an evaluation or export, and recomputes batch norm's statistics unless they are frozen.
 
-        Batch norm's means and variances are taken anew, as torch.optim.swa_utils.update_bn does, but not where they are
-        frozen: they follow from x and the data, so nobody keeps or sends them.
+        That works as torch.optim.swa_utils.update_bn does. The statistics follow from x and the data, so they are never stored or sent.
         """
         self._load()
         count, batch_size = self.size("train")
         rows = torch.randperm(count)[: max(STATISTICS_ROWS, batch_size)].numpy()
         batches = np.array_split(
             rows, -(-len(rows) // batch_size)
-        )  # no batch of one row, of which there is no variance
+        )  # avoids a batch of one row, which has no variance
         self._train()
         momenta = {
             part: part.momentum
@@ -244,16 +238,16 @@ class Module:
         for part in momenta:
             part.reset_running_stats()
             part.momentum = None  # a plain mean over the batches
-        for batch in self._data["train"].of(batches) if momenta else ():
+        for batch in self._data["train"].load(batches) if momenta else ():
             self._model(*batch.inputs, **batch.named)
         for part, momentum in momenta.items():
             part.momentum = momentum
-        self._step_state.load(self._s)  # which these passes have moved
+        self._step_state.load(self._s)  # These passes have changed the buffers.
         self._model.eval()
 
 
 def _own_loss(outputs: Any, targets: Any) -> Any:
-    """What a model that is given its targets says of them, as Hugging Face's do."""
+    """The loss that the model itself has computed, as Hugging Face's models do."""
     loss = getattr(outputs, "loss", None)
     if loss is None:
         raise UsageError(
@@ -264,9 +258,9 @@ def _own_loss(outputs: Any, targets: Any) -> Any:
 
 
 def _frozen(module: torch.nn.Module) -> list[torch.nn.Module]:
-    """The parts that the user has put into eval mode to stay there: batch norm, and what has nothing to train.
+    """The submodules that must stay in eval mode: those in eval mode that are batch norm or have nothing to train.
 
-    A pretrained model comes in eval mode as a whole, and is there to be trained.
+    Eval mode alone is no sign, because a pretrained model comes in eval mode as a whole.
     """
     if module.training:
         return [part for child in module.children() for part in _frozen(child)]
@@ -274,6 +268,6 @@ def _frozen(module: torch.nn.Module) -> list[torch.nn.Module]:
     return [] if trained and not isinstance(module, BatchNorm) else [module]
 
 
-def _shares(p: torch.Tensor, numbers: torch.Tensor) -> bool:
-    """Whether a parameter can lie where Laconic reads and writes."""
+def _can_share(p: torch.Tensor, numbers: torch.Tensor) -> bool:
+    """Whether a parameter can use the shared memory directly."""
     return p.dtype == numbers.dtype and p.device == numbers.device

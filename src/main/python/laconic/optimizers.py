@@ -1,4 +1,4 @@
-"""The script's optimizers and schedulers. Laconic finds them among the process's objects, so a script need not name them."""
+"""Finds and names the script's optimizers and schedulers among the process's objects, so that they are saved without being listed."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ def in_process() -> tuple[list[Optimizer], list[Any]]:
     """All optimizers, and all schedulers that are not part of another one."""
     gc.collect()
     kinds = Optimizer, LRScheduler, ReduceLROnPlateau
-    found = [each for each in gc.get_objects() if issubclass(type(each), kinds)]  # isinstance would wake lazy objects
+    found = [each for each in gc.get_objects() if issubclass(type(each), kinds)]  # `isinstance` would initialize lazy objects.
     optimizers = [each for each in found if isinstance(each, Optimizer) and unwrapped(each) is each]
     parts = {id(part) for each in found for part in vars(each).get("_schedulers", ())}
     schedulers = [each for each in found if not isinstance(each, Optimizer) and id(each) not in parts]
@@ -52,7 +52,7 @@ def named(optimizers: Iterable[Optimizer], schedulers: Iterable[Any], trained: I
 
 
 def _settings(scheduler: Any) -> str:
-    """Tells two schedulers of one class apart, by numbers that training does not change."""
+    """A sort key for schedulers of one class, from settings that training does not change."""
     values = vars(scheduler).items()
     return repr([value for key, value in values if isinstance(value, (int, float)) and key[0] != "_" and key != "last_epoch"])
 
@@ -70,7 +70,7 @@ def variable_names(frame: FrameType | None, state: Mapping[str, Any]) -> dict[in
 
 
 def variables(frame: FrameType | None, state: Mapping[str, Any]) -> Iterator[tuple[str, Any]]:
-    """The names and values in `state`, in a frame, and in those that have called it."""
+    """The names and values in `state`, in a frame, and in its callers' frames."""
     yield from state.items()
     while frame:
         if not frame.f_globals.get("__name__", "").startswith(("laconic", "torch.")):

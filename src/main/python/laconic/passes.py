@@ -1,6 +1,6 @@
-"""A training loop's passes over its loaders.
+"""Feeds a training loop its share of each pass over a loader, and exchanges between two batches when a round is due.
 
-Inside a pass each worker draws its own random numbers, for augmentation and dropout. Between passes all draw the same, so
+Inside a pass each worker has its own random numbers, for augmentation and dropout. Between passes all have the same, so
 a script may shuffle its data there.
 """
 
@@ -11,7 +11,7 @@ from collections.abc import Generator
 from typing import Any
 
 from laconic import generators
-from laconic.comparison import Comparison
+from laconic.comparison import DataComparison
 from laconic.errors import UsageError
 from laconic.loop import Loop
 from laconic.shard import Block, Shard, Whole, shard_of
@@ -20,62 +20,60 @@ END = object()
 
 
 class Passes:
-    """Gives the script its batches, and ends a round between two of them."""
+    """Iterates over a script's loaders, seeds each pass, and resumes a pass after a restart."""
 
     def __init__(self, loop: Loop) -> None:
         self._loop, self._recovery = loop, loop.recovery
-        self._comparison = Comparison(loop.peers.gather, loop.warn)
+        self._comparison = DataComparison(loop.peers.gather, loop.warn)
         self._thread = threading.current_thread()
         self._newest: Shard | None = None
         self._described = False
-        self.open = 0
-        """Passes that the training thread has begun, and not ended."""
-        self.draws_alike = False
-        """Whether all workers draw the same random numbers at this moment."""
+        self.open = 0  # passes that the training thread has begun, and not ended
+        self.has_common_seed = False  # whether all workers draw the same random numbers now
 
     def shard(self, loader: Any) -> Shard:
-        """How a loader is shared. Once the rounds have begun, the workers agree on that."""
-        with self._loop.refusing():
+        """Chooses how a loader is shared. Once the rounds have begun, the workers agree on the choice."""
+        with self._loop.reporting_errors():
             self._newest = shard = shard_of(loader, self._loop.sharing)
             shard.count()
-            if self._loop.started and not self._loop.over:
-                self._newest = shard = self._comparison.agreed(shard, self._recovery.position.verdicts)
+            if self._loop.started and not self._loop.ended:
+                self._newest = shard = self._comparison.agreed_shard(shard, self._recovery.position.verdicts)
         return shard
 
     def batches(self, loader: Any) -> Generator[Any, None, None]:
-        """This worker's batches of one pass; fewer if an earlier process has had some, or the run ends."""
+        """This worker's batches of one pass; fewer after a restart within the pass, or if the run ends."""
         loop, position = self._loop, self._recovery.position
         index = position.passes
         position.passes += 1
         address = loop.sharing.seed, position.epoch, index
-        done, drawn = self._resumed(index)
-        if done is None or loop.over:
-            self.draw_alike(*address, "after")
+        done, rng_states = self._resumed(index)
+        if done is None or loop.ended:
+            self.seed_common(*address, "after")
             return
-        # A thread that loads ahead must not exchange the model while the training thread computes with it.
+        # A prefetching thread must not exchange the model while the training thread computes with it.
         trains = threading.current_thread() is self._thread
         position.batches[index] = done
         self.open += trains
         try:
             shard = self.shard(loader)
             count = shard.count()
-            self.draw_own(*address)
-            batches = shard.batches(address, done, exactly=drawn is not None)
-            if done and drawn:
-                generators.restore(drawn)
+            self.seed_own(*address)
+            batches = shard.batches(address, done, exactly=rng_states is not None)
+            if done and rng_states:
+                generators.restore(rng_states)
             while True:
                 due = trains and loop.rounds.due
-                self._recovery.drawn = generators.states() if due else None
+                self._recovery.rng_states = generators.states() if due else None
                 batch = self.next(batches)
                 if batch is END:
                     break
-                if not done:  # A loader draws a seed for new processes, but none for those that it has kept.
-                    self.draw_own(*address, "begun")
+                if not done:  # A loader draws a seed for new processes, but none for persistent ones.
+                    self.seed_own(*address, "begun")
                 self._recovery.before_batch()
                 if due:
                     loop.rounds.exchange()
-                self._recovery.drawn = None
-                if loop.over:
+                self._recovery.rng_states = None
+                if loop.ended:
                     return
                 done += 1
                 position.batches[index] = done
@@ -91,11 +89,11 @@ class Passes:
                     )
                 )
         finally:
-            self._recovery.drawn = None
+            self._recovery.rng_states = None
             self.open -= trains
             position.batches.pop(index, None)
             if trains and not self.open:
-                self.draw_alike(*address, "after")
+                self.seed_common(*address, "after")
 
     def _note_progress(self, index: int, done: int, count: int | None, size: int | None) -> None:
         """Without `run.epochs` each pass is an epoch. With it only an epoch's first pass counts."""
@@ -112,31 +110,28 @@ class Passes:
             self._loop.fail(error)
 
     def _resumed(self, index: int) -> tuple[int | None, tuple[Any, ...] | None]:
-        """How many batches of a pass an earlier process has had, None for all; and its generators after them."""
+        """The batches of a pass that were done before the restart, None for all; and the generators' states after them."""
         recovery, target = self._recovery, self._recovery.target
         if not target:
             return 0, None
         if recovery.position.epoch != target.epoch or index >= target.passes:
-            recovery.arrived()
+            recovery.finish_restore()
             return 0, None
         if index < target.passes - 1:
             return target.batches.get(index), None
-        recovery.load_again()
-        return target.batches.get(index), recovery.arrived()
+        recovery.reload_states()
+        return target.batches.get(index), recovery.finish_restore()
 
-    def draw_alike(self, *address: object) -> None:
+    def seed_common(self, *address: object) -> None:
         generators.seed_all(*address)
-        self.draws_alike = True
+        self.has_common_seed = True
 
-    def draw_own(self, *address: object) -> None:
+    def seed_own(self, *address: object) -> None:
         generators.seed_all(*address, self._loop.sharing.rank)
-        self.draws_alike = False
+        self.has_common_seed = False
 
     def describe(self, steps: str, end: str) -> None:
-        """Says once what Laconic has understood.
-
-        steps: what a round counts. end: what ends the run.
-        """
+        """Reports once how Laconic has understood the script. steps: what a round counts. end: what ends the run."""
         if self._described:
             return
         self._described = True
@@ -147,12 +142,12 @@ class Passes:
             f"{loop.sharing.workers} worker{'s' * (loop.sharing.workers > 1)}"
             + (f" of {loop.sharing.processes} processes" if loop.sharing.processes > 1 else ""),
             _batches(shard) if shard else "each draws its own batches",
-            f"{exchanged} of {total} tensors are exchanged, {loop.rounds.in_words(steps)}",
+            f"{exchanged} of {total} tensors are exchanged, {loop.rounds.describe(steps)}",
             "buffers are averaged if they change" if buffers else "",
             f"saved for a restart: {', '.join(self._recovery.objects)}" if self._recovery.objects else "",
             end,
         ]
-        loop.tell("understood", "; ".join(filter(None, parts)))
+        loop.notify("understood", "; ".join(filter(None, parts)))
 
 
 def _batches(shard: Shard) -> str:

@@ -1,4 +1,4 @@
-"""What this process and Laconic have in common when they begin."""
+"""Helpers for the handshake with the JVM: the protocol version check, shared memory, the thread limit and the memory report."""
 
 from __future__ import annotations
 
@@ -17,15 +17,14 @@ PROTOCOL = 1
 
 
 def check(protocol: int) -> None:
-    """Refuses a Laconic that asks otherwise."""
     if protocol != PROTOCOL:
         raise UsageError(
             f"this package speaks protocol {PROTOCOL}, Laconic {protocol}: take the package that came with Laconic"
         )
 
 
-def share(threads: int) -> dict[str, Any]:
-    """Has torch compute with so many threads at most, because other processes need the other processors."""
+def limit_threads(threads: int) -> dict[str, Any]:
+    """Handles the request `share`: limits torch's threads, because other processes need the other cores."""
     torch = sys.modules.get("torch")
     if torch and torch.get_num_threads() > threads:
         torch.set_num_threads(threads)
@@ -33,7 +32,7 @@ def share(threads: int) -> dict[str, Any]:
 
 
 def memory() -> int:
-    """How many bytes this process has taken so far; 0 where nobody says it."""
+    """This process's peak resident memory in bytes; 0 if unknown."""
     with suppress(OSError), open("/proc/self/status") as status:  # On Linux, ru_maxrss may be that of the parent.
         for line in status:
             if line.startswith("VmHWM:"):
@@ -47,11 +46,11 @@ def memory() -> int:
 
 
 def mapped(path: str, sizes: Sequence[int]) -> list[np.ndarray]:
-    """Maps a new file of so many float32."""
+    """Creates and maps a file with float32 vectors of these sizes."""
     length = 4 * sum(sizes)
     file = os.open(path, os.O_CREAT | os.O_EXCL | os.O_RDWR, 0o600)
     try:
-        if hasattr(os, "posix_fallocate"):  # without it a full disk would show in the midst of an answer, and kill
+        if hasattr(os, "posix_fallocate"):  # Without it a full disk would kill the process in a later request.
             os.posix_fallocate(file, 0, length)
         else:
             os.truncate(file, length)

@@ -1,6 +1,6 @@
-"""Copies a training loop's parameters to and from Laconic, range by range.
+"""Copies a training loop's parameters to and from the JVM through shared memory, one range of coordinates at a time.
 
-The shared memory holds two ranges. Laconic copies one of them while this process copies the other.
+The shared memory holds two ranges. The JVM copies one of them while this process copies the other.
 """
 
 from __future__ import annotations
@@ -15,13 +15,13 @@ import torch
 from laconic import group
 from laconic.protocol import mapped
 from laconic.step_state import as_real
-from laconic.trained import Trained
+from laconic.trained_parameters import TrainedParameters
 
 RANGE = 1_048_000
-"""Coordinates of a range, in a process that Laconic has not started."""
+"""The length of a range in a process that Laconic has not started."""
 
 RANGES_MAX = 4096
-"""Laconic refuses more, but only when it has heard of the model."""
+"""The JVM refuses more ranges, but only after it has received the model's description."""
 
 
 class Piece(NamedTuple):
@@ -29,17 +29,16 @@ class Piece(NamedTuple):
 
     parameter: torch.nn.Parameter
     start: int
-    shared: torch.Tensor
-    """Its place in the shared memory."""
+    shared: torch.Tensor  # its place in the shared memory
 
 
 class Ranges:
     """A model's trained parameters as the ranges of one vector."""
 
-    def __init__(self, trained: Trained, path: str, say: Callable[[dict[str, Any]], None], receive: Callable[[], Any]) -> None:
-        """path: the file to make. say, receive: a line to Laconic, and its reply."""
+    def __init__(self, trained: TrainedParameters, path: str, send: Callable[[dict[str, Any]], None], receive: Callable[[], Any]) -> None:
+        """path: the file to create. send, receive: send a message to the JVM, and read its reply."""
         self.length = min(trained.size, max(int(os.environ.get("LACONIC_RANGE", RANGE)), trained.size // RANGES_MAX))
-        self._say, self._receive = say, receive
+        self._send_line, self._receive = send, receive
         self.parameters = trained.parameters
         if group.current.process:  # The leader copies for it.
             return
@@ -55,20 +54,20 @@ class Ranges:
                 start += count
             offset += start
         self._flat: tuple[torch.nn.Parameter, torch.Tensor] | None = None
-        self._unanswered = 0
+        self._pending = 0
 
     def _copy(self, what: str, index: int) -> None:
-        self._say({"progress": True, "copy": what, "range": index})
-        self._unanswered += 1
+        self._send_line({"progress": True, "copy": what, "range": index})
+        self._pending += 1
 
-    def _wait(self, unanswered: int = 0) -> None:
-        """Waits until Laconic has made all copies but so many."""
-        while self._unanswered > unanswered:
+    def _wait(self, pending: int = 0) -> None:
+        """Waits until at most so many of the JVM's copies are pending."""
+        while self._pending > pending:
             self._receive()
-            self._unanswered -= 1
+            self._pending -= 1
 
-    def _arriving(self) -> Iterator[tuple[int, list[Piece]]]:
-        """The ranges of the question's model, each when it is in the shared memory."""
+    def _incoming(self) -> Iterator[tuple[int, list[Piece]]]:
+        """Yields each range of the request's model once it is in the shared memory."""
         self._copy("read", 0)
         for index, pieces in enumerate(self._pieces):
             self._wait()
@@ -79,15 +78,15 @@ class Ranges:
         self._flat = None
 
     def _numbers(self, piece: Piece) -> torch.Tensor:
-        """A piece's numbers in the parameter, or in a copy of it if its memory has another order, such as channels_last."""
+        """A piece's values in the parameter, or in a contiguous copy if the parameter has another layout, such as channels_last."""
         if not self._flat or self._flat[0] is not piece.parameter:
             self._flat = piece.parameter, as_real(piece.parameter.detach()).contiguous().view(-1)
         return self._flat[1][piece.start : piece.start + len(piece.shared)]
 
     @group.sets_parameters
     def load(self) -> None:
-        """Puts the question's model into the parameters. Laconic hears where these round it, as bfloat16 does."""
-        for index, pieces in self._arriving():
+        """Loads the request's model into the parameters. If they round it, as bfloat16 does, the JVM gets the rounded values back."""
+        for index, pieces in self._incoming():
             rounded = False
             for piece in pieces:
                 numbers = self._numbers(piece).copy_(piece.shared)
@@ -99,8 +98,8 @@ class Ranges:
                 self._copy("rounded", index)
 
     def each(self, take: Callable[[int, torch.Tensor], None]) -> None:
-        """Hands out the question's model range by range, each with its first coordinate."""
-        for index, pieces in self._arriving():
+        """Calls `take` with the offset and the values of each range of the request's model."""
+        for index, pieces in self._incoming():
             take(index * self.length, self._slots[index % 2][: sum(len(piece.shared) for piece in pieces)])
 
     def _write_back(self, piece: Piece) -> None:
@@ -109,20 +108,20 @@ class Ranges:
         if piece.start + len(piece.shared) == len(flat) and not real.is_contiguous():
             real.copy_(flat.view(real.shape))
 
-    @group.led
+    @group.runs_on_leader
     def differ(self) -> bool:
-        """Whether the parameters are not the question's model any more."""
+        """Whether the parameters differ from the request's model."""
         differ = False
-        for index, pieces in self._arriving():
+        for index, pieces in self._incoming():
             for piece in pieces:
                 numbers = self._numbers(piece).cpu()
                 differ |= not torch.equal(piece.shared.copy_(piece.shared.to(numbers.dtype)), numbers.float())
             self._copy("rounded", index)
         return differ
 
-    @group.led
+    @group.runs_on_leader
     def send(self, digest: bool = False) -> str:
-        """Gives Laconic the parameters. digest: whether to return their hash."""
+        """Sends the parameters to the JVM. digest: whether to return their hash."""
         hashed = hashlib.sha1(usedforsecurity=False)
         for index, pieces in enumerate(self._pieces):
             self._wait(1)

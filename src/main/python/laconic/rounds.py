@@ -1,6 +1,6 @@
-"""When a training loop reports its steps, and when it takes the answer.
+"""Decides when a training loop reports its local steps, and when it merges the server's answer.
 
-Without a delay the loop waits for the next model. With one it goes on, and merges the answer some steps later.
+Without a delay the loop waits for the next model. With one it continues, and merges the answer some steps later.
 """
 
 from __future__ import annotations
@@ -9,10 +9,10 @@ from contextlib import AbstractContextManager, nullcontext
 from typing import TYPE_CHECKING, Any
 
 from laconic import group, status
-from laconic.grace import Grace
-from laconic.merging import Merging
-from laconic.times import Times
-from laconic.unsent import Unsent
+from laconic.merging import MergeVector
+from laconic.residual_check import ResidualCheck
+from laconic.round_timer import RoundTimer
+from laconic.wait_budget import WaitBudget
 
 if TYPE_CHECKING:
     import torch
@@ -20,60 +20,59 @@ if TYPE_CHECKING:
     from laconic.loop import Loop
 
 AUTO = -1
-"""The delay of a loop that merges an answer when it is there."""
+"""The value of `delay` for a loop that merges an answer as soon as it arrives."""
 
 AHEAD_ROUNDS, AHEAD_STEPS = 4, 32
-"""Such a loop waits only when it is ahead by the steps of so many rounds, and so many more, unless Laconic says otherwise."""
+"""Such a loop waits only when it is ahead by so many rounds plus so many steps. The request's `ahead` overrides the limit."""
 
 
 class Rounds:
-    """The open round of a loop."""
+    """The state of a loop's open round, and its exchanges."""
 
     def __init__(self, loop: Loop) -> None:
         self._loop = loop
-        self.steps = self.taken = 0  # of the open round: how many Laconic asks for, and how many the script has taken
+        self.steps = self.taken = 0  # of the open round: the steps requested, and the steps taken
         self.delay = 0
-        self.merging: Merging | None = None
-        """None where each answer replaces the model."""
-        self.unsent: Unsent | None = None
+        self.merging: MergeVector | None = None  # None if each answer replaces the model
+        self.residual_check: ResidualCheck | None = None
         """None unless the model has the residual, and this process began with the run."""
         self.restored_step: int | None = None
-        """At which this process has continued. It may or may not call `average` there, so nobody waits at this step."""
-        self._question: dict[str, Any] = {}
+        """The step at which this process has resumed. It may or may not call `average` there, so nobody waits at this step."""
+        self._request: dict[str, Any] = {}
         self._ahead = False  # whether the loop has reported a round, and not merged its answer
         self._averaging = self._averaged = False
-        self._update: str | None = None  # the hash of the first one
-        self._unfrozen: dict[str, torch.Tensor] = {}  # as they were reported
+        self._update: str | None = None  # the hash of the first round's result
+        self._unfrozen: dict[str, torch.Tensor] = {}  # their values at the last report
         self._waiting: dict[str, Any] = {}
         self._logged: dict[str, float] = {}
-        self._times, self._grace = Times(), Grace()
+        self._timer, self._wait_budget = RoundTimer(), WaitBudget()
 
-    def begin(self, question: dict[str, Any]) -> None:
+    def begin(self, request: dict[str, Any]) -> None:
         """Opens this process's first round."""
-        if "vector" in question:
-            self.merging = Merging(self._loop.trained, question["vector"])
-            if question["residual"] and self._loop.round == self._loop.first_round:
-                self.unsent = group.current.on_leader(lambda: Unsent(self._loop.trained.size, self._loop.ranges))
-        self._open(question, merges=False)
+        if "vector" in request:
+            self.merging = MergeVector(self._loop.trained, request["vector"])
+            if request["residual"] and self._loop.round == self._loop.first_round:
+                self.residual_check = group.current.on_leader(lambda: ResidualCheck(self._loop.trained.size, self._loop.ranges))
+        self._open(request, merges=False)
 
-    def in_words(self, steps: str) -> str:
-        """steps: what a round counts."""
+    def describe(self, steps: str) -> str:
+        """The exchange schedule as a phrase for the user. steps: what a round counts."""
         if self.delay == AUTO:
             return f"while the loop goes on; rounds count {steps}, and follow the link"
         return f"after every {self.steps} {steps}" + (f"; the answer is merged {self.delay} later" if self.delay else "")
 
     def start_clock(self) -> None:
-        self._times, self._grace = Times(), Grace()
+        self._timer, self._wait_budget = RoundTimer(), WaitBudget()
 
     def count_step(self) -> None:
         self.before_step()
-        self._grace.end_step()
+        self._wait_budget.end_step()
         self.taken += 1
 
     def before_step(self) -> None:
-        """Gives the model its residual back after `average`."""
+        """Adds the residual back to the model after `average`."""
         if self._averaged and self.merging:
-            self.merging.put_back()
+            self.merging.restore_residual()
         self._averaged = False
 
     @property
@@ -82,21 +81,21 @@ class Rounds:
         return self.taken >= self.steps or self._ahead and self.taken >= self.delay
 
     def exchange(self) -> None:
-        """Merges the last answer if its time has come, and reports the open round if it has its steps."""
-        with self._times.waiting():
+        """Merges the last answer if it is due, and reports the open round if it has all its steps."""
+        with self._timer.waiting():
             if self.delay == AUTO and self._ahead and self.taken == self.steps:
-                self._grace.wait(self._loop.channel.has_line)
-            ahead_max = self._question.get("ahead", AHEAD_ROUNDS * self.steps + AHEAD_STEPS)
+                self._wait_budget.wait(self._loop.channel.has_line)
+            ahead_max = self._request.get("ahead", AHEAD_ROUNDS * self.steps + AHEAD_STEPS)
             self._merge(wait=self.delay != AUTO or self.taken >= ahead_max)
             if not self._ahead and self.taken >= self.steps:
                 self._report()
                 if not self.delay:
                     self._merge()
-        self._grace.begin_step()
+        self._wait_budget.begin_step()
 
     def exchange_now(self) -> None:
         """Reports the steps so far, and waits for the answer."""
-        with self._times.waiting():
+        with self._timer.waiting():
             self._merge()
             self._report()
             self._merge()
@@ -104,32 +103,32 @@ class Rounds:
     def average(self) -> None:
         """Gives the script the common parameters."""
         self._averaging = True
-        with self._times.waiting():
+        with self._timer.waiting():
             self._merge()
             if self.delay == AUTO:
                 self._wait_for_others(leaves=False)
             elif self.taken:
                 self.exchange_now()
-            if self.merging and not self._loop.over:
-                self.merging.replace(self._loop.ranges.each, self._question["residual"])
+            if self.merging and not self._loop.ended:
+                self.merging.replace(self._loop.ranges.each, self._request["residual"])
         self._averaging, self._averaged = False, True
 
     def finish(self) -> bool:
         """The script has no more steps. Returns whether its last ones are still to be reported."""
         loop = self._loop
-        with self._times.waiting():
+        with self._timer.waiting():
             self._merge()
-            if self.delay == AUTO and not loop.over:
+            if self.delay == AUTO and not loop.ended:
                 if self._averaged:  # The script may have changed the model since.
                     loop.ranges.load()
                 self._wait_for_others(leaves=True)
-        return bool(self.taken) and not loop.over and not loop.recovery.is_left_behind()
+        return bool(self.taken) and not loop.ended and not loop.recovery.is_left_behind()
 
     def _wait_for_others(self, leaves: bool) -> None:
-        """Takes part in rounds without steps until all workers have come here: each has taken its own number of steps in a round."""
+        """A barrier: takes part in rounds without steps until all workers are here. Their steps per round may have differed."""
         loop = self._loop
         self._waiting = {"since": loop.round + 1, "leaves": leaves}
-        while not loop.over:
+        while not loop.ended:
             self.exchange_now()
             present = [each for each in loop.peers.gathered("waiting") if each and each["round"] >= loop.round]
             step = loop.recovery.position.step
@@ -144,24 +143,24 @@ class Rounds:
 
     def _report(self) -> None:
         loop = self._loop
-        if loop.over:
+        if loop.ended:
             return
         if loop.recovery.is_left_behind():
-            loop.depart(reports=False)
+            loop.withdraw(reports=False)
             return
         self.close()
         loop.recovery.save_periodically()
 
     def close(self) -> None:
-        """Answers the question for the steps of the open round."""
+        """Reports the open round: the parameters, buffers, status and logged numbers."""
         loop = self._loop
-        with loop.refusing():
+        with loop.reporting_errors():
             logged, progress = status.of_worker(loop)
         compared = loop.round == loop.first_round and loop.sharing.workers > 1 and loop.ranges.differ()
         if self.merging:
             self.merging.report()
-            if self.unsent:
-                self.unsent.reported(self.merging.vector)
+            if self.residual_check:
+                self.residual_check.reported(self.merging.vector)
             digest = self.merging.digest() if compared else ""
         else:
             digest = loop.ranges.send(compared)
@@ -175,7 +174,7 @@ class Rounds:
             self._unfrozen = {name: value.clone() for name, value in loop.buffers.values(loop.buffers.trained).items()}
         if self.delay == AUTO:
             loop.peers.publish("waiting", {"round": loop.round, "restored": self.restored_step, **self._waiting})
-        loop.channel.say({"progress": True, "steps": self.taken, **self._times.take(), **progress})
+        loop.channel.send({"progress": True, "steps": self.taken, **self._timer.take(), **progress})
         self.taken, self._ahead = 0, True
         # Such a round may be too short for the script to log anything, or have no steps at all.
         self._logged = {**(self._logged if self.delay == AUTO else {}), **logged}
@@ -184,9 +183,9 @@ class Rounds:
     def _merge(self, wait: bool = True) -> None:
         """Opens the next round with the answer, unless the run is over."""
         loop = self._loop
-        question = loop.next_round(wait) if self._ahead else None
-        if question:
-            self._open(question, question.get("merge", False))
+        request = loop.next_round(wait) if self._ahead else None
+        if request:
+            self._open(request, request.get("merge", False))
             if self._update:
                 update, self._update = self._update, None
                 loop.peers.compare_update(update)
@@ -194,12 +193,12 @@ class Rounds:
                 since = {name: loop.buffers[name].detach() - value for name, value in self._unfrozen.items()}
                 loop.buffers.load_mean(loop.peers.mean(), only_trained=True)
                 loop.buffers.load({name: loop.buffers[name].detach() + change for name, change in since.items()})
-            if question.get("keep"):
+            if request.get("keep"):
                 loop.recovery.save_beside_checkpoint(with_model=False)
 
-    def _open(self, question: dict[str, Any], merges: bool) -> None:
-        self._question, self._ahead = question, False
-        self.steps, self.delay = question["count"], question.get("delay", 0)
+    def _open(self, request: dict[str, Any], merges: bool) -> None:
+        self._request, self._ahead = request, False
+        self.steps, self.delay = request["count"], request.get("delay", 0)
         if not self.merging:
             self._loop.ranges.load()
         elif merges:
@@ -207,19 +206,19 @@ class Rounds:
         else:
             self.merging.replace(self._loop.ranges.each)
 
-    def own_model_kept(self) -> AbstractContextManager[None]:
-        """A block that puts the common model into the script's."""
-        return self.merging.kept() if self.merging and not (self._loop.left or self._loop.failed) else nullcontext()
+    def preserving_own_model(self) -> AbstractContextManager[None]:
+        """A `with` block that may load the common model into the script's model. It restores the worker's own if that is still needed."""
+        return self.merging.preserving() if self.merging and not (self._loop.left or self._loop.failed) else nullcontext()
 
     def saved(self) -> dict[str, Any] | None:
-        """What a checkpoint needs of a loop that has not merged the answer yet; None where the answer replaces the model."""
+        """The checkpoint state of a loop that has not merged the answer yet; None if there is nothing to merge."""
         if not self.merging or not self._ahead:
             return None
         return {**self.merging.saved(), "averaging": self._averaging, "unfrozen": self._unfrozen}
 
     def restore(self, saved: dict[str, Any]) -> None:
-        """Continues before the merge of this process's first round."""
-        if self.merging and self._question["merge"]:
+        """Resumes from `saved`, just before the merge of this process's first round."""
+        if self.merging and self._request["merge"]:
             self.merging.restore(saved)
             self._ahead = True
             self._unfrozen = {name: value.to(self._loop.buffers[name].device) for name, value in saved["unfrozen"].items()}

@@ -1,4 +1,4 @@
-"""Which rows of a data set are whose, and which of them make a batch."""
+"""Splits a data set's rows among the workers, and chooses the rows of each batch deterministically."""
 
 from __future__ import annotations
 
@@ -11,20 +11,18 @@ from laconic.errors import UsageError
 
 
 def generator(*address: int) -> np.random.RandomState:
-    """Chance that depends on its address alone.
+    """A random number generator that depends only on the arguments.
 
-    It is a RandomState because NumPy promises that its numbers stay the same in all versions: every member of a cluster
-    must cut the data alike.
+    It is a RandomState, whose numbers are the same in all NumPy versions: every member of a cluster must split the data alike.
     """
     return np.random.RandomState([part >> shift & 0xFFFFFFFF for part in address for shift in (0, 32)])
 
 
 class Rows:
-    """The rows of a data set, shared among workers: each has consecutive rows of one order.
+    """The rows of a data set, split among workers. Each worker has consecutive rows of one order.
 
-    split says which order: `contiguous` as they are, `shuffled`, or `by-label`, which gives workers few classes each.
-    The first (rows mod workers) workers have one row more. `dirichlet` deals out each class by shares of its own, so
-    workers have different numbers of rows.
+    `split` gives the order: `contiguous`, `shuffled`, or `by-label`, which gives each worker few classes. The first (rows mod workers)
+    workers have one row more. `dirichlet` splits each class by its own random shares, so workers have different numbers of rows.
     """
 
     def __init__(
@@ -59,20 +57,18 @@ class Rows:
     def batch(self, worker: int, step: int) -> np.ndarray:
         """The rows of a worker's step, counted from the beginning of the run.
 
-        As with a shuffling DataLoader, every epoch takes each row once, in a new order. What does not fill a batch is
-        left out.
+        As with a shuffling DataLoader with `drop_last`, every epoch has a new order and leaves out an incomplete last batch.
         """
         size = min(self._batch_size, len(self.shares[worker]))
         epoch, place = divmod(step, len(self.shares[worker]) // size)
         return self._order(worker, epoch)[place * size : (place + 1) * size]
 
     def sample(self, worker: int | None, most: int) -> np.ndarray:
-        """At most so many rows of a worker's share, or of all rows: always the same ones, drawn because data may come in turns."""
+        """At most `most` rows of a worker's share, or of all rows. The sample is fixed, and random because the data may be periodic."""
         rows = self.all if worker is None else self.shares[worker]
         return rows if most >= len(rows) else np.sort(generator(self._seed).permutation(rows)[:most])
 
     def batches(self, rows: np.ndarray) -> list[np.ndarray]:
-        """These rows in their order, a batch at a time."""
         return [rows[at : at + self._batch_size] for at in range(0, len(rows), self._batch_size)]
 
 
@@ -83,14 +79,14 @@ def _dirichlet(labels: np.ndarray, workers: int, alpha: float, seed: int) -> lis
         draw = generator(seed, number)
         rows = draw.permutation(np.flatnonzero(labels == name))
         shares = draw.dirichlet([alpha] * workers)
-        if not np.isfinite(shares).all():  # alpha is so small that all came to 0: one worker has them all
+        if not np.isfinite(shares).all():  # With a tiny alpha all shares underflow to 0. Then one worker gets the class.
             shares = np.eye(workers)[draw.randint(workers)]
         ends = (np.cumsum(shares)[:-1] * len(rows)).astype(int)
         for part, own in zip(parts, np.split(rows, ends)):
             part.append(own)
     found = [np.concatenate(part) for part in parts]
     for worker in range(workers):
-        if not len(found[worker]):  # it takes one from the worker with most rows
+        if not len(found[worker]):  # An empty share takes one row from the largest.
             richest = int(np.argmax([len(part) for part in found]))
             found[worker], found[richest] = found[richest][:1], found[richest][1:]
     return found

@@ -1,4 +1,4 @@
-"""Runs at the desk: to make them, and to read what they left. Begin with `run` and `read`."""
+"""Starts experiments from Python, and reads their results from run directories: `laconic.run` and `laconic.read`."""
 
 from __future__ import annotations
 
@@ -76,7 +76,7 @@ class Run:
 
 
 class Runs(list[Run]):
-    """Several runs."""
+    """A list of runs, with their rounds in one table."""
 
     @property
     def rounds(self) -> Table:
@@ -106,8 +106,7 @@ def _table(columns: dict[str, np.ndarray]) -> Table:
 def read(*patterns: str | Path) -> Runs:
     """The runs in some directories, such as `read("runs/mine-*")`, in the order of their names.
 
-    In the place of a sweep's directory come its best runs, as `laconic compare` takes them. What is no run that has ended
-    is left out.
+    A sweep's directory gives its best runs, as in `laconic compare`. Directories without a finished run are left out.
     """
     found = sorted(
         Path(path)
@@ -141,49 +140,49 @@ def run(
     run("mine.conf", method={"type": "ef21", "up": {"type": "top-k", "ratio": 0.05}}, seed=3)
     run("mine.conf", {"method.step": 0.1, "stop.gap": 1e-6})
 
-    overrides, sections: what takes the place of the file's own, by path or by name; None takes it out. In names of keys an
+    overrides, sections: replace the file's settings, by path or by name; None removes one. In the keys of sections an
         underscore stands for a dash.
     out: the run directory, new or empty; runs/NAME-TIMESTAMP by default.
 
-    Now and then it says how far the run is. Interrupted, it says how the run can go on. A run that diverged comes back, too:
-    `summary["outcome"]` says so. In a notebook the result shows the report.
+    It prints the run's progress, and after an interruption how to resume. A run that diverged is returned too: see
+    `summary["outcome"]`. In a notebook the result shows the report.
     """
-    words = [*program.find(), "run", str(file), "--json"]
+    command = [*program.find(), "run", str(file), "--json"]
     for path, value in {**(overrides or {}), **_dashed(sections)}.items():
-        words += ["--set", f"{path}={json.dumps(value, default=_plain)}"]
+        command += ["--set", f"{path}={json.dumps(value, default=_plain)}"]
     if out is not None:
-        words += ["--out", str(out)]
-    code, answer, errors = _follow(words)
-    if code not in (0, 1) or not answer.strip():
-        said = [line for line in errors.splitlines() if line.startswith("laconic: ")]
-        raise RuntimeError("\n".join(said) or errors or f"laconic ended with exit code {code}")
-    return Run(json.loads(answer.splitlines()[-1])["run_directory"])
+        command += ["--out", str(out)]
+    code, output, errors = _run_command(command)
+    if code not in (0, 1) or not output.strip():
+        reasons = [line for line in errors.splitlines() if line.startswith("laconic: ")]
+        raise RuntimeError("\n".join(reasons) or errors or f"laconic ended with exit code {code}")
+    return Run(json.loads(output.splitlines()[-1])["run_directory"])
 
 
-def _follow(words: list[str]) -> tuple[int, str, str]:
-    """Runs a program, and shows what it says of its progress; its exit code, its output and all that it has said."""
-    said = []
+def _run_command(command: list[str]) -> tuple[int, str, str]:
+    """Runs a command, and shows its progress lines. Returns its exit code, standard output and standard error."""
+    errors = []
     with (
-        tempfile.TemporaryFile("w+", encoding="utf-8") as answer,
-        subprocess.Popen(words, stdout=answer, stderr=subprocess.PIPE, encoding="utf-8") as program,
+        tempfile.TemporaryFile("w+", encoding="utf-8") as output,
+        subprocess.Popen(command, stdout=output, stderr=subprocess.PIPE, encoding="utf-8") as program,
     ):
         assert program.stderr is not None
         try:
             for line in program.stderr:
-                said.append(line)
+                errors.append(line)
                 if not line.startswith("laconic: "):
                     print(line, end="", file=sys.stderr, flush=True)
         except KeyboardInterrupt:
-            program.send_signal(signal.SIGINT)  # A terminal has told it already, a notebook may not have.
+            program.send_signal(signal.SIGINT)  # A terminal has sent it already, a notebook may not have.
             print(program.stderr.read(), end="", file=sys.stderr)
             raise
         program.wait()
-        answer.seek(0)
-        return program.returncode, answer.read(), "".join(said)
+        output.seek(0)
+        return program.returncode, output.read(), "".join(errors)
 
 
 def _plain(value: Any) -> Any:
-    """NumPy's numbers and arrays, and paths, as JSON has them."""
+    """Converts NumPy's numbers and arrays, and paths, for JSON."""
     return value.tolist() if hasattr(value, "tolist") else os.fspath(value)
 
 

@@ -1,4 +1,4 @@
-"""A schedule of the local optimiser's settings, such as its learning rate."""
+"""Sets a served optimiser's learning rate and other scheduled settings for any step number."""
 
 from __future__ import annotations
 
@@ -12,10 +12,7 @@ from laconic.step_state import copied
 
 
 class Schedule:
-    """The settings that a scheduler gives its optimiser, by the number of the step.
-
-    A worker may ask for any step, so those before it are gone through once and their settings kept.
-    """
+    """Caches a scheduler's settings by step, because requests come in any order and a scheduler only advances."""
 
     def __init__(self, optimizer: torch.optim.Optimizer, scheduler: Any) -> None:
         """scheduler: one of torch.optim.lr_scheduler, or None."""
@@ -32,12 +29,12 @@ class Schedule:
             raise UsageError(
                 "ReduceLROnPlateau waits for a measurement after each epoch: take a schedule that goes by steps"
             )
-        self._settings = [self._now()]
+        self._settings = [self._current_settings()]
 
-    def _now(self) -> list[tuple[Any, ...]]:
+    def _current_settings(self) -> list[tuple[Any, ...]]:
         return [tuple(copied(value) for key, value in group.items() if key != "params") for group in self._groups]
 
-    def to(self, step: int) -> None:
+    def set_step(self, step: int) -> None:
         """Gives the optimiser the settings of a step, counted from the beginning of the run."""
         if self._scheduler is None:
             return
@@ -45,7 +42,7 @@ class Schedule:
             self._set(len(self._settings) - 1)
         while step >= len(self._settings):
             self._scheduler.step()
-            self._settings.append(self._now())
+            self._settings.append(self._current_settings())
         self._set(step)
 
     def _set(self, step: int) -> None:

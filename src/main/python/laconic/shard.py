@@ -1,7 +1,7 @@
-"""A worker's batches of one pass over a loader.
+"""Splits the batches of a script's loader among the workers, with one strategy for each kind of loader.
 
 The script's own loader loads them. All workers draw one order from a common seed, and each takes every n-th batch of it.
-The first batches of the order fill up the last turn, so all workers get the same number.
+The first batches of the order pad its end, so all workers get the same number.
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ from laconic.generators import RandomStream, generators_of, seed_each, seed_of
 from laconic.rows import Rows, generator
 
 Address = tuple[object, ...]
-"""Names a pass. It is the same in all workers."""
+"""Identifies a pass, and seeds its order. It is the same in all workers."""
 
 BY_CLASS = ("by-label", "dirichlet")
 WRAPPERS_DEEP = 3
@@ -43,16 +43,15 @@ class Sharing(NamedTuple):
     alpha: float | None
     seed: int
     process: int = 0
-    processes: int = 1
-    """Of each worker."""
+    processes: int = 1  # of each worker
 
     @property
     def rank(self) -> int:
-        """Among the processes of all workers."""
+        """This process's number among the processes of all workers."""
         return self.worker * self.processes + self.process
 
     def among_processes(self) -> Sharing:
-        """The same with each process as a worker."""
+        """This sharing with each process counted as a worker."""
         return self._replace(worker=self.rank, workers=self.workers * self.processes, process=0, processes=1)
 
 
@@ -65,7 +64,7 @@ def length(items: Any) -> int | None:
 
 
 def shard_of(loader: Any, sharing: Sharing) -> Shard:
-    """The way to share this kind of loader."""
+    """Chooses the strategy for this kind of loader."""
     inner = _inner_loader(loader)
     if not _is_shared_in_group(loader, inner, sharing.processes):
         sharing = sharing.among_processes()
@@ -97,7 +96,7 @@ def shard_of(loader: Any, sharing: Sharing) -> Shard:
 
 
 class Shard:
-    """One way to share a loader."""
+    """A strategy to split a loader among workers. The subclasses' names are part of the saved state; see `comparison`."""
 
     def __init__(self, loader: Any, inner: DataLoader[Any] | None, sharing: Sharing) -> None:
         """inner: the DataLoader that `loader` is or wraps."""
@@ -106,12 +105,12 @@ class Shard:
         self._generators = generators_of(*owners)
 
     def count(self) -> int | None:
-        """The number of batches of each worker; None where the loader does not say its length."""
+        """The number of batches of each worker; None if the loader has no length."""
         total = length(self.loader)
         return None if total is None else -(-total // self.sharing.workers)
 
     def batch_size(self) -> int | None:
-        """None where the loader does not say it."""
+        """None if unknown."""
         size = getattr(getattr(self.inner, "batch_sampler", None), "batch_size", None)
         return size if isinstance(size, int) else None
 
@@ -148,7 +147,7 @@ class Shard:
             yield from drawn
 
     def _turns(self, items: Iterator[Any]) -> Iterator[Any]:
-        """Every n-th item. Items from the beginning fill up the last turn."""
+        """Every n-th item, padded with the first items so that all workers get the same number."""
         worker, workers = self.sharing.worker, self.sharing.workers
         first = turn = list(islice(items, workers))
         while turn:
@@ -185,10 +184,10 @@ class Block(Shard):
 
 
 class Stream(Shard):
-    """Every n-th batch of what has no row numbers. Each worker reads all of it."""
+    """Every n-th batch of an iterable without row numbers. Each worker reads all batches."""
 
     differs: Callable[[Any], bool] | None = None
-    """Gets the first batch, and says whether each worker has a stream of its own."""
+    """Takes the first batch, and returns whether each worker has a stream of its own."""
 
     def _batches(self, address: Address, unloaded: int) -> Iterator[Any]:
         items = self.common(self.loader, address)
@@ -203,7 +202,7 @@ class Sampled(Shard):
     inner: DataLoader[Any]
 
     def sampler(self) -> Any:
-        """What gives the loader the row numbers of each batch."""
+        """The sampler that gives the loader the row numbers of each batch."""
         return getattr(self.inner, _sampler_name(self.inner))
 
     def _order(self, address: Address, sampler: Any) -> Iterator[Any]:
@@ -222,7 +221,7 @@ class Sampled(Shard):
         with proxy.installed(self.inner, orders, size):
             iterator = iter(self.loader)
             batch = list(islice(iterator, 1))
-        if not proxy.used:  # The loader had taken its sampler earlier, as those do that keep their processes.
+        if not proxy.used:  # The loader took its sampler earlier, as one with persistent workers does.
             yield from self._turns(self.common(self.loader, address))
             return
         while batch:
@@ -250,7 +249,7 @@ class FixedRows(Sampled):
         if sampler.drop_last:
             size -= size % sampler.batch_size
         elif size % sampler.batch_size == 1 and size > min(map(len, shares)):
-            size += 1  # Batch norm takes no batch of one row.
+            size += 1  # Batch norm refuses a batch of one row.
         return np.sort(shares[max(0, self.sharing.worker)]), size
 
     def count(self) -> int | None:
@@ -266,7 +265,7 @@ class FixedRows(Sampled):
 
 
 class _SamplerProxy:
-    """Takes the place of a DataLoader's sampler while Laconic asks for a batch. At other times it is the original."""
+    """Replaces a DataLoader's sampler while Laconic fetches a batch. At other times it delegates to the original."""
 
     def __init__(self, original: Any) -> None:
         self.original = original

@@ -1,4 +1,4 @@
-"""What Laconic reads in a script's source."""
+"""Analyzes a script's source code: which Laconic functions it uses, and whether a call is inside a loop over epochs."""
 
 from __future__ import annotations
 
@@ -70,13 +70,13 @@ def _repeats(node: ast.AST, line: int, innermost: bool, found: bool) -> bool:
     """innermost: whether the line itself has the loop over batches, and not a call that leads to it."""
     for child in ast.iter_child_nodes(node):
         if getattr(child, "lineno", line + 1) <= line <= (getattr(child, "end_lineno", None) or 0):
-            return _repeats(child, line, innermost, not isinstance(child, SCOPES) and (found or _has(child, line, innermost)))
+            return _repeats(child, line, innermost, not isinstance(child, SCOPES) and (found or _loop_contains(child, line, innermost)))
         if not hasattr(child, "lineno") and _repeats(child, line, innermost, False):  # such as a case of a match
             return True
     return found
 
 
-def _has(node: ast.AST, line: int, innermost: bool) -> bool:
+def _loop_contains(node: ast.AST, line: int, innermost: bool) -> bool:
     """Whether a node is a loop that repeats the line."""
     if isinstance(node, (ast.For, ast.AsyncFor)):
         in_header = line <= (node.iter.end_lineno or 0)
@@ -90,6 +90,6 @@ def _has(node: ast.AST, line: int, innermost: bool) -> bool:
 
 
 def _calls_steps(nodes: Sequence[ast.AST]) -> bool:
-    """Tells the loop over epochs from that over batches where they share a line."""
+    """Whether the nodes call `steps`. That distinguishes the loop over epochs from the loop over batches on the same line."""
     called = [each.func for node in nodes for each in ast.walk(node) if isinstance(each, ast.Call)]
     return any(getattr(each, "attr", getattr(each, "id", None)) == "steps" for each in called)

@@ -1,4 +1,4 @@
-"""A module's state for its users: what `load_state_dict` takes, with the names of the module itself."""
+"""Converts a module's `state_dict` to arrays for the model file, under the names of the unwrapped module."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ import torch
 WRAPPERS = (torch.nn.DataParallel, torch.nn.parallel.DistributedDataParallel)
 
 UNKNOWN_TO_NUMPY = {"bfloat16": "BF16", "float8_e4m3fn": "F8_E4M3", "float8_e5m2": "F8_E5M2"}
-"""What the file format calls types that NumPy has not."""
+"""The safetensors names of the types that NumPy lacks."""
 
 METADATA = {"format": "pt"}
 """Without it, `from_pretrained` of older versions of transformers refuses the file."""
@@ -46,18 +46,17 @@ def unwrapped(model: torch.nn.Module) -> torch.nn.Module:
 def arrays(
     model: torch.nn.Module, trained: Container[int] | None = None
 ) -> tuple[dict[str, LazyArray], dict[str, str], dict[str, str]]:
-    """The arguments of `tensorfile.write`: the state's arrays, the types that NumPy does not know, and the metadata.
+    """The arguments of `tensorfile.write`: the state's arrays, the types that NumPy lacks, and the metadata.
 
-    Warns of entries that are no arrays. Tied weights appear under each of their names, as `load_state_dict` requires.
-
-    trained: the ids of the parameters that are among them; None for all.
+    Warns of entries that are not arrays. Tied weights appear under each of their names, as `load_state_dict` requires.
+    trained: the ids of the parameters to include; None for all.
     """
     found, types, others = {}, {}, []
     module = unwrapped(model)
     named = module.named_parameters(remove_duplicate=False)
-    still = {name for name, p in named if trained is not None and id(p) not in trained}
+    excluded = {name for name, p in named if trained is not None and id(p) not in trained}
     for name, value in module.state_dict().items():
-        if name in still:
+        if name in excluded:
             continue
         if not isinstance(value, torch.Tensor) or value.layout != torch.strided or value.is_quantized:
             others.append(name)
@@ -79,7 +78,7 @@ def arrays(
 def _array(tensor: torch.Tensor) -> np.ndarray:
     """The tensor on the host. Numbers of a type that NumPy does not know come as integers with the same bits."""
     tensor = tensor.cpu().resolve_conj()
-    if tensor.dtype == torch.complex128:  # which the format has not, and a float32 start is no better
+    if tensor.dtype == torch.complex128:  # The format lacks it, and training had only float32 precision.
         tensor = tensor.to(torch.complex64)
     if _type_name(tensor) in UNKNOWN_TO_NUMPY:
         tensor = tensor.contiguous().view(torch.int16 if tensor.element_size() == 2 else torch.uint8)

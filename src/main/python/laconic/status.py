@@ -1,4 +1,4 @@
-"""How far a training loop has come, for the terminal and the pages."""
+"""Collects a training loop's progress for the terminal and the web pages: step, epoch, loss, and counts of samples and tokens."""
 
 from __future__ import annotations
 
@@ -16,31 +16,27 @@ if TYPE_CHECKING:
 COUNTS = "samples", "tokens"
 
 COMPARED = 16
-"""So many numbers of each parameter show whether the processes of a worker have one model."""
+"""The values sampled from each parameter, to check that a worker's processes have equal models."""
 
 
 class Status:
-    """What is not known is None."""
+    """A loop's progress. Unknown values are None."""
 
     def __init__(self) -> None:
-        self.epoch: float | None = None
-        """Epochs that are done, such as 1.5."""
+        self.epoch: float | None = None  # completed, such as 1.5
         self.epochs: int | None = None
-        self.steps: int | None = None
-        """Of the whole training."""
-        self.validation_loss: float | None = None
-        """Of a trainer's last evaluation."""
-        self.samples = 0
-        """In all batches so far, for a script that does not log them."""
+        self.steps: int | None = None  # of the whole training
+        self.validation_loss: float | None = None  # of a trainer's last evaluation
+        self.samples = 0  # in all batches so far, for a script that does not log them
         self._reported: dict[str, int] = {}
 
-    def place(self, step: int) -> dict[str, float]:
+    def position(self, step: int) -> dict[str, float]:
         done = step / self.steps if self.steps else self.epoch / self.epochs if self.epoch and self.epochs else None
         known = {"step": step, "epoch": self.epoch, "done": done, "validation_loss": self.validation_loss}
         return {name: value for name, value in known.items() if value is not None}
 
     def take_counts(self, logged: dict[str, int]) -> dict[str, int]:
-        """Since the last time. logged: all that the script has counted so far."""
+        """The counts since the last call. logged: the script's totals so far."""
         before, self._reported = self._reported, {"samples": self.samples, **logged}
         return {name: self._reported[name] - before.get(name, 0) for name in COUNTS if self._reported.get(name)}
 
@@ -48,7 +44,7 @@ class Status:
 def of_worker(loop: Loop) -> tuple[dict[str, float], dict[str, float]]:
     """What all processes of the worker have logged in the open round, and their status. Refuses models that differ."""
     logged = loop.logged.take()
-    status = {**loop.status.place(loop.recovery.position.step), **loop.status.take_counts(loop.logged.counts)}
+    status = {**loop.status.position(loop.recovery.position.step), **loop.status.take_counts(loop.logged.counts)}
     status.update({"loss": logged["loss"]} if "loss" in logged else {})
     if group.current.size == 1:
         return logged, status

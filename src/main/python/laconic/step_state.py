@@ -1,4 +1,4 @@
-"""What training moves besides the parameters."""
+"""Packs what a served model's steps change besides the parameters, such as buffers and optimiser moments, into one float32 vector."""
 
 from __future__ import annotations
 
@@ -11,39 +11,39 @@ from torch.nn.modules.batchnorm import _BatchNorm as BatchNorm
 from laconic.errors import UsageError
 
 WIDE = (torch.int32, torch.int64, torch.float64)
-"""Types whose numbers float32 cannot hold. Each goes as three whole numbers of 24 bits or fewer."""
+"""Types that float32 cannot hold exactly. Each value is encoded as three integers of at most 24 bits."""
 
-SOME = 61
-"""One number in so many is looked at first. A prime, because zeros often stand in columns."""
+SAMPLE_STRIDE = 61
+"""The stride of the sample that `_any` tests first. A prime, because zeros often form columns."""
 
 
 class StepState:
-    """The numbers that a step needs from the one before: buffers such as codebooks, and a local optimiser's moments.
+    """The state that a step needs from the previous one: buffers such as codebooks, and a local optimiser's moments.
 
-    They travel with questions and answers as one vector s, so the process itself keeps none of them. Where s is zero
-    they are as at the start. Batch norm's statistics are not among them: they follow from the parameters and the data.
+    It travels with requests and replies as the vector s, so the process is stateless. A part of s that is all zero means the
+    initial state. Batch norm's statistics are not included: they follow from the parameters and the data.
     """
 
     def __init__(self, model: torch.nn.Module, optimizer: torch.optim.Optimizer | None) -> None:
-        """Remembers the start, before any step."""
+        """Records the initial state. Call it before any step."""
         self._model, self._optimizer = model, optimizer
         places = self._places()
         self._start = [{key: copied(value) for key, value in place.items()} for place in places]
         self._untouched = {key: (buffer, buffer._version) for key, buffer in places[0].items()}
 
     def _places(self) -> list[dict[str, Any]]:
-        """Where such numbers are: the model's buffers, the optimiser's settings, and its state of each parameter."""
+        """The dicts that hold the state: the model's buffers, the optimiser's settings, and its state of each parameter."""
         statistics = {
             id(buffer)
             for module in self._model.modules()
-            if isinstance(module, BatchNorm) and module.momentum != 0  # which keeps them as they came
+            if isinstance(module, BatchNorm) and module.momentum != 0  # Momentum 0 freezes the statistics.
             for buffer in module.buffers(recurse=False)
         }
         places: list[dict[str, Any]] = [
             {
                 name: buffer
                 for name, buffer in self._model.named_buffers()
-                if id(buffer) not in statistics and buffer.layout == torch.strided  # others are such as a graph's edges
+                if id(buffer) not in statistics and buffer.layout == torch.strided  # Sparse ones are constants, such as a graph's edges.
             }
         ]
         if self._optimizer:
@@ -53,11 +53,11 @@ class StepState:
         return places
 
     def find(self) -> int:
-        """Finds what the first step moved, takes that back, and returns how many numbers it is."""
+        """Finds the values that the first step has changed, resets them, and returns the length of s."""
         settings = self._optimizer.param_groups if self._optimizer else []
         buffers, *others = self._places()
         moving = [
-            # Written to is enough: the first step may have left what was there.
+            # Any write counts, because the first step may have written the old value.
             {key: b for key, b in buffers.items() if not self._is_untouched(key, b)},
             *(
                 {key: value for key, value in group.items() if key not in start or not _same(value, start[key])}
@@ -84,7 +84,7 @@ class StepState:
 
     @torch.no_grad()
     def load(self, s: torch.Tensor) -> None:
-        """Puts s where its numbers belong."""
+        """Unpacks s into the model and the optimiser."""
         if not s.numel():
             return
         for place, start, moving, part in zip(self._places(), self._start, self._moving, torch.split(s, self._sizes)):
@@ -96,7 +96,7 @@ class StepState:
 
     @torch.no_grad()
     def save(self, s: torch.Tensor) -> None:
-        """Gathers s from where its numbers are."""
+        """Packs the state of the model and the optimiser into s."""
         if not s.numel():
             return
         for place, moving, part in zip(self._places(), self._moving, torch.split(s, self._sizes)):
@@ -106,26 +106,25 @@ class StepState:
                 else:
                     numbers.zero_()
             if not place.keys().isdisjoint(moving) and not _any(part):
-                part[0] = -0.0  # all have come to zero, which is not the start
+                part[0] = -0.0  # distinguishes a state of zeros from the initial state
 
 
 def _any(numbers: torch.Tensor) -> bool:
-    """Whether one is not zero. A few of them nearly always say so, and all take as long as a copy."""
-    return bool(numbers[::SOME].any() or numbers.any())
+    """Whether any value is not zero. A sample nearly always decides, and a full scan takes as long as a copy."""
+    return bool(numbers[::SAMPLE_STRIDE].any() or numbers.any())
 
 
 def copied(value: Any) -> Any:
-    """The value, which changes no more."""
     return value.clone() if isinstance(value, torch.Tensor) else value
 
 
 def as_real(tensor: torch.Tensor) -> torch.Tensor:
-    """The same numbers, where complex ones are two."""
+    """A real view of a tensor, with two values for each complex number."""
     return torch.view_as_real(tensor.resolve_conj()) if tensor.is_complex() else tensor
 
 
 def _put(place: dict[str, Any], values: Mapping[str, Any]) -> None:
-    """Makes these the values of a place; its tensors stay the ones that they are."""
+    """Replaces a dict's contents. Tensors are overwritten in place."""
     for key in [key for key in place if key not in values]:
         del place[key]
     for key, value in values.items():
@@ -158,7 +157,7 @@ def _encode(value: Any, like: Any, numbers: torch.Tensor) -> None:
 
 
 def _decoded(numbers: torch.Tensor, like: Any) -> Any:
-    """The value that was written, in the type and on the device of another."""
+    """The inverse of `_encode`, with the type and device of `like`."""
     plain = _plain(like)
     if plain.dtype in WIDE:
         high, middle, low = numbers.long().view(3, -1)
@@ -167,7 +166,7 @@ def _decoded(numbers: torch.Tensor, like: Any) -> Any:
     value = numbers.view(plain.shape).to(plain)
     if not isinstance(like, torch.Tensor):
         return type(like)(value.item())
-    return torch.view_as_complex(value.clone()) if like.is_complex() else value  # these lie at even places
+    return torch.view_as_complex(value.clone()) if like.is_complex() else value  # A complex view needs an even offset.
 
 
 def _same(value: Any, other: Any) -> bool:

@@ -1,4 +1,4 @@
-"""Model files in the safetensors format, which `safetensors.torch.load_file` and many other programs read."""
+"""Writes and reads model files in the safetensors format, without the `safetensors` package."""
 
 from __future__ import annotations
 
@@ -34,11 +34,11 @@ class Array(Protocol):
 
 
 def write(path: str, tensors: Mapping[str, Array], types: Mapping[str, str], metadata: Mapping[str, str] | None = None) -> None:
-    """Writes a file that is there whole or not at all. Only one tensor at a time is converted to an array.
+    """Writes a file atomically. Only one tensor at a time is converted to an array.
 
-    types: what the format calls the types that NumPy does not know, such as BF16, whose tensors come as whole numbers.
+    types: by tensor name, the format's name of a type that NumPy lacks, such as BF16. Such tensors are passed as integers.
     """
-    # Wide numbers first, as the format's own library does: then every tensor lies at a multiple of its numbers' size.
+    # Wide types first, as in the safetensors library, so that every tensor is aligned to its element size.
     ordered = sorted(tensors.items(), key=lambda item: -item[1].dtype.itemsize)
     header: dict[str, Any] = {"__metadata__": dict(metadata)} if metadata else {}
     offset = 0
@@ -52,23 +52,23 @@ def write(path: str, tensors: Mapping[str, Array], types: Mapping[str, str], met
         offset += size
     text = json.dumps(header).encode()
     text += b" " * (-len(text) % 8)
-    aside = f"{path}.{os.getpid()}"
+    temporary = f"{path}.{os.getpid()}"
     try:
-        with open(aside, "wb") as file:
+        with open(temporary, "wb") as file:
             file.write(len(text).to_bytes(8, "little") + text)
             for _, tensor in ordered:
                 file.write(np.ascontiguousarray(tensor).data)
             file.flush()
             os.fsync(file.fileno())
-        os.replace(aside, path)
+        os.replace(temporary, path)
     except BaseException:
-        if os.path.exists(aside):
-            os.remove(aside)
+        if os.path.exists(temporary):
+            os.remove(temporary)
         raise
 
 
 def read(path: str | Path) -> dict[str, np.ndarray]:
-    """The arrays of a file. Numbers of a type that NumPy has not come as float32 where that is bfloat16, else as bytes."""
+    """The arrays of a file. Bfloat16 comes as float32, and other types that NumPy lacks come as bytes."""
     with open(path, "rb") as file:
         header = json.loads(file.read(int.from_bytes(file.read(8), "little")))
         data = file.read()

@@ -1,4 +1,4 @@
-"""What `laconic.prepare` does with any trainer. The trainer has the loop, and calls in here between its steps."""
+"""The shared base of `laconic.prepare` for Hugging Face and Lightning: hooks that exchange the model between a trainer's steps."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from laconic import loop as loops
 from laconic.errors import UsageError
 from laconic.loop import Loop
 from laconic.passes import END, Passes
-from laconic.sized import Sized
+from laconic.sized_iterable import SizedIterable
 
 INTERFACE = "laconic.prepare"
 
@@ -23,7 +23,7 @@ Method = Callable[..., Any]
 
 
 class TrainerLoop:
-    """A subclass connects one library's trainer. Its `state_dict` has the place of the trainer after its last step."""
+    """A subclass connects one library's trainer. `state_dict` has the trainer's position after its last step."""
 
     def __init__(self, trainer: Any) -> None:
         if "LACONIC_RANK" not in os.environ:
@@ -32,9 +32,8 @@ class TrainerLoop:
             raise UsageError(f"{INTERFACE} has had this trainer already")
         trainer._laconic = self
         self.trainer = trainer
-        self.writes = os.environ["LACONIC_RANK"] == "0"
-        self.restored: dict[str, Any] | None = None
-        """What an earlier process or another worker has saved."""
+        self.writes_files = os.environ["LACONIC_RANK"] == "0"
+        self.restored: dict[str, Any] | None = None  # the state that an earlier process or another worker has saved
         self.training = False
         self._loop: Loop | None = None
         self._averaged_at = 0
@@ -42,7 +41,7 @@ class TrainerLoop:
     def model(self) -> torch.nn.Module:
         raise NotImplementedError
 
-    def place(self) -> dict[str, Any]:
+    def trainer_state(self) -> dict[str, Any]:
         """What the trainer needs to continue, besides optimizers and schedules."""
         raise NotImplementedError
 
@@ -55,7 +54,7 @@ class TrainerLoop:
         raise NotImplementedError
 
     def state_dict(self) -> dict[str, Any]:
-        return {**self.place(), "stopping": self.loop.stopping}
+        return {**self.trainer_state(), "stopping": self.loop.stopping}
 
     def load_state_dict(self, state: dict[str, Any]) -> None:
         self.restored = state
@@ -67,22 +66,21 @@ class TrainerLoop:
         if not self._loop:
             if loops.current:
                 raise UsageError(f"a script trains once: with one trainer of {INTERFACE}, or in one block of laconic.sync")
-            self._loop = loops.connected(self.model(), {"trainer": self}, None, INTERFACE)
+            self._loop = loops.connect(self.model(), {"trainer": self}, None, INTERFACE)
             assert self._loop
             self._passes = Passes(self._loop)
         return self._loop
 
     @property
-    def ended(self) -> bool:
-        """Whether the trainer is to stop now."""
-        return self.loop.over or self.loop.stopping
+    def should_stop(self) -> bool:
+        return self.loop.ended or self.loop.stopping
 
     def refuse(self, why: str) -> NoReturn:
         self.loop.fail(UsageError(why))
 
     @contextmanager
     def in_run(self, checkpoint: Any, objects: Mapping[str, Any]) -> Iterator[None]:
-        """The block trains. Behind it the model is the run's.
+        """Takes part in the run during the `with` block. Afterwards the model is the run's final one.
 
         checkpoint: from which the script wants the trainer to resume. objects: further ones to save.
         """
@@ -91,12 +89,12 @@ class TrainerLoop:
             raise UsageError(f"a script trains once: a trainer of {INTERFACE} cannot train again")
         loop.recovery.named.update(objects)
         loop.start(True, None)
-        if checkpoint and not self.restored and not loop.over:
+        if checkpoint and not self.restored and not loop.ended:
             self.refuse(
                 f"the trainer is to resume from {checkpoint}: leave that out, because Laconic continues a run by itself;"
                 " to begin with that model, load it before the trainer is made"
             )
-        self._passes.draw_alike(loop.sharing.seed, "block")
+        self._passes.seed_common(loop.sharing.seed, "block")
         self._averaged_at, self.training = loop.recovery.position.step, True
         try:
             yield
@@ -105,67 +103,67 @@ class TrainerLoop:
             raise
         self.leave()
 
-    def arrive(self) -> None:
-        """The trainer has made its schedules, and is about to take its first step."""
+    def finish_restore(self) -> None:
+        """Ends a recovery. Call it when the trainer has created its schedulers, before its first step."""
         if self.loop.recovery.target:
-            self.loop.recovery.load_again()
-            self.loop.recovery.arrived()
+            self.loop.recovery.reload_states()
+            self.loop.recovery.finish_restore()
 
-    def shard(self, loader: Any) -> Sized[Any]:
+    def shard(self, loader: Any) -> SizedIterable[Any]:
         """This worker's share of a training loader."""
         loop = self.loop
         turns: dict[int, Iterator[int]] = {}  # A shorter one of several loaders starts again within an epoch.
 
         def batches() -> Iterator[Any]:
-            first = self.first_batch() if self.training and not self.ended else None
+            first = self.first_batch() if self.training and not self.should_stop else None
             if not first:
                 return
             epoch, done = first
             turn = next(turns.setdefault(epoch, count()))
             shard = self._passes.shard(loader)
-            self._passes.draw_own(loop.sharing.seed, epoch, turn, done)
+            self._passes.seed_own(loop.sharing.seed, epoch, turn, done)
             items = shard.batches((loop.sharing.seed, epoch, turn), 0 if turn else done % (shard.count() or done + 1))
             while (batch := self._passes.next(items)) is not END:
                 yield batch
 
-        return Sized(loader, batches, lambda: self._passes.shard(loader).count())
+        return SizedIterable(loader, batches, lambda: self._passes.shard(loader).count())
 
     def before_step(self) -> None:
         self.loop.rounds.before_step()
 
     def after_step(self) -> None:
-        """Counts a step, and exchanges if that is due. `place` must be that after this step."""
+        """Counts a step, and exchanges if that is due. `trainer_state` must already include this step."""
         loop = self.loop
-        if not loop.over:
+        if not loop.ended:
             loop.count_step()
             self._passes.describe("steps of the trainer", "")
-            self._tell_early_stop()
-        if not loop.over and loop.rounds.due:
+            self._report_early_stop()
+        if not loop.ended and loop.rounds.due:
             loop.rounds.exchange()
 
     def average(self) -> None:
-        """Gives the trainer the common model, unless it has that."""
-        if self.training and not self.loop.over and self._averaged_at != self.loop.recovery.position.step:
+        """Gives the trainer the common model, at most once per step."""
+        if self.training and not self.loop.ended and self._averaged_at != self.loop.recovery.position.step:
             self._averaged_at = self.loop.recovery.position.step
-            self._tell_early_stop()
+            self._report_early_stop()
             self.loop.average()
 
     def with_common_model(self, method: Method, *arguments: Any, **named: Any) -> Any:
         self.average()
         return method(*arguments, **named)
 
-    def _tell_early_stop(self) -> None:
-        if not self.ended and self.stops_early():
+    def _report_early_stop(self) -> None:
+        if not self.should_stop and self.stops_early():
             self.loop.stopping = True
             self.loop.peers.stop_all()
 
     def leave(self) -> None:
         """The trainer has no more steps. Returns when the run is over, with the run's model."""
         if self.training:
-            self.arrive()
-            self._tell_early_stop()
+            self.finish_restore()
+            self._report_early_stop()
             self.training = False
-            self.loop.tell_place()
+            self.loop.report_position()
             self.loop.leave()
             self.loop.common.restore_final()
             self.loop.recovery.hook.remove()

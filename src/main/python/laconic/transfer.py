@@ -1,4 +1,4 @@
-"""State as bytes for another worker. Unlike a pickle, these bytes cannot make their reader run code."""
+"""Serializes a loop's state, with its tensors, for another worker. Unlike a pickle, these bytes cannot make their reader run code."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ def encode(value: Any) -> bytes:
 
 
 def parts(value: Any) -> list[Any]:
-    """A line of JSON, followed by the numbers of all tensors. A dict's entry of any other kind, such as a function, is left out."""
+    """A line of JSON, followed by the bytes of all tensors. A dict entry of an unsupported type, such as a function, is left out."""
     arrays: list[Any] = []
     return [json.dumps(_described(value, arrays)).encode(), b"\n", *arrays]
 
@@ -38,7 +38,7 @@ def _described(value: Any, arrays: list[Any]) -> Any:
         return {"array": _described(torch.from_numpy(value.copy()), arrays)}
     if isinstance(value, torch.Tensor) and value.layout == torch.strided:
         flat = value.detach().cpu().resolve_conj().contiguous().reshape(-1)
-        arrays.append(flat.as_strided(flat.shape, (1,)).view(torch.uint8).numpy().data)  # One number may have any stride.
+        arrays.append(flat.as_strided(flat.shape, (1,)).view(torch.uint8).numpy().data)  # A tensor of one element may have any stride.
         return {"tensor": [str(value.dtype).partition(".")[2], list(value.shape), arrays[-1].nbytes, value.is_cuda]}
     if isinstance(value, Mapping):
         items = []

@@ -1,4 +1,4 @@
-"""`laconic.sync` in a worker."""
+"""Implements the `with laconic.sync(…)` block in a worker: counts optimizer steps, splits loaders and triggers exchanges."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from laconic.errors import UsageError
 from laconic.loop import Loop
 from laconic.optimizers import variables
 from laconic.passes import Passes
-from laconic.sized import Sized
+from laconic.sized_iterable import SizedIterable
 
 T = TypeVar("T")
 
@@ -29,11 +29,10 @@ class Stopped(BaseException):
 
 
 class WorkerBlock(Block):
-    """A round ends before the next batch of `shard`, where the script's iteration is complete. Without a loader it ends in
-    the optimizer's step."""
+    """A worker's `run`. A round ends before the next batch of `shard`, or without a loader in the optimizer's step."""
 
     def __init__(self, loop: Loop, optimizer: Optimizer | Sequence[Optimizer]) -> None:
-        with loop.refusing():
+        with loop.reporting_errors():
             super().__init__(optimizer)
         self._loop, self._recovery, self._passes = loop, loop.recovery, Passes(loop)
         self._epoch_loops = 0
@@ -63,7 +62,7 @@ class WorkerBlock(Block):
         self._loop.start(True, caller)
         self._inside = True
         if self._shards:
-            self._passes.draw_alike(self._loop.sharing.seed, "block")
+            self._passes.seed_common(self._loop.sharing.seed, "block")
         else:
             self._warn_of_unshared_loader(caller)
         return super().__enter__()
@@ -76,17 +75,17 @@ class WorkerBlock(Block):
                 " through all of it: write run.shard(…) around it."
             )
 
-    def _leave(self, error: BaseException | None) -> bool:
+    def _on_exit(self, error: BaseException | None) -> bool:
         loop, self._inside = self._loop, False
-        if loop.failed or loop.channel.hung_up:
+        if loop.failed or loop.channel.disconnected:
             return False
         if error and not isinstance(error, (Stopped, SystemExit)):
-            if not loop.channel.called:  # Nobody sees how a notebook's cell ends.
+            if not loop.channel.is_child:  # In a notebook no launcher sees the cell's error.
                 loop.fail(error)
             loop.left_by = type(error).__name__
             return False
         if not self.step and not error:
-            loop.warn(f"The {type(self._counted).__name__} that laconic.sync got has taken no step, so nothing was exchanged.")
+            loop.warn(f"The {type(self._counted_optimizer).__name__} that laconic.sync got has taken no step, so nothing was exchanged.")
         own = self._weights_set_by_script()
         loop.leave()
         loop.common.restore_final()
@@ -97,9 +96,9 @@ class WorkerBlock(Block):
         return isinstance(error, Stopped)
 
     def _weights_set_by_script(self) -> list[tuple[torch.Tensor, torch.Tensor]]:
-        """The model's tensors and their values, if the script has set them after the last exchange, as to its best epoch's."""
+        """The model's tensors with their values, if the script has set them after the last exchange, such as to its best epoch's."""
         loop = self._loop
-        if loop.over or loop.rounds.taken or not self._recovery.position.step or not loop.rounds.is_changed():
+        if loop.ended or loop.rounds.taken or not self._recovery.position.step or not loop.rounds.is_changed():
             return []
         loop.warn(
             "The script has changed the model after its last step. It keeps these weights behind the block, and"
@@ -110,10 +109,10 @@ class WorkerBlock(Block):
     def _check(self) -> None:
         if not self._inside:
             self._loop.fail(UsageError("the training must be inside a block: with laconic.sync(model, optimizer) as run: …"))
-        if self._loop.over:
+        if self._loop.ended:
             raise Stopped
 
-    def _is_behind_block(self) -> bool:
+    def _is_after_block(self) -> bool:
         return self._loop.started and not self._inside
 
     def _pre_hook(self, optimizer: Optimizer, *_: Any) -> None:
@@ -121,7 +120,7 @@ class WorkerBlock(Block):
         self._loop.rounds.before_step()
         super()._pre_hook(optimizer)
 
-    def _stepped(self) -> None:
+    def _on_step(self) -> None:
         loop, passes = self._loop, self._passes
         target = self._recovery.target
         if target:
@@ -132,11 +131,11 @@ class WorkerBlock(Block):
                     f"Worker {loop.sharing.worker} continues after step {target.step}, but its script does not read run.step. So it"
                     " counts its steps from the beginning again, and so does a schedule that it computes from them."
                 )
-            self._recovery.arrived()
+            self._recovery.finish_restore()
         loop.count_step()
-        passes.describe(f"steps of {type(self._counted).__name__}", "")
-        if passes.draws_alike:  # The script draws these batches itself.
-            passes.draw_own(loop.sharing.seed, "step", self.step)
+        passes.describe(f"steps of {type(self._counted_optimizer).__name__}", "")
+        if passes.has_common_seed:  # The script draws these batches itself.
+            passes.seed_own(loop.sharing.seed, "step", self.step)
         if loop.rounds.taken > loop.rounds.steps or loop.rounds.due and not passes.open:
             self._recovery.position.unfinished = "iteration"
             loop.rounds.exchange()
@@ -148,38 +147,38 @@ class WorkerBlock(Block):
 
     def epochs(self, *bounds: int) -> Iterable[int]:
         epochs = range(*bounds)
-        if self._is_behind_block():
+        if self._is_after_block():
             return epochs
         self._epoch_loops += 1
         which = self._epoch_loops
-        return Sized(epochs, lambda: self._epochs(which, epochs), lambda: len(epochs))
+        return SizedIterable(epochs, lambda: self._epochs(which, epochs), lambda: len(epochs))
 
     def _epochs(self, which: int, epochs: range) -> Iterator[int]:
         self._check()
         recovery, position = self._recovery, self._recovery.position
         self._loop.status.epochs = len(epochs)
         if recovery.target:
-            recovery.load_again()
+            recovery.reload_states()
         for index, epoch in enumerate(epochs):
             here = which, index
             recovery.catch_up(lambda other, here=here: other.epoch is not None and other.epoch >= here)  # type: ignore[misc]
             self._check()
-            if recovery.target and _is_over(here, recovery.target):
+            if recovery.target and _is_completed(here, recovery.target):
                 continue
             position.passes_before = recovery.target.passes_before if recovery.target else position.passes
             position.epoch, position.passes = here, 0
             position.batches.clear()
             if self._shards:
-                self._passes.draw_alike(self._loop.sharing.seed, here)
+                self._passes.seed_common(self._loop.sharing.seed, here)
             yield epoch
 
     def shard(self, loader: Iterable[T]) -> Iterable[T]:
-        if self._is_behind_block():
+        if self._is_after_block():
             return loader
-        return Sized(loader, lambda: self._batches(loader), lambda: self._passes.shard(loader).count())
+        return SizedIterable(loader, lambda: self._batches(loader), lambda: self._passes.shard(loader).count())
 
     def _batches(self, loader: Iterable[T]) -> Iterator[T]:
-        if self._is_behind_block() or self._loop.evaluating:
+        if self._is_after_block() or self._loop.evaluating:
             yield from loader
             return
         self._check()
@@ -188,7 +187,7 @@ class WorkerBlock(Block):
         self._check()
 
     def average(self) -> None:
-        if self._is_behind_block() or self._loop.evaluating:
+        if self._is_after_block() or self._loop.evaluating:
             return
         self._check()
         position = self._recovery.position
@@ -197,5 +196,5 @@ class WorkerBlock(Block):
         self._check()
 
 
-def _is_over(epoch: tuple[int, int], at: Position) -> bool:
+def _is_completed(epoch: tuple[int, int], at: Position) -> bool:
     return at.epoch is not None and (epoch < at.epoch or epoch == at.epoch and at.skips_epoch())

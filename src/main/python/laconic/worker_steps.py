@@ -1,4 +1,4 @@
-"""`laconic.steps` in a worker. A round counts iterations, and the script's source says whether there are epochs."""
+"""Implements `laconic.steps` in a worker. A round counts iterations, and the script's source shows whether there are epochs."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from laconic.common_model import Evaluate
 from laconic.errors import UsageError
 from laconic.loop import Loop
 from laconic.passes import Passes
-from laconic.sized import Sized
+from laconic.sized_iterable import SizedIterable
 
 EMPTY_PASSES_MAX = 100_000
 """After the run's end the remaining epochs have no batches. A script with `while True` would never finish them."""
@@ -28,34 +28,33 @@ _steps: Steps | None = None
 def steps(
     model: Any, loader: Iterable[Any], evaluate: Evaluate | None, state: Mapping[str, Any] | None, caller: FrameType
 ) -> Iterable[Any]:
-    """As `laconic.steps`."""
     global _steps
     if _steps is None:
         if loops.current:
             raise UsageError("the script has both laconic.sync and laconic.steps: inside the block take run.shard(loader)")
-        loop = loops.connected(model, state, evaluate, "laconic.steps")
+        loop = loops.connect(model, state, evaluate, "laconic.steps")
         if loop is None:
             return loader
         _steps = Steps(loop)
-    elif not _steps.loop.over:
-        with _steps.loop.refusing():
+    elif not _steps.loop.ended:
+        with _steps.loop.reporting_errors():
             _steps.loop.recovery.named.update(checkpoint.check(state))  # A script may make a new optimizer for each epoch.
     return _Loader(_steps, loader, source.in_loop(caller))
 
 
-class _Loader(Sized[Any]):
-    """A script may also make this once, above its epochs, or take single batches with `next`."""
+class _Loader(SizedIterable[Any]):
+    """The result of `laconic.steps`. A script may also create it once, before its epochs, or take single batches with `next`."""
 
-    def __init__(self, of: Steps, loader: Iterable[Any], in_loop: bool) -> None:
+    def __init__(self, owner: Steps, loader: Iterable[Any], in_loop: bool) -> None:
         def items() -> Iterator[Any]:
             if self._single:
                 return self._single
             caller = sys._getframe(1)
-            return of.batches(loader, in_loop or source.in_loop(caller), caller)
+            return owner.batches(loader, in_loop or source.in_loop(caller), caller)
 
-        super().__init__(loader, items, lambda: of.passes.shard(loader).count())
+        super().__init__(loader, items, lambda: owner.passes.shard(loader).count())
         self._single: Iterator[Any] | None = None
-        self._make_single: Callable[[], Iterator[Any]] = lambda: of.batches(loader, in_loop, sys._getframe(2))
+        self._make_single: Callable[[], Iterator[Any]] = lambda: owner.batches(loader, in_loop, sys._getframe(2))
 
     def __next__(self) -> Any:
         self._single = self._single or self._make_single()
@@ -63,7 +62,7 @@ class _Loader(Sized[Any]):
 
 
 class Steps:
-    """All calls of `laconic.steps` in a process."""
+    """The state that all calls of `laconic.steps` in a process share."""
 
     def __init__(self, loop: Loop) -> None:
         self.loop, self.passes = loop, Passes(loop)
@@ -80,10 +79,10 @@ class Steps:
                     f" as for a schedule, write `for step in range(run.step, {loader.stop})` inside laconic.sync."
                 )
         del caller  # A frame keeps its variables alive, and so this generator after a break.
-        self._empty_passes += loop.over
+        self._empty_passes += loop.ended
         if self._empty_passes > EMPTY_PASSES_MAX:
             raise SystemExit(0)
-        while not loop.over:
+        while not loop.ended:
             loop.recovery.catch_up(lambda other: other.passes > position.passes)
             skipped, before, index = loop.recovery.target is not None, position.step, position.passes
             try:
@@ -97,16 +96,16 @@ class Steps:
                     self._after_break()
                 raise
             if in_epochs or position.step == before and not skipped:  # The latter: a stream can be read only once.
-                if not loop.over and not loop.recovery.target:
+                if not loop.ended and not loop.recovery.target:
                     loop.average()
                 return
 
     def _after_break(self) -> None:
         loop = self.loop
-        if loop.over or loop.left or loop.failed:
+        if loop.ended or loop.left or loop.failed:
             return
         try:
             loop.average()
-        except SystemExit:  # Python ignores what a generator raises when it is closed, and the script would go on.
+        except SystemExit:  # Python ignores what a closing generator raises, and the script would continue.
             sys.stdout.flush()
             os._exit(1)

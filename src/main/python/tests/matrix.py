@@ -1,4 +1,4 @@
-"""Training scripts, drawn with a fixed seed from interface x shape of the loop x loader x ending x fault."""
+"""Generates training scripts with a fixed seed, from interface x shape of the loop x loader x ending x fault."""
 
 from __future__ import annotations
 

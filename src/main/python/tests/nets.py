@@ -1,4 +1,4 @@
-"""Small networks and data, held against what plain PyTorch does with them."""
+"""Small networks and data sets for the tests of served models."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The plain script that the tests of single features vary."""
+"""Builds the basic training script that the tests of single features vary."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
-"""The JVM's side of the channel, for real worker processes: plain averaging, and the requests between workers.
+"""A fake JVM for real worker processes: it averages their models, and relays the calls between workers.
 
-Requests are served one at a time, when no worker computes. So a run is the same every time.
+Calls are served one at a time, when no worker computes. So a run is deterministic.
 """
 
 from __future__ import annotations
@@ -25,11 +25,11 @@ IMPORTS = "import os, sys, torch, laconic, toy\nfrom torch import nn\nfrom torch
 
 
 class Worker:
-    """One process."""
+    """One worker process, and the connection to it."""
 
     def __init__(self, run, rank, returning):
         self.run, self.rank, self.returning = run, rank, returning
-        self.asked, self.request, self.answer = False, None, None
+        self.pending, self.call, self.answer = False, None, None
         self._folder = tempfile.TemporaryDirectory(dir="/tmp")  # A socket's path must be short.
         self.file = f"{self._folder.name}/vectors"
         variables = {
@@ -42,15 +42,15 @@ class Worker:
             "PROCESSES": run.processes,
             "LOOP_STATE": run.folder / f"worker-{rank}.state",
         }
-        self._door = socket.socket(socket.AF_UNIX)
-        self._door.bind(variables["SOCKET"])
-        self._door.listen()
-        self._door.settimeout(TIMEOUT)
+        self._listener = socket.socket(socket.AF_UNIX)
+        self._listener.bind(variables["SOCKET"])
+        self._listener.listen()
+        self._listener.settimeout(TIMEOUT)
         variables = {f"LACONIC_{name}": str(value) for name, value in variables.items()}
         self.pid = run.forks.start(run.script, run.folder / f"output-{rank}", variables)
 
     def connect(self):
-        self._socket = self._door.accept()[0]
+        self._socket = self._listener.accept()[0]
         self._socket.settimeout(TIMEOUT)
         self._lines = self._socket.makefile("rb")
 
@@ -58,7 +58,7 @@ class Worker:
         self._socket.sendall(json.dumps({**fields, "bytes": len(data)} if data else fields).encode() + b"\n" + data)
 
     def receive(self):
-        """The next answer or request, and its bytes."""
+        """The next reply or call, and its bytes."""
         while True:
             line = self._lines.readline()
             assert line, f"worker {self.rank} has hung up"
@@ -69,7 +69,7 @@ class Worker:
             if "copy" in fields:
                 self._copy(fields["copy"], fields["range"])
             else:
-                self.run.hears(self.rank, fields, data)
+                self.run.on_progress(self.rank, fields, data)
 
     def _copy(self, what, index):
         """The displacement first takes x, and then x minus the parameters."""
@@ -85,19 +85,19 @@ class Worker:
         self.send({})
 
     def end(self, kill=False):
-        """Hangs up, and returns the exit code."""
+        """Disconnects, and returns the exit code."""
         if kill:
             os.killpg(self.pid, signal.SIGKILL)
         if hasattr(self, "_lines"):
             self._lines.close()
             self._socket.close()
-        self._door.close()
+        self._listener.close()
         self._folder.cleanup()
         return self.run.forks.wait(self.pid)
 
 
 class Run:
-    """A run of one script. It is over after `finish` or `hang_up`."""
+    """A run of one script. It is over after `finish` or `disconnect`."""
 
     def __init__(self, forks, folder, script, workers=2, local_steps=2, processes=1, **begin):
         self.processes = processes
@@ -105,7 +105,7 @@ class Run:
         self.begin = {"protocol": 1, "seed": 7, "workers": workers, "split": "shuffled", "steps": True, **begin}
         self.script = folder / "train.py"
         self.script.write_text(IMPORTS + dedent(script))
-        self.workers, self.codes, self.errors, self.begun = {}, {}, {}, {}
+        self.workers, self.codes, self.errors, self.description = {}, {}, {}, {}
         self.warnings, self.understood, self.answers = [], [], []
         self.rounds = []  # for each round and worker that took part, what its script recorded
         self.x = None
@@ -116,23 +116,23 @@ class Run:
         self.workers.update({worker.rank: worker for worker in new})
         for worker in new:
             worker.connect()
-        answers = self._ask({worker: {"do": "begin", **self.begin, "vectors": worker.file} for worker in new})
-        self.begun.update(answers)
+        answers = self._exchange({worker: {"do": "begin", **self.begin, "vectors": worker.file} for worker in new})
+        self.description.update(answers)
         for worker in new if not self.errors else ():
             worker.slots = np.memmap(worker.file, np.float32, "r+").reshape(2, -1)
             worker.displacement = np.zeros(answers[worker.rank]["dimension"], np.float32)
             if self.x is None:
-                self._ask({worker: {"do": "start"}})
+                self._exchange({worker: {"do": "start"}})
                 self.x = -worker.displacement
         return self
 
     def train(self, rounds=200, without=(), **fields):
         """Takes so many rounds; fewer if all scripts have left, or one has failed."""
         for _ in range(rounds if not self.errors else 0):
-            asked = [worker for rank, worker in sorted(self.workers.items()) if rank not in without]
-            question = {"do": "steps", "round": len(self.rounds), "count": self.local_steps, **fields}
-            answers = self._ask({each: {**question, "worker": each.rank, "returning": each.returning} for each in asked})
-            took = [worker for worker in asked if "left" not in answers[worker.rank]]
+            pending = [worker for rank, worker in sorted(self.workers.items()) if rank not in without]
+            request = {"do": "steps", "round": len(self.rounds), "count": self.local_steps, **fields}
+            answers = self._exchange({each: {**request, "worker": each.rank, "returning": each.returning} for each in pending})
+            took = [worker for worker in pending if "left" not in answers[worker.rank]]
             if self.errors or not took:
                 break
             self.x = self.x - np.mean([worker.displacement for worker in took], axis=0)
@@ -140,24 +140,24 @@ class Run:
             self.answers.append(answers)
         return self
 
-    def ask(self, do, *ranks, **fields):
-        """Asks some or all workers a question about the common model."""
-        asked = [self.workers[rank] for rank in ranks or self.workers]
-        return self._ask({worker: {"do": do, **fields} for worker in asked}, self._mean(len(self.rounds)))
+    def request(self, do, *ranks, **fields):
+        """Sends some or all workers a request about the common model."""
+        pending = [self.workers[rank] for rank in ranks or self.workers]
+        return self._exchange({worker: {"do": do, **fields} for worker in pending}, self._mean(len(self.rounds)))
 
     def export(self):
         path = self.folder / "model.safetensors"
-        self.ask("export", min(self.workers), path=str(path))
+        self.request("export", min(self.workers), path=str(path))
         return tensorfile.read(path)
 
     def finish(self):
         """Has the model written, and ends the scripts as the run's outcome demands."""
         self.model = self.export() if self.x is not None else None
         if not self.errors:
-            self.ask("end")
-        return self.hang_up()
+            self.request("end")
+        return self.disconnect()
 
-    def hang_up(self):
+    def disconnect(self):
         for rank in list(self.workers):
             self.codes[rank] = self.workers.pop(rank).end()
         self.last = {rank: self.new_records(rank) for rank in range(self.count)}
@@ -170,7 +170,7 @@ class Run:
 
     def resume(self, lost=0):
         """Writes a checkpoint, dies so many rounds later, and starts again from the checkpoint."""
-        self.ask("keep")
+        self.request("keep")
         x, rounds = self.x, list(self.rounds)
         self.train(lost).kill()
         self.x, self.rounds, self._values, self._buffers, self._replies = x, rounds, {}, {}, {}
@@ -193,46 +193,46 @@ class Run:
     def output(self, rank):
         return (self.folder / f"output-{rank}").read_text()
 
-    def hears(self, rank, fields, data):
+    def on_progress(self, rank, fields, data):
         if "round" in fields:
             self._buffers.setdefault(rank, {})[fields["round"]] = data
         elif "publish" in fields:
             self._values[rank, fields["publish"]] = json.loads(data)
-        for kind, said in ("warning", self.warnings), ("understood", self.understood):
-            said.extend([fields[kind]] if kind in fields else [])
+        for kind, texts in ("warning", self.warnings), ("understood", self.understood):
+            texts.extend([fields[kind]] if kind in fields else [])
 
-    def _ask(self, questions, data=b""):
-        for worker, question in questions.items():
-            worker.asked, worker.trains = True, question["do"] == "steps"
-            worker.send(question, data)
-        while any(worker.asked for worker in questions):
-            for worker in [each for each in questions if each.asked and not each.request]:
+    def _exchange(self, requests, data=b""):
+        for worker, request in requests.items():
+            worker.pending, worker.trains = True, request["do"] == "steps"
+            worker.send(request, data)
+        while any(worker.pending for worker in requests):
+            for worker in [each for each in requests if each.pending and not each.call]:
                 line = worker.receive()
-                worker.asked = "ask" in line[0]
-                worker.request, worker.answer = (line, None) if worker.asked else (None, line[0])
-            self._serve([worker for worker in questions if worker.request])
-        self.errors.update({worker.rank: worker.answer for worker in questions if "error" in worker.answer})
-        return {worker.rank: worker.answer for worker in questions}
+                worker.pending = "ask" in line[0]
+                worker.call, worker.answer = (line, None) if worker.pending else (None, line[0])
+            self._serve([worker for worker in requests if worker.call])
+        self.errors.update({worker.rank: worker.answer for worker in requests if "error" in worker.answer})
+        return {worker.rank: worker.answer for worker in requests}
 
     def _serve(self, waiting):
         """The last worker first. Whether the others have ended is asked after a round's steps, so that comes last."""
-        for worker in sorted(waiting, key=lambda each: (b'"end"' in each.request[1], -each.rank)):
-            reply = self._reply(*worker.request)
+        for worker in sorted(waiting, key=lambda each: (b'"end"' in each.call[1], -each.rank)):
+            reply = self._reply(*worker.call)
             if reply is not None:
-                worker.request = None
+                worker.call = None
                 return worker.send({}, reply)
-        assert not waiting, f"the workers wait for each other: {[worker.request for worker in waiting]}"
+        assert not waiting, f"the workers wait for each other: {[worker.call for worker in waiting]}"
 
-    def _reply(self, request, data):
+    def _reply(self, call, data):
         """None while a worker may still publish what is asked for. All workers get the same reply."""
-        busy = [rank for rank, worker in self.workers.items() if worker.asked]
-        if request["ask"] == "state":
-            peer = self.workers.get(request["worker"])
+        busy = [rank for rank, worker in self.workers.items() if worker.pending]
+        if call["ask"] == "state":
+            peer = self.workers.get(call["worker"])
             return peer.send({"do": "state"}, data) or peer.receive()[1] if peer else b""
-        if request["ask"] == "mean":
-            return self._mean(request["round"]) if all(rank in self._buffers for rank in busy) else None
-        key = request["key"]
-        if key not in self._replies and (request["round"] < 0 or all((rank, key) in self._values for rank in busy)):
+        if call["ask"] == "mean":
+            return self._mean(call["round"]) if all(rank in self._buffers for rank in busy) else None
+        key = call["key"]
+        if key not in self._replies and (call["round"] < 0 or all((rank, key) in self._values for rank in busy)):
             self._replies[key] = json.dumps([self._values.get((rank, key)) for rank in range(self.count)]).encode()
         return self._replies.get(key)
 

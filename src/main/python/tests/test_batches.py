@@ -1,4 +1,4 @@
-"""Batches as people's data sets and collators make them."""
+"""Tests of batch loading for served models, with the data sets and collators that users have."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from types import SimpleNamespace
 
 import numpy as np
 import pytest
-from asking import Asked
+from client import Client
 from nets import data, gradients, module, net, rows, torch
 from torch import nn
 from torch.nn.functional import cross_entropy
@@ -22,8 +22,8 @@ def named(chosen: list, labels: str = "labels") -> dict:
     return {"values": torch.stack([x for x, _ in chosen]), labels: torch.stack([y for _, y in chosen])}
 
 
-class Judge(nn.Module):
-    """Takes its inputs by name, and says its loss where it is given the labels."""
+class WithOwnLoss(nn.Module):
+    """Takes its inputs by name, and returns its loss if it gets labels."""
 
     def __init__(self) -> None:
         super().__init__()
@@ -34,14 +34,14 @@ class Judge(nn.Module):
         return SimpleNamespace(logits=logits, loss=None if labels is None else cross_entropy(logits, labels))
 
 
-class Plain(Judge):
-    """Knows nothing of labels."""
+class Plain(WithOwnLoss):
+    """Takes no labels."""
 
     def forward(self, values):
         return self.net(values)
 
 
-@pytest.mark.parametrize("model, loss", [(Judge, None), (Plain, cross_entropy)])
+@pytest.mark.parametrize("model, loss", [(WithOwnLoss, None), (Plain, cross_entropy)])
 @pytest.mark.parametrize("kind, labels", [(dict, "labels"), (UserDict, "label")])
 def test_a_dict_goes_to_the_model_by_name(tmp_path, model, loss, kind, labels):
     def collate(chosen):
@@ -51,15 +51,15 @@ def test_a_dict_goes_to_the_model_by_name(tmp_path, model, loss, kind, labels):
         "train": DataLoader(data(40), 8, collate_fn=collate),
         "test": DataLoader(data(20, 1), 8, collate_fn=collate),
     }
-    asked = Asked(lambda: module(model(), loss=loss, **loaders), tmp_path)
+    client = Client(lambda: module(model(), loss=loss, **loaders), tmp_path)
     plain = net()
     inputs, targets = data(40)[rows(1, 2)]
     cross_entropy(plain(inputs), targets).backward()
-    asked.ask("gradient", worker=1, round=2)
-    assert np.array_equal(asked.g, gradients(plain))
+    client.request("gradient", worker=1, round=2)
+    assert np.array_equal(client.g, gradients(plain))
     inputs, targets = data(20, 1)[:]
-    seen = asked.ask("look", part="test", rows=20)
-    assert seen["accuracy"] == pytest.approx((plain(inputs).argmax(1) == targets).double().mean().item())
+    metrics = client.request("look", part="test", rows=20)
+    assert metrics["accuracy"] == pytest.approx((plain(inputs).argmax(1) == targets).double().mean().item())
 
 
 def test_members_with_other_data_in_a_dict_have_another_digest(tmp_path):
@@ -67,20 +67,20 @@ def test_members_with_other_data_in_a_dict_have_another_digest(tmp_path):
     for seed in (0, 1):
         (tmp_path / str(seed)).mkdir()
         train = DataLoader(data(40, seed), 8, collate_fn=named)
-        digests.add(Asked(lambda: module(Judge(), loss=None, train=train), tmp_path / str(seed)).begun["digest"])  # noqa: B023
+        digests.add(Client(lambda: module(WithOwnLoss(), loss=None, train=train), tmp_path / str(seed)).description["digest"])  # noqa: B023
     assert len(digests) == 2
 
 
 def test_a_model_without_a_loss_of_its_own_needs_one(tmp_path):
     with pytest.raises(UsageError, match="the model's outputs have no loss of their own"):
-        Asked(lambda: module(net(), loss=None), tmp_path)
+        Client(lambda: module(net(), loss=None), tmp_path)
 
 
-def test_what_holds_tensors_stays_of_its_kind():
+def test_containers_of_tensors_keep_their_types():
     pair = namedtuple("pair", "left right")
     batch = (pair(torch.zeros(1), [torch.zeros(1)]), (1, {"a": torch.ones(1)}))
     loader = DataLoader(data(4), 2, collate_fn=lambda chosen: batch)
-    (got,) = Batches("train", loader, net(), "cpu").of([np.arange(2)])
+    (got,) = Batches("train", loader, net(), "cpu").load([np.arange(2)])
     assert type(got.inputs[0]) is pair and type(got.inputs[0].right) is list
     assert type(got.targets) is tuple and got.targets == batch[1]
 

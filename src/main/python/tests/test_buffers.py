@@ -1,4 +1,4 @@
-"""Nothing trains unseen: tensors that change outside the exchanged vector. The matrix of scripts has batch norm."""
+"""Tests of tensors that change outside the exchanged vector. `test_matrix` covers batch norm."""
 
 from __future__ import annotations
 
@@ -36,14 +36,14 @@ SECOND = """
 
 
 @BOTH
-def test_a_second_model_that_was_not_given_is_averaged_and_named(finished, interface):
+def test_a_second_model_that_was_not_given_is_averaged_with_a_warning(finished, interface):
     run = finished(script(SECOND, after="toy.record(critic=critic.weight)", interface=interface))
     (start, first), (_, second) = run.values("critic")
     assert start != first == second
     assert [each.partition(", which")[0] for each in set(run.warnings)] == ["An optimizer moves critic.bias, critic.weight"]
 
 
-def test_a_second_model_that_may_be_meant_to_differ_is_named(finished):
+def test_a_second_model_that_may_be_meant_to_differ_is_only_a_warning(finished):
     run = finished(script(SECOND, after="toy.record(critic=critic.weight)"), split="own")
     assert run.values("critic")[0][1] != run.values("critic")[1][1]
     assert "moves critic.weight, critic.bias, which the workers do not exchange" in run.warnings[0]
@@ -63,7 +63,7 @@ def test_evaluations_have_the_mean_and_leave_the_workers_own_buffers(new_run):
         given="evaluate=lambda: {'mean': model[0][2].running_mean[0]}", epoch="toy.record(own=model[0][2].running_mean)"
     )
     run = new_run(text).start().train(1)
-    answers = run.ask("look")
+    answers = run.request("look")
     assert answers[0] == answers[1] == {"mean": pytest.approx(replayed(run, 0.9)["0.2.running_mean"][0].item(), rel=1e-4)}
     assert run.train().finish().values("own") == new_run(text).start().train().finish().values("own")
 

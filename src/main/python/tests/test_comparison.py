@@ -1,4 +1,4 @@
-"""The workers are compared before they train."""
+"""Tests of the comparison of the workers' data, buffers and first updates."""
 
 from __future__ import annotations
 
@@ -58,7 +58,7 @@ def test_a_shorter_loader_of_own_data_starts_again(finished):
     assert "The workers' loaders have 2 to 5 batches" in run.warnings[0]
 
 
-def test_workers_that_send_the_same_update_are_named(finished):
+def test_workers_that_send_the_same_update_get_a_warning(finished):
     run = finished(
         """
         model, own = toy.network(), torch.Generator().manual_seed(toy.rank() % 2)

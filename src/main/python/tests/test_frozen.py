@@ -1,10 +1,10 @@
-"""Batch norm's statistics: taken anew at each look where they are trained, and left alone where the user has frozen them."""
+"""Tests of batch norm's statistics: recomputed for each evaluation, unless the user has frozen them."""
 
 from __future__ import annotations
 
 import numpy as np
 import pytest
-from asking import Asked
+from client import Client
 from nets import data, module, net, torch
 from torch import nn
 
@@ -19,7 +19,7 @@ def pretrained() -> nn.Sequential:
 
 
 class Tuned(nn.Sequential):
-    """Keeps its first part in eval mode whatever is said of the whole."""
+    """Keeps its first part in eval mode, whatever the mode of the whole."""
 
     def train(self, mode: bool = True) -> nn.Module:
         super().train(mode)
@@ -45,23 +45,23 @@ def by_override() -> nn.Module:
 
 
 @pytest.mark.parametrize("make", [by_hand, by_momentum, by_override])
-def test_frozen_statistics_stay_as_they_came(tmp_path, make):
+def test_frozen_statistics_do_not_change(tmp_path, make):
     model, plain = make(), make().eval()
     before = {name: value.clone() for name, value in model.named_buffers()}
-    asked = Asked(lambda: module(model), tmp_path)
-    first = asked.ask("gradient", worker=0, round=3), asked.g.copy()
-    seen = asked.ask("look", part="test", rows=100)
+    client = Client(lambda: module(model), tmp_path)
+    first = client.request("gradient", worker=0, round=3), client.g.copy()
+    metrics = client.request("look", part="test", rows=100)
     inputs, targets = data(20, 1)[:]
-    assert seen["loss"] == pytest.approx(nn.functional.cross_entropy(plain(inputs), targets).item(), rel=1e-6)
-    assert asked.ask("gradient", worker=0, round=3) == first[0] and np.array_equal(asked.g, first[1])
-    kept = [name for name in before if "running" in name]
-    assert len(kept) == 2 and all(torch.equal(model.get_buffer(name), before[name]) for name in kept)
+    assert metrics["loss"] == pytest.approx(nn.functional.cross_entropy(plain(inputs), targets).item(), rel=1e-6)
+    assert client.request("gradient", worker=0, round=3) == first[0] and np.array_equal(client.g, first[1])
+    statistics = [name for name in before if "running" in name]
+    assert len(statistics) == 2 and all(torch.equal(model.get_buffer(name), before[name]) for name in statistics)
 
 
 @pytest.mark.parametrize("wrap", [lambda model: model, nn.Sequential])
 def test_a_pretrained_model_that_comes_in_eval_mode_is_trained(tmp_path, wrap):
     """As it is, and within a module of one's own."""
     model = wrap(net(nn.Dropout(0.5)).eval())
-    asked = Asked(lambda: module(model), tmp_path)
-    asked.ask("gradient", worker=0, round=0)
+    client = Client(lambda: module(model), tmp_path)
+    client.request("gradient", worker=0, round=0)
     assert all(part.training for part in model.modules())

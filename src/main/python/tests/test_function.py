@@ -1,4 +1,4 @@
-"""Functions over arrays."""
+"""Tests of `laconic.serve` with a gradient function over arrays."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from typing import Any
 
 import numpy as np
 import pytest
-from asking import Asked
+from client import Client
 
 from laconic.errors import UsageError
 from laconic.function import Function
@@ -28,19 +28,19 @@ def function(gradient: Any = squares, start: Any = START, **other: Any) -> Funct
 
 
 def test_gradient_descent_finds_the_least_squares(tmp_path):
-    asked = Asked(function, tmp_path, workers=1)
+    client = Client(function, tmp_path, workers=1)
     for round in range(2000):
-        asked.ask("gradient", worker=0, round=round)
-        asked.x[:] -= np.float32(0.2) * asked.g
-    assert np.allclose(asked.x, [1, 2, 3, 4], atol=1e-4)
-    assert asked.ask("look", part="train", rows=100)["loss"] < 1e-8
-    assert asked.ask("look", part="test", rows=100) == {"rows": 0}
+        client.request("gradient", worker=0, round=round)
+        client.x[:] -= np.float32(0.2) * client.g
+    assert np.allclose(client.x, [1, 2, 3, 4], atol=1e-4)
+    assert client.request("look", part="train", rows=100)["loss"] < 1e-8
+    assert client.request("look", part="test", rows=100) == {"rows": 0}
 
 
-def test_a_long_answer_says_that_it_comes_on(tmp_path):
-    asked, calls = Asked(lambda: function(batch_size=3), tmp_path), []
-    asked.answers._progress = lambda: calls.append(1)
-    asked.ask("look", part="train", rows=10)
+def test_a_long_request_reports_progress(tmp_path):
+    client, calls = Client(lambda: function(batch_size=3), tmp_path), []
+    client.handler._progress = lambda: calls.append(1)
+    client.request("look", part="train", rows=10)
     assert len(calls) == 4  # after each batch
 
 
@@ -49,12 +49,12 @@ def test_a_dict_of_arrays_is_one_vector(tmp_path):
         return 0.0, {"a": x["a"] * 2, "b": np.full((2, 3), float(rows[0]))}
 
     start = {"a": np.arange(2), "b": np.ones((2, 3))}
-    asked = Asked(lambda: function(gradient, start, train=(np.arange(10),), batch_size=1), tmp_path)
-    assert asked.begun["layers"] == [{"name": "a", "shape": [2]}, {"name": "b", "shape": [2, 3]}]
-    assert asked.x.tolist() == [0, 1, 1, 1, 1, 1, 1, 1]
-    asked.x[0] = 5
-    asked.ask("gradient", worker=1, round=0)
-    assert asked.g[:2].tolist() == [10, 2] and 5 <= asked.g[2] < 10
+    client = Client(lambda: function(gradient, start, train=(np.arange(10),), batch_size=1), tmp_path)
+    assert client.description["layers"] == [{"name": "a", "shape": [2]}, {"name": "b", "shape": [2, 3]}]
+    assert client.x.tolist() == [0, 1, 1, 1, 1, 1, 1, 1]
+    client.x[0] = 5
+    client.request("gradient", worker=1, round=0)
+    assert client.g[:2].tolist() == [10, 2] and 5 <= client.g[2] < 10
 
 
 @pytest.mark.parametrize(
@@ -66,15 +66,15 @@ def test_a_dict_of_arrays_is_one_vector(tmp_path):
         ({"start": None}, "serve needs gradient=f, start=x0 and train="),
     ],
 )
-def test_what_does_not_do_is_refused_in_one_sentence(tmp_path, given, sentence):
+def test_invalid_arguments_are_refused_in_one_sentence(tmp_path, given, sentence):
     with pytest.raises(UsageError, match=sentence):
-        Asked(lambda: function(**given), tmp_path)
+        Client(lambda: function(**given), tmp_path)
 
 
 def test_the_export_has_the_types_of_the_start(tmp_path):
-    asked = Asked(lambda: function(start=np.zeros(4, np.float16)), tmp_path)
-    asked.x[:] = [1, 2, 3, 4]
-    asked.ask("export", path=str(tmp_path / "model.safetensors"))
+    client = Client(lambda: function(start=np.zeros(4, np.float16)), tmp_path)
+    client.x[:] = [1, 2, 3, 4]
+    client.request("export", path=str(tmp_path / "model.safetensors"))
     raw = (tmp_path / "model.safetensors").read_bytes()
     head = int.from_bytes(raw[:8], "little")
     assert b'"x": {"dtype": "F16", "shape": [4], "data_offsets": [0, 8]}' in raw[8 : 8 + head]

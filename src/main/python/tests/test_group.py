@@ -1,4 +1,4 @@
-"""Workers of two processes, with gloo."""
+"""Tests of workers with two processes each, connected by gloo."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ def assert_all_have_the_runs_model(run):
 @pytest.mark.parametrize("order", ["shuffle=True", "sampler=DistributedSampler(data)"])
 def test_all_processes_share_the_rows_and_end_with_one_model(new_run, order):
     run = new_run(script(order=order), processes=2).start().train(1)
-    assert run.ask("look", 0)[0] == {"loss": 1}
+    assert run.request("look", 0)[0] == {"loss": 1}
     run.train().finish()
     assert_all_have_the_runs_model(run)
     steps = [step for each in records(run) for step in each[:-1]]
@@ -61,7 +61,7 @@ def test_all_processes_share_the_rows_and_end_with_one_model(new_run, order):
     assert run.understood[0].startswith("2 workers of 2 processes; 4 batches of 2 in each epoch")
 
 
-def test_a_group_ends_with_any_of_its_processes_and_returns_where_the_run_is(new_run):
+def test_a_group_ends_with_any_of_its_processes_and_resumes_at_the_runs_step(new_run):
     dies = 'if run.rank == 3 and run.step == 2 and not os.path.exists("died"): open("died", "w"), os.kill(os.getpid(), 9)'
     run = new_run(script(inside=dies), processes=2).start().train(1)
     with pytest.raises(AssertionError, match="worker 1 has hung up"):
@@ -80,6 +80,6 @@ def test_a_group_ends_with_any_of_its_processes_and_returns_where_the_run_is(new
         ({"inside": "assert run.rank == 0, 'no data'"}, "process 1 of the worker: AssertionError: no data (train.py, line", 1),
     ],
 )
-def test_an_error_of_the_group_is_the_workers_answer(finished, changes, error, code):
+def test_an_error_of_the_group_is_the_workers_reply(finished, changes, error, code):
     answer = finished(script(**changes), workers=1, processes=2).errors[0]
     assert error in answer["error"] and answer["code"] == code

@@ -1,4 +1,4 @@
-"""How a script starts: as a worker, or alone."""
+"""Tests of how a script starts: as a worker, or alone."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ def test_alone_a_script_is_the_plain_loop(new_run, interface):
     def alone(text):
         run = new_run(text, workers=1)
         assert run.forks.wait(run.forks.start(run.script, run.folder / "output-0", {})) == 0
-        return run.hang_up()
+        return run.disconnect()
 
     checks = {
         "sync": "run.average()\nassert (run.rank, run.workers, run.step) == (0, 1, 8 * epoch + 8) and run.shard(loader) is loader",

@@ -1,4 +1,4 @@
-"""The rounds of a training loop, and what its script sees of them."""
+"""Tests of a training loop's rounds, and of what its script sees of them."""
 
 from __future__ import annotations
 
@@ -7,12 +7,12 @@ from textwrap import indent
 import pytest
 from scripts import script
 
-from laconic.logged import Logged
+from laconic.logged_metrics import LoggedMetrics
 
 BOTH = pytest.mark.parametrize("interface", ["sync", "steps"])
 
 
-def test_the_run_says_what_it_has_understood(finished):
+def test_the_run_describes_the_loop(finished):
     run = finished(
         script(
             "schedule = torch.optim.lr_scheduler.StepLR(optimizer, 1)",
@@ -24,7 +24,7 @@ def test_the_run_says_what_it_has_understood(finished):
         " buffers are averaged if they change; saved for a restart: SGD, StepLR"
     )
     assert run.values("seen") == [[[rank, 2, 4, 4], [rank, 2, 8, 4]] for rank in range(2)]
-    assert run.begun[0]["dimension"] == 55 and run.begun[0]["layers"][0] == {"name": "0.0.weight", "shape": [6, 4]}
+    assert run.description[0]["dimension"] == 55 and run.description[0]["layers"][0] == {"name": "0.0.weight", "shape": [6, 4]}
 
 
 def test_evaluations_leave_no_trace(new_run):
@@ -41,14 +41,14 @@ def test_evaluations_leave_no_trace(new_run):
         epochs=1,
     )
     run = new_run(text, workers=1).start()
-    answers = [run.ask("look")[0], run.train(1).ask("look")[0]]
+    answers = [run.request("look")[0], run.train(1).request("look")[0]]
     run.train().finish()
     assert all(each["accuracy"] == 1 and 0 <= each["loss"] < 1 for each in answers)
     assert run.values("modes") == [[[False] * 3, [False] * 3, [True, False, True]]]
     assert run.values("final") == new_run(text, workers=1).start().train().finish().values("final")
 
 
-def test_a_script_that_breaks_leaves_the_run_and_still_answers(new_run):
+def test_a_script_that_breaks_leaves_the_run_and_still_evaluates(new_run):
     run = new_run(
         """
         model = toy.network()
@@ -58,7 +58,7 @@ def test_a_script_that_breaks_leaves_the_run_and_still_answers(new_run):
         """
     ).start()
     assert [list(round) for round in run.train(3).rounds] == [[0, 1], [0], [0]]
-    assert run.ask("look") == {0: {"loss": 2}, 1: {"loss": 2}} and not run.begun[0]["ends"]
+    assert run.request("look") == {0: {"loss": 2}, 1: {"loss": 2}} and not run.description[0]["ends"]
     assert run.finish().codes == {0: 0, 1: 0} and "repeated until stop" in run.understood[0]
 
 
@@ -69,7 +69,7 @@ def test_a_pass_that_the_script_leaves_is_over(finished, interface):
     )
     run = finished(script(early, interface=interface, loader="range(0, 40, 4)"))
     assert [[rows[0] for rows in own] for own in run.values("rows")] == [[0, 4, 8] * 2, [20, 24, 28] * 2]
-    assert run.begun[0]["ends"] and not run.errors
+    assert run.description[0]["ends"] and not run.errors
 
 
 @pytest.mark.parametrize("interface, epochs", [("sync", []), ("steps", [0, 1, 2])])
@@ -122,7 +122,7 @@ def test_what_the_loop_logs_goes_with_its_update(finished):
 def test_a_rate_is_that_of_many_rounds(monkeypatch):
     now = iter([0, 10, 11, 15])  # It has waited for the others to begin.
     monkeypatch.setattr("time.monotonic", lambda: next(now))
-    logged = Logged()
+    logged = LoggedMetrics()
     rates = []
     for _ in range(3):
         logged.add({"rows": 100})
@@ -130,7 +130,7 @@ def test_a_rate_is_that_of_many_rounds(monkeypatch):
     assert rates == [10, 100, 40]
 
 
-def test_a_schedule_for_the_whole_loader_is_named(finished):
+def test_a_schedule_for_the_whole_loader_is_a_warning(finished):
     schedule = """
         schedule = torch.optim.lr_scheduler.CosineAnnealingLR(optimizer, 2 * len(loader))
         toy.step = lambda optimizer: (optimizer.step(), optimizer.zero_grad(), schedule.step())
@@ -138,7 +138,7 @@ def test_a_schedule_for_the_whole_loader_is_named(finished):
     assert "CosineAnnealingLR has taken only 8 of its 16 steps" in finished(script(schedule)).warnings[0]
 
 
-def test_an_error_that_the_script_catches_behind_the_block_is_named(finished):
+def test_an_error_that_the_script_catches_outside_the_block_is_a_warning(finished):
     text = "try:\n" + indent(script(epoch="raise KeyError(1)"), "    ") + "except KeyError:\n    pass"
     run = finished(text, workers=1)
     assert run.codes == {0: 0} and run.warnings == [
@@ -148,7 +148,7 @@ def test_an_error_that_the_script_catches_behind_the_block_is_named(finished):
 
 def test_an_evaluation_must_return_a_dict(new_run):
     run = new_run(script(given="evaluate=lambda: 0.5"), workers=1).start().train(1)
-    assert run.ask("look") == {0: {"error": "evaluate must return a dict of numbers, it returned a float", "code": 2}}
+    assert run.request("look") == {0: {"error": "evaluate must return a dict of numbers, it returned a float", "code": 2}}
     assert run.finish().codes == {0: 1} and "1.bias" in run.model
 
 

@@ -1,4 +1,4 @@
-"""A script trains what it says: generated scripts, held against their loaders alone and against plain PyTorch.
+"""Runs generated training scripts, and compares their batches and models with those of plain PyTorch.
 
 MATRIX_CASES and MATRIX_SEED in the environment draw other cases.
 """
@@ -23,7 +23,7 @@ CASES = matrix.cases(int(os.environ.get("MATRIX_CASES", "32")), int(os.environ.g
 
 
 @pytest.mark.parametrize("case", CASES, ids=str)
-def test_a_script_trains_what_it_says(case, new_run):
+def test_a_script_trains_as_plain_local_sgd_would(case, new_run):
     def started():
         return new_run(matrix.script(case), workers=case.workers, local_steps=case.local_steps, split=case.split).start()
 
@@ -56,18 +56,18 @@ def ended(case, run):
     if case.ending == "stop":
         return run.finish()
     run.model = run.export()
-    return run.hang_up()
+    return run.disconnect()
 
 
 def disturb(case, run, victim, round):
-    run.train(round).ask("look")
+    run.train(round).request("look")
     if case.fault == "resume":
         run.resume(lost=1)
     elif case.fault == "missed":
         run.train(2, without=[victim])
     else:
         if case.fault != "return":
-            run.ask("keep")
+            run.request("keep")
         run.kill(victim)
         run.train(case.fault != "restart").start(victim, returning=True)
 

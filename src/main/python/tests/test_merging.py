@@ -3,15 +3,15 @@ import pytest
 
 torch = pytest.importorskip("torch", reason="there is no torch here")
 
-from laconic.merging import Merging
-from laconic.trained import Trained
+from laconic.merging import MergeVector
+from laconic.trained_parameters import TrainedParameters
 
 
 def merging(model, folder):
     """A Merging, and Laconic's view of its vector."""
-    trained = Trained(model)
+    trained = TrainedParameters(model)
     vector = np.memmap(folder / "vector", np.float32, "w+", shape=trained.size)
-    return Merging(trained, str(folder / "vector")), vector
+    return MergeVector(trained, str(folder / "vector")), vector
 
 
 def numbers(model):
@@ -36,14 +36,14 @@ def test_changes_that_bfloat16_rounds_away_add_up(tmp_path):
     assert numbers(model).tolist() == [1 + 2**-7] * 4
 
 
-def test_the_residual_waits_while_the_model_is_the_common_one(tmp_path):
+def test_the_residual_is_restored_after_the_common_model(tmp_path):
     model = torch.nn.Conv2d(2, 3, 2).to(memory_format=torch.channels_last)
     own, _ = merging(model, tmp_path)
     before, common = numbers(model), torch.linspace(-1, 1, 27)
     own.replace(in_ranges(common), keep_residual=True)
     assert torch.equal(numbers(model), common)
-    own.put_back()
-    own.put_back()
+    own.restore_residual()
+    own.restore_residual()
     torch.testing.assert_close(numbers(model), before)
 
 
@@ -52,6 +52,6 @@ def test_an_evaluation_leaves_the_workers_model_as_it_was(tmp_path, dtype):
     model = torch.nn.Conv2d(2, 3, 2).to(getattr(torch, dtype), memory_format=torch.channels_last)
     own, _ = merging(model, tmp_path)
     before = [p.detach().clone() for p in model.parameters()]
-    with own.kept(), torch.no_grad():
+    with own.preserving(), torch.no_grad():
         model.weight.zero_()
     assert all(map(torch.equal, model.parameters(), before))

@@ -1,4 +1,4 @@
-"""Torch modules, held against what plain PyTorch does with them."""
+"""Tests that compare served torch modules with plain PyTorch."""
 
 from __future__ import annotations
 
@@ -6,44 +6,44 @@ import copy
 
 import numpy as np
 import pytest
-from asking import Asked
+from client import Client
 from nets import data, module, net, rows, torch, vector
 from torch import nn
 from torch.utils.data import DataLoader, IterableDataset, Subset, TensorDataset, WeightedRandomSampler
 
-from laconic.channel import sentence
+from laconic.channel import describe_error
 from laconic.errors import BadRowError, UsageError
 
 
 def test_a_gradient_is_that_of_plain_pytorch(tmp_path):
-    plain, asked = net(), Asked(lambda: module(net()), tmp_path)
-    assert np.array_equal(asked.x, vector(plain))
-    assert [layer["name"] for layer in asked.begun["layers"]] == ["0.weight", "0.bias", "2.weight", "2.bias"]
-    assert asked.begun["rows"] == [20, 20] and asked.begun["test"] == 20 and asked.begun["state"] == 0
+    plain, client = net(), Client(lambda: module(net()), tmp_path)
+    assert np.array_equal(client.x, vector(plain))
+    assert [layer["name"] for layer in client.description["layers"]] == ["0.weight", "0.bias", "2.weight", "2.bias"]
+    assert client.description["rows"] == [20, 20] and client.description["test"] == 20 and client.description["state"] == 0
 
     inputs, targets = data(40)[rows(1, 7)]
     loss = nn.functional.cross_entropy(plain(inputs), targets)
     loss.backward()
-    answer = asked.ask("gradient", worker=1, round=7)
+    answer = client.request("gradient", worker=1, round=7)
     assert answer == {"loss": loss.item(), "rows": 8}
-    assert np.array_equal(asked.g, torch.cat([p.grad.flatten() for p in plain.parameters()]).numpy())
+    assert np.array_equal(client.g, torch.cat([p.grad.flatten() for p in plain.parameters()]).numpy())
 
 
-def test_an_answer_depends_on_its_question_alone(tmp_path):
-    asked = Asked(lambda: module(net(nn.Dropout(0.5), nn.BatchNorm1d(8))), tmp_path)
-    start = asked.x.copy()
-    first = asked.ask("gradient", worker=0, round=3), asked.g.copy()
-    asked.x[:] *= 2
-    asked.ask("gradient", worker=1, round=4)
-    asked.ask("look", part="test", rows=100)
-    asked.x[:] = start
-    again = asked.ask("gradient", worker=0, round=3), asked.g.copy()
+def test_a_reply_depends_only_on_its_request(tmp_path):
+    client = Client(lambda: module(net(nn.Dropout(0.5), nn.BatchNorm1d(8))), tmp_path)
+    start = client.x.copy()
+    first = client.request("gradient", worker=0, round=3), client.g.copy()
+    client.x[:] *= 2
+    client.request("gradient", worker=1, round=4)
+    client.request("look", part="test", rows=100)
+    client.x[:] = start
+    again = client.request("gradient", worker=0, round=3), client.g.copy()
     assert first[0] == again[0] and np.array_equal(first[1], again[1])
 
     (tmp_path / "another").mkdir()
-    another = Asked(lambda: module(net(nn.Dropout(0.5), nn.BatchNorm1d(8))), tmp_path / "another")
-    assert another.ask("gradient", worker=0, round=3) == first[0] and np.array_equal(another.g, first[1])
-    assert another.begun == {**asked.begun, "memory": another.begun["memory"]}
+    another = Client(lambda: module(net(nn.Dropout(0.5), nn.BatchNorm1d(8))), tmp_path / "another")
+    assert another.request("gradient", worker=0, round=3) == first[0] and np.array_equal(another.g, first[1])
+    assert another.description == {**client.description, "memory": another.description["memory"]}
 
 
 @pytest.mark.parametrize(
@@ -58,17 +58,17 @@ def test_an_answer_depends_on_its_question_alone(tmp_path):
     ],
     ids=["AdamW", "SGD", "momentum", "Adagrad", "NAdam", "RMSprop"],
 )
-def test_local_steps_are_those_of_the_plain_optimiser_whose_moments_go_with_the_questions(tmp_path, make):
+def test_local_steps_match_the_plain_optimiser_with_its_moments_in_the_requests(tmp_path, make):
     plain, served = net(), net()
     optimizer = make(plain.parameters())
-    asked = Asked(lambda: module(served, optimizer=make(served.parameters())), tmp_path, steps=True)
-    start = asked.x.copy()
-    x, s = {0: start, 1: start}, {0: asked.s * 0, 1: asked.s * 0}
+    client = Client(lambda: module(served, optimizer=make(served.parameters())), tmp_path, steps=True)
+    start = client.x.copy()
+    x, s = {0: start, 1: start}, {0: client.s * 0, 1: client.s * 0}
     for round in range(3):
         for worker in (1, 0):
-            asked.x[:], asked.s[:] = x[worker], s[worker]
-            asked.ask("steps", worker=worker, round=round, count=3)
-            x[worker], s[worker] = x[worker] - asked.g, asked.s.copy()
+            client.x[:], client.s[:] = x[worker], s[worker]
+            client.request("steps", worker=worker, round=round, count=3)
+            x[worker], s[worker] = x[worker] - client.g, client.s.copy()
         for step in range(3 * round, 3 * round + 3):
             inputs, targets = data(40)[rows(0, step)]
             optimizer.zero_grad()
@@ -79,7 +79,7 @@ def test_local_steps_are_those_of_the_plain_optimiser_whose_moments_go_with_the_
 
 
 class Codebook(nn.Module):
-    """Needs a buffer that training moves, and has one that it does not."""
+    """Has one buffer that training changes, and one constant buffer."""
 
     def __init__(self) -> None:
         super().__init__()
@@ -92,36 +92,36 @@ class Codebook(nn.Module):
         return x - self.mean
 
 
-def test_buffers_that_training_moves_go_with_the_questions(tmp_path):
-    plain, asked = net(Codebook()), Asked(lambda: module(net(Codebook())), tmp_path)
-    assert asked.begun["state"] == 8
+def test_buffers_that_training_changes_travel_with_the_requests(tmp_path):
+    plain, client = net(Codebook()), Client(lambda: module(net(Codebook())), tmp_path)
+    assert client.description["state"] == 8
     for round in range(3):
-        asked.ask("gradient", worker=0, round=round)
+        client.request("gradient", worker=0, round=round)
         plain(data(40)[rows(0, round)][0])
-    assert np.array_equal(asked.s, plain[1].mean.numpy())
-    asked.s[:] = 0  # the start
-    asked.ask("gradient", worker=0, round=0)
-    first = asked.s.copy()
-    asked.s[:] = 0
-    asked.ask("look", part="train", worker=0, rows=100)
-    asked.ask("gradient", worker=0, round=0)
-    assert np.array_equal(asked.s, first)
+    assert np.array_equal(client.s, plain[1].mean.numpy())
+    client.s[:] = 0  # the start
+    client.request("gradient", worker=0, round=0)
+    first = client.s.copy()
+    client.s[:] = 0
+    client.request("look", part="train", worker=0, rows=100)
+    client.request("gradient", worker=0, round=0)
+    assert np.array_equal(client.s, first)
 
 
-def test_a_look_is_the_mean_over_all_rows(tmp_path):
+def test_an_evaluation_is_the_mean_over_all_rows(tmp_path):
     plain = net().eval()
-    asked = Asked(lambda: module(net(), measure=lambda outputs, targets: {"largest": outputs.max()}), tmp_path)
+    client = Client(lambda: module(net(), measure=lambda outputs, targets: {"largest": outputs.max()}), tmp_path)
     inputs, targets = data(20, 1)[:]
     outputs = plain(inputs)
-    seen = asked.ask("look", part="test", rows=10**9)
-    assert seen.pop("rows") == 20 and list(seen) == ["loss", "accuracy", "largest"]
-    assert seen["loss"] == pytest.approx(nn.functional.cross_entropy(outputs, targets).item(), abs=1e-6)
-    assert seen["accuracy"] == pytest.approx((outputs.argmax(1) == targets).double().mean().item())
-    assert asked.ask("look", part="train", worker=1, rows=7)["rows"] == 7
+    metrics = client.request("look", part="test", rows=10**9)
+    assert metrics.pop("rows") == 20 and list(metrics) == ["loss", "accuracy", "largest"]
+    assert metrics["loss"] == pytest.approx(nn.functional.cross_entropy(outputs, targets).item(), abs=1e-6)
+    assert metrics["accuracy"] == pytest.approx((outputs.argmax(1) == targets).double().mean().item())
+    assert client.request("look", part="train", worker=1, rows=7)["rows"] == 7
 
 
-def test_batch_norm_is_looked_at_with_statistics_of_the_model_at_hand(tmp_path):
-    plain, asked = net(nn.BatchNorm1d(8)), Asked(lambda: module(net(nn.BatchNorm1d(8))), tmp_path)
+def test_batch_norm_is_evaluated_with_recomputed_statistics(tmp_path):
+    plain, client = net(nn.BatchNorm1d(8)), Client(lambda: module(net(nn.BatchNorm1d(8))), tmp_path)
     inputs, targets = data(20, 1)[:]
     before = plain[1].running_mean.clone()
     # Many passes over the data with a plain mean come to the statistics of all rows.
@@ -130,7 +130,7 @@ def test_batch_norm_is_looked_at_with_statistics_of_the_model_at_hand(tmp_path):
         plain(data(40)[:][0])
     assert not torch.allclose(before, plain[1].running_mean, atol=0.01)
     expected = nn.functional.cross_entropy(plain.eval()(inputs), targets).item()
-    assert asked.ask("look", part="test", rows=100)["loss"] == pytest.approx(expected, rel=0.02)
+    assert client.request("look", part="test", rows=100)["loss"] == pytest.approx(expected, rel=0.02)
 
 
 def test_an_export_is_what_load_state_dict_takes(tmp_path):
@@ -142,9 +142,9 @@ def test_an_export_is_what_load_state_dict_takes(tmp_path):
         model[4].requires_grad_(False)
         return model.insert(4, ToBfloat())
 
-    asked = Asked(lambda: module(make()), tmp_path)
-    asked.x[:] += 1
-    asked.ask("export", path=str(tmp_path / "model.safetensors"))
+    client = Client(lambda: module(make()), tmp_path)
+    client.x[:] += 1
+    client.request("export", path=str(tmp_path / "model.safetensors"))
     assert [file.name for file in tmp_path.iterdir()] == ["model.safetensors"]
     state = safetensors.load_file(tmp_path / "model.safetensors")
     model = make()
@@ -152,7 +152,7 @@ def test_an_export_is_what_load_state_dict_takes(tmp_path):
         name: (t.dtype, t.shape) for name, t in model.state_dict().items()
     }
     model.load_state_dict(state)
-    assert np.array_equal(torch.cat([p.flatten() for p in model.parameters() if p.requires_grad]).detach(), asked.x)
+    assert np.array_equal(torch.cat([p.flatten() for p in model.parameters() if p.requires_grad]).detach(), client.x)
     assert state["1.num_batches_tracked"] == 5
 
 
@@ -163,11 +163,11 @@ class ToBfloat(nn.Module):
 
 def test_parameters_of_another_type_are_copied(tmp_path):
     plain = net().bfloat16()
-    asked = Asked(lambda: module(net().bfloat16(), train=DataLoader(halves(), batch_size=8)), tmp_path)
+    client = Client(lambda: module(net().bfloat16(), train=DataLoader(halves(), batch_size=8)), tmp_path)
     inputs, targets = halves()[rows(0, 2)]
     nn.functional.cross_entropy(plain(inputs), targets).backward()
-    asked.ask("gradient", worker=0, round=2)
-    assert np.array_equal(asked.g, torch.cat([p.grad.flatten() for p in plain.parameters()]).float().numpy())
+    client.request("gradient", worker=0, round=2)
+    assert np.array_equal(client.g, torch.cat([p.grad.flatten() for p in plain.parameters()]).float().numpy())
 
 
 def halves() -> TensorDataset:
@@ -192,30 +192,30 @@ class Stream(IterableDataset):
         ({"train": DataLoader(TensorDataset(torch.full((40, 6), torch.nan), data(40)[:][1]), 8)}, "the loss is nan"),
     ],
 )
-def test_what_does_not_do_is_refused_in_one_sentence(tmp_path, given, sentence):
+def test_invalid_arguments_are_refused_in_one_sentence(tmp_path, given, sentence):
     with pytest.raises(UsageError, match=sentence):
-        Asked(lambda: module(net(), **given), tmp_path)
+        Client(lambda: module(net(), **given), tmp_path)
 
 
 def test_local_steps_need_an_optimiser(tmp_path):
     with pytest.raises(UsageError, match="local steps need an optimiser"):
-        Asked(lambda: module(net()), tmp_path, steps=True)
+        Client(lambda: module(net()), tmp_path, steps=True)
 
 
 def test_a_shuffling_loader_gets_a_hint(tmp_path, capsys):
-    shuffling = Asked(lambda: module(net(), train=DataLoader(data(40), 8, shuffle=True)), tmp_path)
+    shuffling = Client(lambda: module(net(), train=DataLoader(data(40), 8, shuffle=True)), tmp_path)
     assert "train needs no shuffle=True" in capsys.readouterr().err
-    shuffling.ask("gradient", worker=0, round=3)
+    shuffling.request("gradient", worker=0, round=3)
     (tmp_path / "plain").mkdir()
-    plain = Asked(lambda: module(net()), tmp_path / "plain")
-    plain.ask("gradient", worker=0, round=3)
+    plain = Client(lambda: module(net()), tmp_path / "plain")
+    plain.request("gradient", worker=0, round=3)
     assert np.array_equal(shuffling.g, plain.g)
 
 
 def test_shards_by_label(tmp_path):
-    asked = Asked(lambda: module(net(), train=DataLoader(Subset(data(40), range(30)), 8)), tmp_path, split="by-label")
+    client = Client(lambda: module(net(), train=DataLoader(Subset(data(40), range(30)), 8)), tmp_path, split="by-label")
     labels = data(40)[:][1][:30].numpy()
-    shares = [labels[share] for share in asked.answers._rows["train"].shares]
+    shares = [labels[share] for share in client.handler._rows["train"].shares]
     assert [len(share) for share in shares] == [15, 15]
     assert np.array_equal(np.concatenate(shares), np.sort(labels))
 
@@ -225,22 +225,22 @@ def test_the_users_model_is_not_changed_by_the_copy(tmp_path):
     model = net()
     known = [id(p) for p in model.parameters()]
     state = copy.deepcopy(model.state_dict())
-    asked = Asked(lambda: module(model), tmp_path)
+    client = Client(lambda: module(model), tmp_path)
     assert [id(p) for p in model.parameters()] == known
     assert all(torch.equal(state[name], tensor) for name, tensor in model.state_dict().items())
-    asked.x[:] = 3
+    client.x[:] = 3
     assert all(torch.all(p == 3) for p in model.parameters())
 
 
-@pytest.mark.parametrize("question", ["gradient", "look"])
-def test_a_row_that_does_not_do_is_named(tmp_path, question):
+@pytest.mark.parametrize("do", ["gradient", "look"])
+def test_the_error_names_a_bad_row(tmp_path, do):
     wrong = data(40)
     wrong.tensors[1][13] = 7
-    asked = Asked(lambda: module(net(nn.BatchNorm1d(8)), train=DataLoader(wrong, batch_size=8)), tmp_path)
+    client = Client(lambda: module(net(nn.BatchNorm1d(8)), train=DataLoader(wrong, batch_size=8)), tmp_path)
 
     with pytest.raises(BadRowError, match="row 13 of train") as raised:
-        if question == "look":
-            asked.ask("look", part="train", rows=40)
+        if do == "look":
+            client.request("look", part="train", rows=40)
         for step in range(5):
-            asked.ask("gradient", worker=0, round=step)
-    assert sentence(raised.value) == "row 13 of train: IndexError: Target 7 is out of bounds."
+            client.request("gradient", worker=0, round=step)
+    assert describe_error(raised.value) == "row 13 of train: IndexError: Target 7 is out of bounds."

@@ -1,4 +1,4 @@
-"""Parameters of any type and layout cross the border range by range. The stand-in's ranges have five coordinates."""
+"""Tests that parameters of any type and layout are copied range by range. The fake JVM's ranges have five coordinates."""
 
 import numpy as np
 import pytest

@@ -1,4 +1,4 @@
-"""A worker that returns, for what the matrix of scripts does not reach."""
+"""Tests of restarted and lagging workers, in cases that `test_matrix` does not reach."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ def test_a_returning_worker_takes_its_own_recent_moments_or_a_peers(new_run, sav
     chunks = f"    import laconic.peers\n    laconic.peers.CHUNK_BYTES = {chunk}\n"
     run = new_run(script(MOMENTS + chunks, epochs=3)).start().train(1)
     if saved:
-        run.ask("keep")
+        run.request("keep")
     run.train(1).kill(1)
     run.start(1, returning=True).train().finish()
     expected = moments(run.rounds[1], 1) if saved else moments(run.rounds[3], 0)
@@ -71,7 +71,7 @@ def test_a_worker_that_is_not_sampled_misses_nothing(new_run):
     assert run.values("epoch") == [[0] * 4 + [1] * 4] * 2 and not run.warnings
 
 
-def test_a_worker_without_any_state_says_so(new_run):
+def test_a_worker_without_any_state_warns(new_run):
     run = new_run(script(), workers=1).start().train(3)
     run.kill()
     run.start(returning=True).train(1).finish()
@@ -81,7 +81,7 @@ def test_a_worker_without_any_state_says_so(new_run):
 def test_a_lone_worker_continues_from_its_periodic_state(new_run):
     often = "laconic.checkpoint.EVERY_SECONDS = laconic.checkpoint.COST = 0"
     run = new_run(script(often, loader="range(0, 20, 4)", interface="steps"), workers=1).start().train(4)
-    run.ask("look")  # The worker saves after it has answered the round.
+    run.request("look")  # The worker saves after it has answered the round.
     run.kill()
     run.rounds.append({})
     run.start(returning=True).train().finish()
@@ -102,7 +102,7 @@ def test_a_resumed_script_ends_each_epoch_once(new_run, interface, round):
     text = script("progress = {'epoch': 0}", averaged, "toy.record(**progress)", interface=interface, given=given, epochs=3)
     run = new_run(text).start()
     for _ in range(round - 1):
-        run.train(1).ask("keep")
+        run.train(1).request("keep")
     run.train(1).resume(lost=interface == "sync").train().finish()  # run.epochs gives no epoch without batches.
     assert run.values("validated") == [[[0, 1, 2]]] * 2 and not run.warnings
     assert sorted(each.name for each in run.folder.glob("worker-0.state-*")) == [f"worker-0.state-{round - k}" for k in (1, 0)]
@@ -111,13 +111,13 @@ def test_a_resumed_script_ends_each_epoch_once(new_run, interface, round):
 def test_a_state_that_cannot_be_saved_is_one_warning(new_run):
     run = new_run(script(given="state={'x': {'f': lambda: 0}}"), workers=1).start()
     for _ in range(2):
-        run.train(1).ask("keep")
+        run.train(1).request("keep")
     assert run.train().finish().codes == {0: 0} and len(run.warnings) == 1 and "cannot be saved" in run.warnings[0]
 
 
 def test_the_files_of_another_run_are_not_taken(new_run):
     run = new_run(script(), workers=1).start().train(2)
-    run.ask("keep")
+    run.request("keep")
     run.kill()
     run.rounds.clear()
     assert run.start().train().finish().values("epoch") == [[0] * 8 + [1] * 8]
@@ -153,9 +153,9 @@ def test_a_resumed_script_draws_the_same_although_its_loader_starts_new_processe
     assert run.values("noise") == finished(text, workers=1).values("noise")
 
 
-def test_workers_that_are_all_lost_go_on_from_their_own_states(new_run):
+def test_workers_that_are_all_lost_continue_from_their_own_states(new_run):
     run = new_run(script(epochs=3)).start().train(1)
-    run.ask("keep")
+    run.request("keep")
     run.train(1).kill(0)
     run.kill(1)
     run.start(0, returning=True).start(1, returning=True).train().finish()

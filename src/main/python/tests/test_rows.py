@@ -1,4 +1,4 @@
-"""Who has which rows, and when they are used."""
+"""Tests of the split of rows among workers, and of the rows of each batch."""
 
 from __future__ import annotations
 
@@ -32,29 +32,29 @@ def test_splits():
 
 
 def test_an_epoch_takes_every_row_once_in_its_own_order():
-    of = rows("contiguous", workers=1, batch_size=5)
-    epochs = [np.concatenate([of.batch(0, 2 * epoch + step) for step in (0, 1)]) for epoch in range(3)]
+    data = rows("contiguous", workers=1, batch_size=5)
+    epochs = [np.concatenate([data.batch(0, 2 * epoch + step) for step in (0, 1)]) for epoch in range(3)]
     for epoch in epochs:
         assert len(set(epoch)) == 10
     assert epochs[0].tolist() != epochs[1].tolist() != epochs[2].tolist()
-    assert of.batch(0, -1).tolist() == of.batch(0, -1).tolist()
+    assert data.batch(0, -1).tolist() == data.batch(0, -1).tolist()
 
 
-def test_a_share_smaller_than_a_batch_is_one():
+def test_a_share_smaller_than_a_batch_is_one_batch():
     assert sorted(rows("contiguous", batch_size=100).batch(2, 7)) == [8, 9, 10]
 
 
-def test_a_sample_is_always_the_same_and_meets_all_classes_of_data_that_come_in_turns():
-    of = rows("contiguous")
-    assert of.sample(None, 100).tolist() == list(range(11))
-    assert of.sample(None, 3).tolist() == of.sample(None, 3).tolist() == [2, 6, 10]
-    assert [batch.tolist() for batch in of.batches(of.sample(1, 4))] == [[4, 5], [6, 7]]
+def test_a_sample_is_fixed_and_has_all_classes_of_periodic_data():
+    data = rows("contiguous")
+    assert data.sample(None, 100).tolist() == list(range(11))
+    assert data.sample(None, 3).tolist() == data.sample(None, 3).tolist() == [2, 6, 10]
+    assert [batch.tolist() for batch in data.batches(data.sample(1, 4))] == [[4, 5], [6, 7]]
     many = Rows(1000, 1, 1, "contiguous", 1, lambda: LABELS).sample(None, 100)
     assert len(many) == 100 and set(many % 10) == set(range(10))
     assert Rows(0, 1, 3, "contiguous", 1, lambda: LABELS).sample(None, 5).tolist() == []
 
 
-def test_dirichlet_deals_out_each_class_by_shares_of_its_own():
+def test_dirichlet_splits_each_class_by_its_own_shares():
     labels = np.arange(6000) % 3
 
     def shares(alpha: float) -> list[np.ndarray]:
@@ -66,4 +66,4 @@ def test_dirichlet_deals_out_each_class_by_shares_of_its_own():
     mixes = [np.bincount(labels[share], minlength=3) for share in shares(1e6)]
     assert np.abs(np.array(mixes) - 500).max() < 10  # all alike
     owners = [sum(np.isin(np.flatnonzero(labels == name), share).mean() > 0.99 for share in shares(1e-4)) for name in range(3)]
-    assert owners == [1, 1, 1]  # one worker has a whole class, but for a row that nobody else could do without
+    assert owners == [1, 1, 1]  # One worker has a whole class, except for rows that keep other shares from being empty.

@@ -1,4 +1,4 @@
-"""Runs at the desk, made and read by a program that stands in for Laconic."""
+"""Tests of `laconic.run` and `laconic.read`, with a fake `laconic` command."""
 
 import json
 import signal
@@ -12,7 +12,7 @@ from laconic import tensorfile
 
 ROWS = "round,time_s,gap,up_bits,down_bits,gossip_bits\n0,0,0.5,0,0,0\n1,0.5,,32,8,\n"
 
-# A program that writes a run directory and says what it was asked.
+# A program that writes a run directory and records its arguments.
 PROGRAM = f"""
 import json, os, sys
 words = sys.argv[1:]
@@ -98,7 +98,7 @@ def test_many_runs_are_one_table(tmp_path):
         laconic.read(tmp_path / "none-*")
 
 
-def test_a_mistake_is_laconics_own_sentence():
+def test_an_error_has_the_commands_message():
     with pytest.raises(RuntimeError, match="^laconic: bad.conf does not exist: an experiment file is needed$"):
         laconic.run("bad.conf")
 

@@ -1,10 +1,10 @@
-"""Schedules of the local optimiser, held against a plain loop over batches."""
+"""Tests that compare a served optimiser's schedules with a plain loop over batches."""
 
 from __future__ import annotations
 
 import numpy as np
 import pytest
-from asking import Asked
+from client import Client
 from nets import data, module, net, rows, torch, vector
 from torch.nn.functional import cross_entropy
 from torch.optim import lr_scheduler
@@ -31,13 +31,13 @@ def test_a_schedule_advances_with_every_local_step(tmp_path, make):
     plain, model = net(), net()
     optimizer, served = sgd(plain), sgd(model)
     schedule, scheduler = make(optimizer), make(served)
-    asked = Asked(lambda: module(model, optimizer=served, scheduler=scheduler), tmp_path, steps=True)
-    x, s = asked.x.copy(), asked.s.copy()
+    client = Client(lambda: module(model, optimizer=served, scheduler=scheduler), tmp_path, steps=True)
+    x, s = client.x.copy(), client.s.copy()
     for round in range(4):
-        asked.ask("steps", worker=1, round=3 - round, count=3)  # another worker, which is ahead and behind
-        asked.x[:], asked.s[:] = x, s
-        asked.ask("steps", worker=0, round=round, count=3)
-        x, s = x - asked.g, asked.s.copy()
+        client.request("steps", worker=1, round=3 - round, count=3)  # another worker, which is ahead and behind
+        client.x[:], client.s[:] = x, s
+        client.request("steps", worker=0, round=round, count=3)
+        x, s = x - client.g, client.s.copy()
         for step in range(3 * round, 3 * round + 3):
             inputs, targets = data(40)[rows(0, step)]
             optimizer.zero_grad()
@@ -60,4 +60,4 @@ def test_a_schedule_that_cannot_advance_is_refused(tmp_path, make, given, senten
     optimizer = sgd(model)
     scheduler = make(optimizer)
     with pytest.raises(UsageError, match=sentence):
-        Asked(lambda: module(model, optimizer=optimizer, scheduler=scheduler if given else None), tmp_path, steps=True)
+        Client(lambda: module(model, optimizer=optimizer, scheduler=scheduler if given else None), tmp_path, steps=True)

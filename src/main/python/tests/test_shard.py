@@ -1,4 +1,4 @@
-"""A worker's batches of one pass, for what the matrix of scripts does not reach."""
+"""Tests of how loaders are split among workers, in cases that `test_matrix` does not reach."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ def test_workers_share_the_rows_of_a_loader(split, shuffle):
     assert sorted(torch.cat([rows for rows, _ in loader]).tolist()) == list(range(100))  # The loader is as it was.
 
 
-def test_a_fixed_share_is_loaded_as_the_loader_says():
+def test_a_fixed_share_is_loaded_with_the_loaders_settings():
     loader = DataLoader(ROWS, 8, shuffle=True, drop_last=True, collate_fn=lambda rows: [-torch.stack([a for a, _ in rows])])
     rows = seen(loader, "contiguous")[0]
     assert len(set(rows)) == len(rows) == 32 and set(rows) <= set(range(-33, 1))

@@ -1,4 +1,4 @@
-"""What Laconic reads in a script's source."""
+"""Tests of the analysis of a script's source code."""
 
 from __future__ import annotations
 

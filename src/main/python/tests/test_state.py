@@ -1,4 +1,4 @@
-"""Model files, read by the format's own library where it is installed."""
+"""Tests of model files, read by the safetensors library where it is installed."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ import weakref
 
 import numpy as np
 import pytest
-from asking import Asked
+from client import Client
 from nets import module, net, torch
 from torch import nn
 
@@ -16,9 +16,9 @@ FLOAT8 = getattr(torch, "float8_e4m3fn", None)  # PyTorch 2.0 has none
 
 
 def exported(model: nn.Module, tmp_path) -> str:
-    asked = Asked(lambda: module(model), tmp_path)
-    asked.x[:] += 1
-    asked.ask("export", path=str(tmp_path / "model.safetensors"))
+    client = Client(lambda: module(model), tmp_path)
+    client.x[:] += 1
+    client.request("export", path=str(tmp_path / "model.safetensors"))
     return str(tmp_path / "model.safetensors")
 
 
@@ -90,7 +90,7 @@ class Odd(nn.Module):
         return x * self.weight.abs()
 
 
-def test_what_the_format_has_not_is_left_out_and_said(tmp_path):
+def test_unsupported_entries_are_left_out_with_a_warning(tmp_path):
     with pytest.warns(UserWarning, match="has no 0.sparse, 0._extra_state, which are no plain arrays"):
         file = exported(nn.Sequential(Odd(), net()), tmp_path)
     arrays = tensorfile.read(file)

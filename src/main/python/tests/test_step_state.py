@@ -1,10 +1,10 @@
-"""What goes with the questions besides the parameters, to the last bit."""
+"""Tests that buffers and optimiser moments travel with the requests bit for bit."""
 
 from __future__ import annotations
 
 import numpy as np
 import pytest
-from asking import Asked
+from client import Client
 from nets import data, module, net, rows, torch
 from torch import nn
 from torch.nn.functional import cross_entropy
@@ -39,18 +39,18 @@ class Moving(nn.Module):
 
 
 @pytest.mark.parametrize("names", [("count", "whole", "mean"), ("first",)])
-def test_buffers_of_any_type_move_on_from_where_they_were(tmp_path, names):
+def test_buffers_of_any_type_keep_their_values_between_requests(tmp_path, names):
     model, plain = net(Moving(*names)), net(Moving(*names))
-    asked = Asked(lambda: module(model), tmp_path)
+    client = Client(lambda: module(model), tmp_path)
     for round in range(3):
-        asked.s[:] = asked.s.astype(float)  # the other end keeps them as float64
-        asked.ask("gradient", worker=0, round=round)
-        state = asked.s.copy()
-        asked.s[:] = 0
-        asked.ask("gradient", worker=1, round=9)
-        asked.s[:] = state
+        client.s[:] = client.s.astype(float)  # the other end keeps them as float64
+        client.request("gradient", worker=0, round=round)
+        state = client.s.copy()
+        client.s[:] = 0
+        client.request("gradient", worker=1, round=9)
+        client.s[:] = state
         plain(data(40)[rows(0, round)][0])
-    asked.ask("export", path=str(tmp_path / "model"))  # puts them into the model
+    client.request("export", path=str(tmp_path / "model"))  # puts them into the model
     assert {name: value.tolist() for name, value in model.named_buffers()} == {
         name: value.tolist() for name, value in plain.named_buffers()
     }
@@ -69,14 +69,14 @@ class Late(nn.Module):
         return x
 
 
-def test_a_buffer_that_the_first_step_leaves_as_it_was_is_carried(tmp_path):
+def test_a_buffer_that_the_first_step_rewrites_unchanged_is_in_the_state(tmp_path):
     model, plain = net(Late()), net(Late())
-    asked = Asked(lambda: module(model), tmp_path)
-    assert asked.begun["state"] == 1
+    client = Client(lambda: module(model), tmp_path)
+    assert client.description["state"] == 1
     for round in range(5):
-        asked.ask("gradient", worker=0, round=round)
+        client.request("gradient", worker=0, round=round)
         plain(data(40)[rows(0, round)][0])
-    assert asked.s.tolist() == [plain[1].largest.item()] and asked.s[0] > 100
+    assert client.s.tolist() == [plain[1].largest.item()] and client.s[0] > 100
 
 
 class Spectral(nn.Module):
@@ -100,17 +100,17 @@ def test_both_parts_of_complex_parameters_are_trained(tmp_path, steps, dtype):
         torch.optim.Adam(p.parameters(), 0.01) if steps else torch.optim.SGD(p.parameters(), 0.5)
         for p in (plain, model)
     )
-    asked = Asked(lambda: module(model, optimizer=served if steps else None), tmp_path, steps=steps)
-    assert asked.begun["layers"][0] == {"name": "weight", "shape": [4, 8, 2]}
-    x = asked.x.copy()
+    client = Client(lambda: module(model, optimizer=served if steps else None), tmp_path, steps=steps)
+    assert client.description["layers"][0] == {"name": "weight", "shape": [4, 8, 2]}
+    x = client.x.copy()
     for round in range(20):
-        asked.x[:] = x
+        client.x[:] = x
         if steps:
-            asked.ask("steps", worker=0, round=round, count=1)
-            x -= asked.g
+            client.request("steps", worker=0, round=round, count=1)
+            x -= client.g
         else:
-            asked.ask("gradient", worker=0, round=round)
-            x -= np.float32(0.5) * asked.g
+            client.request("gradient", worker=0, round=round)
+            x -= np.float32(0.5) * client.g
         inputs, targets = data(40)[rows(0, round)]
         optimizer.zero_grad()
         cross_entropy(plain(inputs), targets).backward()
@@ -127,15 +127,15 @@ def test_sparse_gradients_are_those_of_plain_pytorch(tmp_path, dtype):
         return nn.Sequential(nn.Embedding(50, 4, sparse=True), nn.Flatten(), nn.Linear(12, 3)).to(dtype)
 
     texts = TensorDataset(torch.arange(120).view(40, 3) % 50, data(40).tensors[1])
-    asked = Asked(lambda: module(words(), train=DataLoader(texts, 8), test=None), tmp_path)
-    asked.ask("gradient", worker=0, round=1)
+    client = Client(lambda: module(words(), train=DataLoader(texts, 8), test=None), tmp_path)
+    client.request("gradient", worker=0, round=1)
     plain = words()
     inputs, targets = texts[rows(0, 1)]
     cross_entropy(plain(inputs), targets).backward()
-    assert np.allclose(asked.g[:200], plain[0].weight.grad.to_dense().flatten().numpy(), atol=1e-7)
+    assert np.allclose(client.g[:200], plain[0].weight.grad.to_dense().flatten().numpy(), atol=1e-7)
 
 
-def test_what_an_optimiser_leaves_empty_is_not_carried(tmp_path):
+def test_optimiser_entries_that_are_none_are_not_in_the_state(tmp_path):
     """As SGD without momentum did until torch 2.3."""
 
     class Old(torch.optim.SGD):
@@ -145,11 +145,11 @@ def test_what_an_optimiser_leaves_empty_is_not_carried(tmp_path):
                 self.state[p]["momentum_buffer"] = None
 
     model = net()
-    asked = Asked(lambda: module(model, optimizer=Old(model.parameters(), 0.1)), tmp_path, steps=True)
-    assert asked.begun["state"] == 0 and asked.ask("steps", worker=0, round=0, count=2)["rows"] == 16
+    client = Client(lambda: module(model, optimizer=Old(model.parameters(), 0.1)), tmp_path, steps=True)
+    assert client.description["state"] == 0 and client.request("steps", worker=0, round=0, count=2)["rows"] == 16
 
 
-class Elsewhere(torch.Tensor):
+class DeviceTensor(torch.Tensor):
     """Stands in for a tensor on a device such as "mps", which has no float64 and no arrays of NumPy."""
 
     @classmethod
@@ -162,17 +162,17 @@ class Elsewhere(torch.Tensor):
         return result
 
 
-def test_nothing_asks_a_device_for_float64(tmp_path):
+def test_a_device_needs_no_float64(tmp_path):
     def collate(chosen):
-        return [torch.stack(column).as_subclass(Elsewhere) for column in zip(*chosen)]
+        return [torch.stack(column).as_subclass(DeviceTensor) for column in zip(*chosen)]
 
     loaders = {
         "train": DataLoader(data(40), 8, collate_fn=collate),
         "test": DataLoader(data(20, 1), 8, collate_fn=collate),
     }
-    asked = Asked(lambda: module(net(nn.BatchNorm1d(8)), **loaders), tmp_path)
+    client = Client(lambda: module(net(nn.BatchNorm1d(8)), **loaders), tmp_path)
     (tmp_path / "plain").mkdir()
-    plain = Asked(lambda: module(net(nn.BatchNorm1d(8))), tmp_path / "plain")
-    assert {**asked.begun, "memory": 0} == {**plain.begun, "memory": 0}
-    for question in ({"do": "gradient", "worker": 0, "round": 1}, {"do": "look", "part": "test", "rows": 20}):
-        assert asked.ask(**question) == plain.ask(**question)
+    plain = Client(lambda: module(net(nn.BatchNorm1d(8))), tmp_path / "plain")
+    assert {**client.description, "memory": 0} == {**plain.description, "memory": 0}
+    for request in ({"do": "gradient", "worker": 0, "round": 1}, {"do": "look", "part": "test", "rows": 20}):
+        assert client.request(**request) == plain.request(**request)

@@ -1,4 +1,4 @@
-"""State as bytes for another worker."""
+"""Tests of the serialization of state for another worker."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What is trained of a model."""
+"""Lists a module's trainable parameters, and maps them to their places in one flat vector."""
 
 from __future__ import annotations
 
@@ -9,8 +9,8 @@ from laconic.errors import UsageError
 from laconic.step_state import as_real
 
 
-class Trained:
-    """A module's parameters that require a gradient, one after the other in Laconic's vectors."""
+class TrainedParameters:
+    """A module's parameters that require a gradient, in their order in Laconic's vectors."""
 
     def __init__(self, model: torch.nn.Module) -> None:
         named = {name: p for name, p in model.named_parameters() if p.requires_grad and p.numel()}
@@ -21,6 +21,6 @@ class Trained:
         self.size = sum(shape.numel() for shape in self.layers.values())
 
     def parts(self, vector: np.ndarray) -> list[torch.Tensor]:
-        """Each parameter's place in a vector."""
+        """Each parameter's view of a vector."""
         parts = torch.split(torch.from_numpy(vector), [shape.numel() for shape in self.layers.values()])
         return [part.view(shape) for part, shape in zip(parts, self.layers.values())]

@@ -1,4 +1,4 @@
-"""How much of a worker's training is still in its residual when the run ends."""
+"""Warns at the end of a run if much of a worker's training is still in its residual, and so missing from the final model."""
 
 from __future__ import annotations
 
@@ -14,14 +14,14 @@ if TYPE_CHECKING:
 SAMPLE = 4096
 
 SHARE_MAX = 0.5
-"""Of the distance that the worker's model has moved. Above it the run warns."""
+"""The run warns if the residual exceeds this share of the distance that the worker's model has moved."""
 
 
-class Unsent:
-    """Compares the same few coordinates of the first model, the worker's last report and the final model."""
+class ResidualCheck:
+    """Compares a sample of coordinates of the initial model, the worker's last report and the final model."""
 
     def __init__(self, size: int, ranges: Ranges) -> None:
-        """The ranges have the first model now."""
+        """`ranges` must give the initial model now."""
         self._ranges = ranges
         self._stride = size // SAMPLE | 1  # odd, so that the sample is not one column
         self._first = self._own = self._common()
@@ -39,7 +39,7 @@ class Unsent:
         self._own = model[:: self._stride].astype(np.float64)
 
     def warning(self, worker: int) -> str | None:
-        """The ranges have the final model now."""
+        """The warning, or None. `ranges` must give the final model now."""
         moved, unsent = np.linalg.norm(self._own - self._first), np.linalg.norm(self._own - self._common())
         if not moved or unsent <= SHARE_MAX * moved:
             return None

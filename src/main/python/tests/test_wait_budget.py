@@ -1,8 +1,8 @@
-"""A loop with `delay = auto` waits for an answer only with the time that it has saved up."""
+"""Tests that a loop with `delay = auto` waits for an answer only within its budget."""
 
 import pytest
 
-from laconic.grace import Grace
+from laconic.wait_budget import WaitBudget
 
 
 def waits(late_by, steps):
@@ -13,13 +13,13 @@ def waits(late_by, steps):
         now[0] += min(seconds, late_by)
         return late_by <= seconds
 
-    grace = Grace(lambda: now[0])
+    budget = WaitBudget(lambda: now[0])
     for _ in range(steps):
-        grace.begin_step()
+        budget.begin_step()
         now[0] += 1
-        grace.end_step()
+        budget.end_step()
         ended = now[0]
-        grace.wait(arrives_within)
+        budget.wait(arrives_within)
         found.append(now[0] - ended)
     return found
 

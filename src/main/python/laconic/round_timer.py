@@ -1,4 +1,4 @@
-"""How long a training loop trains in a round, and how long it stands still."""
+"""Measures how many seconds of a round a training loop spends on training, and how many on waiting."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 
 
-class Times:
+class RoundTimer:
     def __init__(self) -> None:
         self._seconds = {"trained": 0.0, "waited": 0.0}
         self._since = time.monotonic()
@@ -20,7 +20,7 @@ class Times:
 
     @contextmanager
     def waiting(self) -> Iterator[None]:
-        """The block is no training."""
+        """Counts the `with` block as waiting time."""
         self._count()
         self._waits += 1
         try:
@@ -30,7 +30,7 @@ class Times:
             self._waits -= 1
 
     def take(self) -> dict[str, float]:
-        """The seconds since the last time."""
+        """The seconds since the last call."""
         self._count()
         taken, self._seconds = self._seconds, dict.fromkeys(self._seconds, 0.0)
         return taken

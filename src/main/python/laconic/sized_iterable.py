@@ -1,4 +1,4 @@
-"""What a script iterates over in place of its loader or range."""
+"""Wraps a script's loader or range, so that iteration and `len` give this worker's share."""
 
 from __future__ import annotations
 
@@ -8,8 +8,8 @@ from typing import Any, Callable, TypeVar
 T = TypeVar("T")
 
 
-class Sized(Iterable[T]):
-    """Can be iterated several times, has a length, and has the attributes of what it stands for, such as `dataset`."""
+class SizedIterable(Iterable[T]):
+    """Can be iterated several times, has a length, and forwards other attributes, such as `dataset`, to the original."""
 
     def __init__(self, original: Any, items: Callable[[], Iterator[T]], count: Callable[[], int | None]) -> None:
         self._original, self._items, self._count = original, items, count

@@ -1,4 +1,4 @@
-"""What a training loop logs between two exchanges."""
+"""Aggregates the numbers that a script passes to `laconic.log` into means and rates."""
 
 from __future__ import annotations
 
@@ -7,10 +7,10 @@ from collections import deque
 from typing import Any
 
 ROUNDS = 50
-"""Over so many a rate is taken: a single one may be a lucky one."""
+"""A rate is taken over so many rounds, because single rounds vary."""
 
 
-class Logged:
+class LoggedMetrics:
     """Means of measurements, and rates of counters."""
 
     def __init__(self) -> None:
@@ -19,7 +19,7 @@ class Logged:
         self._earlier = deque([(time.monotonic(), dict(self.counts))], maxlen=ROUNDS)
 
     def add(self, numbers: dict[str, Any]) -> None:
-        """A whole number counts something, such as tokens; any other is a measurement."""
+        """An `int` adds to a counter, such as of tokens. Any other value is a measurement."""
         for name, value in numbers.items():
             if isinstance(value, int) and not isinstance(value, bool):
                 self.counts[name] = self.counts.get(name, 0) + value
@@ -27,7 +27,7 @@ class Logged:
                 self._means.setdefault(name, []).append(value.detach() if hasattr(value, "detach") else value)
 
     def take(self) -> dict[str, float]:
-        """The mean of each measurement since the last time, and each counter's rate per second over the last rounds."""
+        """Each measurement's mean since the last call, and each counter's rate per second over the last `ROUNDS` rounds."""
         now = time.monotonic()
         since, before = self._earlier[0]
         taken = {name: sum(map(float, values)) / len(values) for name, values in self._means.items()}

@@ -1,0 +1,38 @@
+"""Limits how long a training loop with `delay = auto` waits for a late answer from the server.
+
+The workers' steps do not end together. A worker that just misses the answer makes the round one step longer for all.
+One short wait aligns it with the others.
+"""
+
+from __future__ import annotations
+
+import time
+from typing import Callable
+
+SHARE = 0.04
+"""The share of its training time that a loop may spend on such waits."""
+
+
+class WaitBudget:
+    """The seconds that the loop may wait. They accumulate with each step, up to the duration of one step."""
+
+    def __init__(self, clock: Callable[[], float] = time.monotonic) -> None:
+        self._clock = clock
+        self._since = clock()
+        self._seconds = 0.0
+        self._refilling = False  # after a wait that timed out, until the budget is a whole step again
+
+    def begin_step(self) -> None:
+        self._since = self._clock()
+
+    def end_step(self) -> None:
+        step = self._clock() - self._since
+        self._seconds = min(step, self._seconds + SHARE * step)
+        self._refilling &= self._seconds < step
+        self.begin_step()
+
+    def wait(self, arrives_within: Callable[[float], bool]) -> None:
+        if not self._refilling:
+            began = self._clock()
+            self._refilling = not arrives_within(self._seconds)
+            self._seconds = max(0.0, self._seconds - (self._clock() - began))
