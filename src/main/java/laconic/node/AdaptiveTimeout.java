@@ -5,15 +5,14 @@ import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 
 /**
- * How long a node waits for one other node's answer before it asks again: four times what answers take, and twice as long after every
- * question that is repeated. Real transports lose a message only with its connection, so that a repeat is a safety net, and one that
- * comes too soon delays the answer.
+ * The retry time-out for requests to one node: four times the measured response time, doubled whenever it expires. Real transports lose a
+ * message only with its connection, so retries are rarely needed, and an early one delays the reply.
  */
 public final class AdaptiveTimeout {
 
     private static final int MARGIN = 4;
 
-    /** Answers after which one that was out of the ordinary is all but forgotten. */
+    /** The number of samples over which an outlier fades. */
     private static final int MEMORY = 64;
 
     private static final long NEVER = Long.MIN_VALUE / 2;
@@ -26,7 +25,7 @@ public final class AdaptiveTimeout {
     private long asked = NEVER;
     private long silentUntil = NEVER;
     private boolean repeated;
-    /** The size of questions that it knows the answers' time of. */
+    /** The request size for which the response time was measured. */
     private long bits;
 
     public AdaptiveTimeout(RetryBounds retry) {
@@ -44,8 +43,8 @@ public final class AdaptiveTimeout {
     }
 
     /**
-     * A new question is asked, which takes so many bits. One that is much larger than those before it has the time of a first one: where
-     * a model begins at zero, the first messages are small.
+     * Records a new request. One of more than twice the usual size waits at least the initial time-out: a model that starts at zero has
+     * small first messages.
      */
     public void ask(long now, long bits) {
         if (bits > 2 * this.bits) {
@@ -55,7 +54,7 @@ public final class AdaptiveTimeout {
         ask(now);
     }
 
-    /** A new question is asked, as large as those before it. */
+    /** Records a new request of the usual size. */
     public void ask(long now) {
         before = begun;
         begun = now;
@@ -63,32 +62,31 @@ public final class AdaptiveTimeout {
         repeated = false;
     }
 
-    /** The same is asked again, because it is time or for another reason. */
+    /** Records a retry. The time-out doubles only if it has expired. */
     public void askAgain(long now) {
         nanos = isOver(now) ? within(2 * nanos) : nanos;
         asked = now;
         repeated = true;
     }
 
-    /** The other node is at work on the answer, and will say so again. */
+    /** Extends the wait: the other node is computing the reply, and its next heartbeat is due in {@code againNanos}. */
     public void works(long againNanos, long now) {
         silentUntil = now + Math.min(againNanos, retry.mostNanos());
     }
 
-    /** Whether it is time to ask again. */
     public boolean isOver(long now) {
         return now - Math.max(asked, silentUntil) >= nanos;
     }
 
-    /** Whether what was sent last may still be on its way. */
+    /** Whether the last request may still be in flight. */
     public boolean isFresh(long now) {
         return now - asked < nanos / 2;
     }
 
     /**
-     * A node has answered that waits for nobody else. The longest answer counts, for methods send whole vectors now and then. One to
-     * a repeated question does not say which of the two it answers: where it is too late for the newer one, the longer time stays
-     * until a question is answered at once.
+     * Records the reply of a node that waits for no other. The longest response time counts, because methods sometimes send whole vectors.
+     * After a retry it is unknown which request was answered: if the reply is slow even for the newer one, the doubled time-out stays until
+     * a request is answered promptly.
      */
     public void answered(long now) {
         if (!repeated) {
@@ -100,9 +98,8 @@ public final class AdaptiveTimeout {
     }
 
     /**
-     * A node has answered that waits for others, too. A message that is lost anywhere delays it, which must not make everybody wait
-     * longer for the next one that is lost: so the shortest time counts, from the question before this one, as a whole step lies
-     * between two.
+     * Records the reply of a node that also waits for others. A message lost anywhere delays that reply, which must not raise every node's
+     * time-out. So the shortest time counts. It is measured from the previous request, because a whole step lies between two.
      */
     public void answeredInTime(long now) {
         if (before != NEVER) {

@@ -2,26 +2,22 @@ package laconic.node;
 
 import laconic.math.Ranges;
 
-/** Measures a model at any x, beside the training of the node that has it. */
+/** Evaluates a model on a worker or peer, without blocking that node's training. */
 @FunctionalInterface
 public interface AsyncEvaluator {
 
-    /** An answer that comes later. */
+    /** The future reply to an evaluation request. */
     interface Pending extends NodeFuture {
 
-        /** A {@link Message.EvaluationResult}, a {@link Message.FileChunk} or a {@link Message.EvaluationFailure}; null while it is not there. */
+        /** The {@link Message.EvaluationResult}, {@link Message.FileChunk} or {@link Message.EvaluationFailure}; null until ready. */
         Message answer();
 
-        /** For a look that has been answered: begins with a chunk of the model's file. */
+        /** Starts reading one chunk of the model file. Call it only after the evaluation has finished. */
         default Pending chunk(int index) {
             throw new UnsupportedOperationException("this model has no file");
         }
     }
 
-    /**
-     * Begins with an answer.
-     *
-     * @param held the model, if the look has none
-     */
+    /** Starts an evaluation. {@code held} is the node's own copy of the model, for a request that carries none. */
     Pending at(Message.EvaluationRequest request, Ranges held);
 }

@@ -1,21 +1,20 @@
 package laconic.node;
 
 /**
- * The best row so far.
+ * Tracks the best evaluation so far by one metric, for early stopping and for retaining the best model.
  *
  * @param measure null for none: then no row is the best
- * @param row null before the first that has a value
- * @param since rows after it
+ * @param row null until a row has a value for the metric
+ * @param since the number of rows after the best one
  * @param last the round of the newest row
  */
 record BestRow(Measure measure, Row row, long since, long last) {
 
-    /** Before the first row. */
     static BestRow by(Measure measure) {
         return new BestRow(measure, null, 0, -1);
     }
 
-    /** With one more row; one that is told again changes nothing. */
+    /** Returns the state after one more row. A repeated row changes nothing. */
     BestRow after(Row next) {
         if (measure == null || next.round() <= last) {
             return this;
@@ -25,12 +24,11 @@ record BestRow(Measure measure, Row row, long since, long last) {
                 : new BestRow(measure, row, row == null ? 0 : since + 1, next.round());
     }
 
-    /** Whether it is the newest row. */
     boolean isNewest() {
         return row != null && row.round() == last;
     }
 
-    /** Whether training has begun, and no row has had a value: none will. */
+    /** Whether no row has had the metric although training has begun. Then no later row will have it. */
     boolean isInVain() {
         return measure != null && row == null && last > 0;
     }

@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A column of {@code rounds.csv}, in the order of the file and of frames; bits and bytes are cumulative over all nodes.
- * Who adds one here has it in files, frames and reports, and sets it in the {@link Row} where it is counted.
+ * A column of the metrics file {@code rounds.csv}. The order is that of the file and of frames. Bits and bytes are cumulative over all
+ * nodes. A new column appears in files, frames and reports by itself; only set its value in the {@link Row}.
  */
 public enum Column {
     ROUND(COUNT, "round", "", "finished rounds; 0 is the start"),
@@ -55,7 +55,7 @@ public enum Column {
     EPOCH(COUNT_IF_KNOWN, "topology epoch", "", "how often the peers agreed on new weights"),
     ABANDONED_FLOWS(COUNT_IF_KNOWN, "abandoned flows", "", "upper bound on edge exchanges that only one end applied");
 
-    /** What a column holds. An unknown number is an empty cell, but for those that every run has: these may be NaN. */
+    /** The type of a column. An unknown value is an empty cell in the {@code _IF_KNOWN} kinds; a {@code NUMBER} may be NaN. */
     public enum Kind {
         TIME,
         COUNT,
@@ -70,7 +70,7 @@ public enum Column {
     private static final Map<String, Column> BY_KEY =
             ALL.stream().collect(Collectors.toUnmodifiableMap(Column::key, column -> column));
 
-    /** What {@code summary.json} and the pages say beside the table. */
+    /** Names that {@code summary.json} and the report pages use besides the columns. */
     private static final Set<String> TAKEN = Set.of(
             ("name method seed rounds_per_second digest version outcome stop_reason optimum step workers epochs_per_round"
                             + " classes warnings peers_gap_max total_bits bits bits_per_worker epochs")
@@ -89,12 +89,12 @@ public enum Column {
         this.meaning = meaning;
     }
 
-    /** The column of this key; null where there is none. */
+    /** The column with this key; null if there is none. */
     public static Column of(String key) {
         return BY_KEY.get(key);
     }
 
-    /** Whether a problem may give a column of its own this name. */
+    /** Whether a problem may use this name for a custom column. */
     public static boolean isFree(String name) {
         return name.matches("[A-Za-z][A-Za-z0-9_./-]{0,63}") && of(name) == null && !TAKEN.contains(name);
     }
@@ -108,7 +108,7 @@ public enum Column {
         return kind;
     }
 
-    /** What a reader calls it. */
+    /** The name shown in reports. */
     public String label() {
         return label;
     }

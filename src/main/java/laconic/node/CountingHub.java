@@ -5,7 +5,7 @@ import java.util.List;
 import laconic.coding.DecodeException;
 import laconic.coding.SavedState;
 
-/** A hub that counts the {@link Message#otherBytes} that it sends and receives, and adds them to its rows. */
+/** Wraps the server or coordinator to count its non-training traffic ({@link Message#otherBytes}) and add the total to each row. */
 public final class CountingHub extends ForwardingOutbox implements Node {
 
     public static final String COLUMN = "other_bytes";

@@ -4,27 +4,27 @@ import java.util.function.BooleanSupplier;
 import laconic.coding.SavedState;
 
 /**
- * A part of a node's state that outlives its process.
+ * A checkpoint or log entry that a node asks its host to store, so that its state survives a crash.
  *
- * @param whole whether it replaces everything that was kept before, or is one entry of the log after it
- * @param round how many rounds or ticks were done
- * @param saved as the node itself reads it
+ * @param whole true for a checkpoint, which replaces everything stored before; false for a log entry
+ * @param round the number of finished rounds or ticks
+ * @param saved the bytes, in the node's own format
  */
 public record Durable(boolean whole, long round, SavedState saved) {
 
-    /** When a hub keeps its state. */
+    /** When the server or coordinator stores its state. */
     public enum Mode {
         /** Never. */
         NONE,
-        /** The whole state every so many rounds. */
+        /** A checkpoint at a fixed interval of rounds. */
         RELAXED,
-        /** Every round that closes, before anybody hears of it; the whole state when the log has grown to its size. */
+        /** A log entry for each closed round, before any node learns of it; a checkpoint when the log has reached a checkpoint's size. */
         STRICT
     }
 
     /**
-     * @param every rounds between snapshots in the mode relaxed, ≥ 1
-     * @param now whether that mode is to keep the next round, because the run is interrupted
+     * @param every rounds between checkpoints in relaxed mode, ≥ 1
+     * @param now whether relaxed mode must checkpoint the next round, because the run is being interrupted
      */
     public record Policy(Mode mode, long every, BooleanSupplier now) {
 
@@ -34,7 +34,7 @@ public record Durable(boolean whole, long round, SavedState saved) {
 
         public static final Policy NONE = new Policy(Mode.NONE, 1);
 
-        /** Whether anything is kept. */
+        /** Whether any state is stored. */
         public boolean keeps() {
             return mode != Mode.NONE;
         }

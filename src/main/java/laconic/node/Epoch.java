@@ -8,25 +8,23 @@ import laconic.coding.StateWriter;
 import laconic.topology.Mixing;
 
 /**
- * What all live peers of a gossip run agree on from one tick to the next change: who takes part, in which process, and with
- * which weights. The coordinator makes epochs; a peer enters one where it stands, so that no tick mixes two of them, and what
- * belongs to another epoch is kept for later or dropped.
+ * A period of a gossip run with fixed membership: which peers take part, in which processes, and with which mixing weights. The coordinator
+ * creates epochs. A peer enters one while paused, so no tick mixes two. Messages of another epoch are held back or dropped.
  *
  * @param number 0, 1, …
- * @param tick the first tick; every vector has this version then
- * @param scale of all weights off the diagonal, in (0, 1]: the consensus step of these weights over that of the whole graph
- * @param processes the process that stands for each peer; {@link #NONE} for peers that do not take part
- * @param returning members that did not take part up to this tick; their vectors and copies begin anew on every edge
+ * @param tick the first tick, and the version of every vector at that tick
+ * @param scale the factor on all off-diagonal weights, in (0, 1]: this epoch's consensus step divided by that of the whole graph
+ * @param processes the process number of each peer; {@link #NONE} for peers that do not take part
+ * @param returning members that were absent before this tick; their vectors and replicas restart on every edge
  */
 public record Epoch(int number, long tick, double scale, long[] processes, BitSet returning) {
 
-    /** In place of a process. */
+    /** The process number of a peer that does not take part. */
     public static final long NONE = -1;
 
-    /** The process that every peer starts with. */
+    /** The number of each peer's first process. */
     public static final long FIRST = 0;
 
-    /** The first epoch: everyone, from tick 0 on. */
     public static Epoch first(int n) {
         return new Epoch(0, 0, 1, new long[n], new BitSet());
     }
@@ -55,17 +53,15 @@ public record Epoch(int number, long tick, double scale, long[] processes, BitSe
         return new Epoch(number, tick, scale, processes, returning);
     }
 
-    /** The same where every peer's state is taken up by the process that it starts with. */
+    /** This epoch with every process number reset to {@link #FIRST}, for a run whose peers all restart from a checkpoint. */
     public Epoch anew() {
         return new Epoch(number, tick, scale, new long[processes.length], returning);
     }
 
-    /** Whether a peer takes part. */
     public boolean has(int peer) {
         return processes[peer] != NONE;
     }
 
-    /** Those that take part. */
     public BitSet members() {
         BitSet members = new BitSet();
         for (int i = 0; i < processes.length; i++) {
@@ -74,7 +70,7 @@ public record Epoch(int number, long tick, double scale, long[] processes, BitSe
         return members;
     }
 
-    /** The mixing of this epoch, by the rule that made the whole graph's. */
+    /** The mixing weights among this epoch's members, by the same rule as the whole graph's. */
     public Mixing of(Mixing whole) {
         return number == 0 ? whole : whole.among(members());
     }

@@ -6,9 +6,7 @@ import laconic.coding.DecodeException;
 import laconic.coding.SavedState;
 import laconic.math.Ranges;
 
-/**
- * A worker or peer whose model the hub has looked at: it answers looks beside whatever the node itself does, the newest only.
- */
+/** Wraps a worker or peer so that it also answers the hub's evaluation requests. Only the newest request is answered. */
 public final class EvaluatingNode implements Node {
 
     private final Node node;
@@ -17,12 +15,11 @@ public final class EvaluatingNode implements Node {
     private final ProgressHeartbeat longWork;
     private long round;
     private AsyncEvaluator.Pending pending;
-    /** A look that waits until the node holds its model; null for none. */
+    /** A request that waits until the node holds the model to evaluate; null for none. */
     private Message.EvaluationRequest waiting;
-    /** The newest look, whose file the hub may fetch. */
+    /** The newest evaluation, whose model file the hub may fetch. */
     private AsyncEvaluator.Pending newest;
 
-    /** @param plan of the run's nodes */
     public EvaluatingNode(Node node, AsyncEvaluator evaluator, Plan plan) {
         this.node = node;
         this.evaluator = evaluator;

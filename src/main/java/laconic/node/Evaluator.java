@@ -4,42 +4,39 @@ import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Takes the objective at a model, over all workers' data in worker order; it belongs to the server or coordinator. */
+/** Computes a model's loss, gradient norm and accuracy on the server or coordinator, over all workers' data in worker order. */
 @FunctionalInterface
 public interface Evaluator {
 
-    /** f, ‖∇f‖² and the accuracy at x, shape (d). */
+    /** Evaluates the model x, of shape (d). */
     Evaluation at(double[] x);
 
     /**
      * @param loss f(x)
      * @param gradNormSq ‖∇f(x)‖²
      * @param accuracy on the test set, NaN without one
-     * @param further what else the problem measures, each a column; names are {@linkplain Column#isFree free}
+     * @param further the problem's custom metrics, by column name; the names are {@linkplain Column#isFree free}
      */
     record Evaluation(double loss, double gradNormSq, double accuracy, SortedMap<String, Double> further) {
 
-        /** Stands among the further numbers where there is no loss: frames have always one. */
+        /** The key in {@code further} that marks an evaluation without a loss. Frames always have a loss field. */
         private static final String NO_LOSS = "no_loss";
 
-        /** Of a problem that measures nothing else. */
         public Evaluation(double loss, double gradNormSq, double accuracy) {
             this(loss, gradNormSq, accuracy, Collections.emptySortedMap());
         }
 
-        /** Of a model whose loss nobody measures. */
         public static Evaluation withoutLoss(double accuracy, SortedMap<String, Double> further) {
             SortedMap<String, Double> all = new TreeMap<>(further);
             all.put(NO_LOSS, 1.0);
             return new Evaluation(Double.NaN, Double.NaN, accuracy, all);
         }
 
-        /** Whether no later round will mend that: workers whose numbers float32 does not hold may be silent long before the loss is infinite. */
+        /** Whether the loss is NaN or beyond float32. Workers whose values overflow float32 may decline long before it is infinite. */
         boolean isLost() {
             return !Float.isFinite((float) loss) && !further.containsKey(NO_LOSS);
         }
 
-        /** Writes all numbers to the columns of a row. */
         void to(Row row) {
             row.set(Column.LOSS, loss).set(Column.GRAD_NORM_SQ, gradNormSq).set(Column.ACCURACY, accuracy);
             further.forEach((name, value) -> {

@@ -1,9 +1,9 @@
 package laconic.node;
 
-/** An outbox that passes everything on to the host's. A node that wraps another one overrides what it wants to see. */
+/** An outbox that delegates every call to the host's outbox. A node that wraps another overrides the calls that it intercepts. */
 public abstract class ForwardingOutbox implements Outbox {
 
-    /** The outbox of the present event. */
+    /** The host's outbox for the current event. */
     protected abstract Outbox host();
 
     @Override

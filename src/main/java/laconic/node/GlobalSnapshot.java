@@ -4,12 +4,11 @@ import java.util.List;
 import laconic.coding.SavedState;
 
 /**
- * What all nodes of a run held at one moment: from it the run goes on as if nothing had happened. Between two of its states no
- * message is under way that the run needs.
+ * A consistent checkpoint of all nodes of a run, from which the run continues unchanged. No message that the run needs is in flight between
+ * the stored states.
  *
- * @param round rounds or ticks done
- * @param nanos of the host's clock
- * @param states as {@link Node#restore} takes them, in order of the nodes' numbers, the hub last; empty for a node that was
- *     gone
+ * @param round the number of finished rounds or ticks
+ * @param nanos the host's clock
+ * @param states for {@link Node#restore}, by node number, the hub last; empty for a node that was lost
  */
 public record GlobalSnapshot(long round, long nanos, List<SavedState> states) {}

@@ -10,38 +10,36 @@ import laconic.math.Vectors;
 import laconic.method.Oracle;
 
 /**
- * Where a node's gradients come from: its own data, or a model elsewhere that answers after a while. A step asks for one gradient
- * or more, over the first mini-batch of its round unless it says another.
+ * The source of a node's gradients: its own data, or a model in another process that replies later. A step requests one or more gradients,
+ * over the round's first mini-batch unless it selects another.
  *
- * <p>A gradient may not be there yet. The node then takes the step back as if it had not begun, and takes it again when there is
- * news: it asks for the same points in the same order, so a source keeps what it has answered until the next {@link #begin}. Only
- * {@link #whenDone} may be answered from another thread; everything else is one node's, one call at a time.
+ * <p>If a gradient is not ready, the node undoes the step and repeats it when the future completes. The repeat requests the same points in
+ * the same order, so a source caches its results until the next {@link #begin}. Only the callback of {@link #whenDone} may run on another
+ * thread. All other calls come from one node, one at a time.
  *
- * <p>A source may have a state of its own. It is part of the node's: what a step makes of it counts when {@link #settle} says so.
+ * <p>A source's own state is part of the node's state. A step's changes to it take effect only when {@link #settle} commits them.
  */
 public interface Gradients extends NodeFuture {
 
-    /** The step of a round begins. What a step before it still waited for is not wanted any more. */
+    /** Begins the step of a round. Gradients that an earlier step still waited for are no longer wanted. */
     void begin(long round);
 
-    /** What is asked from here on is over the h-th mini-batch of the round, which begins with its 0th. */
-    default void batch(int h) {
-        // What has no mini-batches answers as before.
-    }
+    /** Selects the round's h-th mini-batch for the following gradients. A round begins with batch 0. */
+    default void batch(int h) {}
 
     /**
-     * Writes the gradient at x to {@code into}; both of shape (d), not the same array, and neither to be kept.
+     * Writes the gradient at x to {@code into}. The arrays are distinct and of shape (d). The source must retain neither.
      *
-     * @return false if it is not there yet
-     * @throws DeclinedException if this round will have none
+     * @return false if the gradient is not ready
+     * @throws DeclinedException if this round will have no gradient
      */
     boolean gradient(double[] x, double[] into);
 
     /**
-     * The same at a point in ranges, which stays as it is until {@link #settle}. A source with a large model keeps no copy of it.
+     * Returns the gradient at a point in ranges. The point is unchanged until {@link #settle}, so a source need not copy a large model.
      *
-     * @return null if it is not there yet
-     * @throws NonFiniteException if it holds an infinity or NaN
+     * @return null if the gradient is not ready
+     * @throws NonFiniteException if the gradient has an infinity or NaN
      */
     default Oracle.Gradient gradient(Ranges x) {
         double[] whole = new double[x.length()];
@@ -53,42 +51,31 @@ public interface Gradients extends NodeFuture {
     }
 
     /**
-     * The step that began last is over: it counts, or it never happened. Where none has begun since, there is nothing to settle.
+     * Commits or rolls back the last step. Does nothing if no step has begun since the last call.
      *
-     * @param counted whether the server has acknowledged its uplink; a peer's step always counts
+     * @param counted whether the server has acknowledged the step's uplink; a peer's step always counts
      */
-    default void settle(boolean counted) {
-        // What has no state has nothing to settle.
-    }
+    default void settle(boolean counted) {}
 
     /**
-     * For a method that leaves the residual to the source: says what became of a range of the last displacement. It comes before the range
-     * of the model changes, and may come again after that.
+     * Reports what was sent of one range of the last displacement, for a method that leaves the residual to the source. Called before that
+     * range of the model changes, and possibly again afterwards.
      *
      * @param from the range's first coordinate
      * @param x the range of the model
-     * @param counted what the server has counted of it; null for nothing
+     * @param counted the payload that the server counted; null for none
      */
-    default void sent(int from, double[] x, Payload counted) {
-        // It keeps no residual.
-    }
+    default void sent(int from, double[] x, Payload counted) {}
 
     /** The node has written a checkpoint of its model before the next gradient. A training loop then saves its own state, too. */
-    default void checkpointed() {
-        // It has nothing that belongs to a round.
-    }
+    default void checkpointed() {}
 
-    /** Writes the source's own state, what waits for {@link #settle} included, to its node's; nothing where it has none. */
-    default void save(StateWriter out) {
-        // It has none.
-    }
+    /** Appends the source's state, if any, to the node's. That includes changes that wait for {@link #settle}. */
+    default void save(StateWriter out) {}
 
-    /** Takes over what {@link #save} wrote. */
-    default void load(StateReader in) throws DecodeException {
-        // It wrote nothing.
-    }
+    default void load(StateReader in) throws DecodeException {}
 
-    /** The same gradients for who can do nothing without them: it waits for each, and takes none that is not finite. */
+    /** A blocking view of this source: it waits for each gradient, and rejects one that is not finite. */
     default Oracle awaited() {
         return (x, h, into) -> {
             batch(h);
@@ -99,7 +86,7 @@ public interface Gradients extends NodeFuture {
         };
     }
 
-    /** @throws NonFiniteException if it must be kept from state and wire */
+    /** @throws NonFiniteException if the gradient has an infinity or NaN, which must reach neither state nor wire */
     static void check(double[] gradient) {
         if (!Vectors.finite(gradient)) {
             throw new NonFiniteException("a gradient holds an infinity or NaN");

@@ -2,11 +2,10 @@ package laconic.node;
 
 import laconic.math.Ranges;
 
-/** The model that a {@link Hub} evaluates. */
+/** Gives the server or coordinator the current model for evaluation, and knows which nodes already hold a copy. */
 @FunctionalInterface
 public interface HubModel {
 
-    /** As it is at this moment. */
     Ranges ranges();
 
     default long digest() {
@@ -14,7 +13,7 @@ public interface HubModel {
     }
 
     /**
-     * Brings the nodes' replicas to the model, if that costs no additional traffic. Called again, it repeats what may be lost.
+     * Updates the nodes' replicas to the model, if that costs no extra traffic. A second call resends what may have been lost.
      *
      * @param last whether the run ends with this evaluation
      */

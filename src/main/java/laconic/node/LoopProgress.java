@@ -14,34 +14,33 @@ import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
 
 /**
- * How the workers' training loops get on. It travels as the text of a {@link Report.Script.Kind#PROGRESS}, which is lines of
- * {@code progress.csv}.
+ * Progress statistics of the workers' training loops (steps, losses, throughput, waiting times), with detection of slow workers and links.
+ * It travels as lines of {@code progress.csv} in a {@link Report.Script.Kind#PROGRESS} report.
  *
- * @param lines in the order of time; a worker may have several
+ * @param lines oldest first; a worker may have several
  */
 public record LoopProgress(List<Line> lines) {
 
     public static final LoopProgress NONE = new LoopProgress(List.of());
 
-    /** The first line of the file. */
     public static final String HEADER =
             Arrays.stream(Field.values()).map(Field::key).collect(Collectors.joining(",", "", "\n"));
 
-    /** So many lines of a worker are recent. */
+    /** The number of lines retained for each worker. */
     private static final int RECENT = 6;
 
-    /** A step that takes so many times as long as the others' is slow. */
+    /** A worker is slow if its steps take this many times as long as the others'. */
     private static final double SLOW_STEP = 1.5;
 
-    /** A link is slow if it is busy so many times as long as the others', and for {@link #BUSY} of the time. */
+    /** A link is slow if it is busy this many times as long as the others', and for at least {@link #BUSY} of the time. */
     private static final double SLOW_LINK = 3;
 
     private static final double BUSY = 0.15;
 
-    /** Seconds of a worker before it or its link is called slow. The first steps of a process load libraries. */
+    /** How long a worker is measured before it or its link is called slow. The first steps of a process load libraries. */
     private static final double SURE_SECONDS = 20;
 
-    /** The columns of the file, in their order. Those up to {@link #VALIDATION_LOSS} are of a moment, the others of the window before it. */
+    /** The columns in file order. Those up to {@link #VALIDATION_LOSS} are current values; the others cover the preceding window. */
     public enum Field {
         TIME_S,
         WORKER,
@@ -66,7 +65,7 @@ public record LoopProgress(List<Line> lines) {
         }
     }
 
-    /** One worker's numbers; NaN where one is not known. */
+    /** One worker's statistics; an unknown value is NaN. */
     public static final class Line {
 
         private final Map<Field, Double> values = new EnumMap<>(Field.class);
@@ -84,7 +83,6 @@ public record LoopProgress(List<Line> lines) {
             return (int) get(Field.WORKER);
         }
 
-        /** The line of the file. */
         public String text() {
             return Arrays.stream(Field.values()).map(this::cell).collect(Collectors.joining(",", "", "\n"));
         }
@@ -115,12 +113,11 @@ public record LoopProgress(List<Line> lines) {
         return new LoopProgress(lines);
     }
 
-    /** Whether a report is one of these. */
     public static boolean isIn(Report report) {
         return report instanceof Report.Script script && script.kind() == Report.Script.Kind.PROGRESS;
     }
 
-    /** The loss of a script's {@code evaluate}; NaN without one, where the row has the training loss in its place. */
+    /** The loss from the script's {@code evaluate}; NaN if it has none, in which case the row holds the training loss. */
     public static double evaluatedLoss(Row row) {
         return row == null || row.loss() == row.get("batch_loss") ? Double.NaN : row.loss();
     }
@@ -129,7 +126,7 @@ public record LoopProgress(List<Line> lines) {
         return lines.stream().map(Line::text).collect(Collectors.joining());
     }
 
-    /** The recent lines after a report, of the workers that it names. Any other report changes nothing. */
+    /** Adds a progress report, and retains the recent lines of the workers in it. Any other report changes nothing. */
     public LoopProgress after(Report report) {
         if (!isIn(report)) {
             return this;
@@ -146,12 +143,11 @@ public record LoopProgress(List<Line> lines) {
         return new LoopProgress(recent);
     }
 
-    /** Each worker's lines. */
     public Map<Integer, List<Line>> byWorker() {
         return lines.stream().collect(Collectors.groupingBy(Line::worker, TreeMap::new, Collectors.toList()));
     }
 
-    /** One line for each worker: where it is at the end, and its means over the time. */
+    /** One line for each worker: its latest position, and its means over time. */
     public LoopProgress merged() {
         return new LoopProgress(
                 byWorker().values().stream().map(LoopProgress::merged).toList());
@@ -165,7 +161,7 @@ public record LoopProgress(List<Line> lines) {
             for (Line line :
                     own.stream().filter(each -> !Double.isNaN(each.get(field))).toList()) {
                 double weight = Math.max(line.get(Field.WINDOW_S), Double.MIN_NORMAL);
-                if (field == Field.STEP_S) { // by its steps
+                if (field == Field.STEP_S) { // weighted by the number of steps
                     weight *= line.get(Field.TRAIN_SHARE) / line.get(field);
                 }
                 sum += weight * line.get(field);
@@ -180,7 +176,7 @@ public record LoopProgress(List<Line> lines) {
         return lines.stream().mapToDouble(line -> line.get(field)).filter(value -> !Double.isNaN(value));
     }
 
-    /** Over the lines that know it; NaN if none does. So are {@link #min}, {@link #max} and {@link #sum}. */
+    /** The mean of the known values; NaN if there is none. The same holds for {@link #min}, {@link #max} and {@link #sum}. */
     public double mean(Field field) {
         return known(field).average().orElse(Double.NaN);
     }
@@ -197,7 +193,7 @@ public record LoopProgress(List<Line> lines) {
         return known(field).reduce(Double::sum).orElse(Double.NaN);
     }
 
-    /** Until the worker that is furthest behind is done, at the pace of its lines; NaN if the script does not say its length. */
+    /** The estimated time until the worker that is furthest behind finishes; NaN if the script does not report its length. */
     public double secondsLeft() {
         return byWorker().values().stream()
                 .min(Comparator.comparingDouble(own -> own.get(own.size() - 1).get(Field.DONE)))
@@ -213,13 +209,13 @@ public record LoopProgress(List<Line> lines) {
         return pace > 0 ? Math.max(0, 1 - last.get(Field.DONE)) / pace : Double.NaN;
     }
 
-    /** Whether a worker's steps take much longer than the others'. For {@link #merged} lines, as is all below. */
+    /** Whether a worker's steps take much longer than the others'. This and the methods below need {@link #merged} lines. */
     public boolean isSlow(Line worker) {
         return worker.get(Field.WINDOW_S) >= SURE_SECONDS
                 && worker.get(Field.STEP_S) > SLOW_STEP * ofOthers(worker, Field.STEP_S);
     }
 
-    /** Whether a worker's messages are under way much longer than the others'. */
+    /** Whether a worker's link is busy much longer than the others'. */
     public boolean hasSlowLink(Line worker) {
         double busy = worker.get(Field.LINK_BUSY_SHARE);
         return worker.get(Field.WINDOW_S) >= SURE_SECONDS
@@ -227,7 +223,7 @@ public record LoopProgress(List<Line> lines) {
                 && busy > SLOW_LINK * ofOthers(worker, Field.LINK_BUSY_SHARE);
     }
 
-    /** The median. Of two in the middle it is the larger, because the worker on the server's machine has no link to speak of. */
+    /** The other workers' median. Of two middle values the larger: a worker on the server's machine has next to no link time. */
     private double ofOthers(Line worker, Field field) {
         double[] others = new LoopProgress(
                         lines.stream().filter(line -> line != worker).toList())
@@ -237,7 +233,7 @@ public record LoopProgress(List<Line> lines) {
         return others.length == 0 ? Double.NaN : others[others.length / 2];
     }
 
-    /** A sentence for each slow worker and each slow link. What stands before its colon stays the same while that lasts. */
+    /** One sentence for each slow worker or link. The text before its colon is constant while the condition lasts. */
     public List<String> findings() {
         List<String> findings = new ArrayList<>();
         for (Line line : lines) {

@@ -4,20 +4,16 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * A column that evaluations bring, and which of its values are good.
- *
- * @param highest whether higher ones are better
- */
+/** An evaluation metric by which models are ranked: a column name, and whether higher or lower values are better. */
 public record Measure(String column, boolean highest) {
 
-    /** What {@link #parse} takes, for messages. */
+    /** Describes the syntax of {@link #parse}, for error messages. */
     public static final String ALLOWED =
             "a column of evaluations, such as accuracy, test_loss or perplexity; others with highest or lowest before them, as in highest f1";
 
     private static final Pattern SAID = Pattern.compile("(?:(highest|lowest) +)?(\\S+)");
 
-    /** What evaluations bring besides the problem's own columns. */
+    /** The built-in columns that an evaluation fills. */
     private static final Set<Column> MEASURED =
             Set.of(Column.LOSS, Column.GAP, Column.GRAD_NORM_SQ, Column.ACCURACY, Column.CONSENSUS_DISTANCE);
 
@@ -35,13 +31,13 @@ public record Measure(String column, boolean highest) {
         return named && highest != null ? new Measure(column, highest) : null;
     }
 
-    /** Null where the name does not say it. */
+    /** Null if the name does not imply a direction. */
     private static Boolean highestIsBest(String column) {
         boolean lowest = column.matches(".*(loss|perplexity)") || Column.of(column) != null;
         return column.endsWith("accuracy") ? Boolean.TRUE : lowest ? Boolean.FALSE : null;
     }
 
-    /** As {@link #parse} takes it. */
+    /** The inverse of {@link #parse}. */
     public String text() {
         return (Boolean.valueOf(highest).equals(highestIsBest(column)) ? "" : highest ? "highest " : "lowest ")
                 + column;
@@ -51,11 +47,7 @@ public record Measure(String column, boolean highest) {
         return row.get(column);
     }
 
-    /**
-     * Whether a row is better than another; a number is better than none.
-     *
-     * @param than null for nothing
-     */
+    /** Whether {@code row} is better than {@code than}, which may be null. Any value is better than a missing one. */
     public boolean isBetter(Row row, Row than) {
         double value = of(row);
         double best = than == null ? Double.NaN : of(than);

@@ -10,15 +10,15 @@ import laconic.math.SeededRandomness;
 import laconic.replica.CatchUp;
 import laconic.replica.Increment;
 
-/** What nodes tell each other. */
+/** The messages that workers, peers, server and coordinator exchange. The comment of each record names its sender and receiver. */
 public sealed interface Message {
 
-    /** Bits of the payloads and states that it carries, headers excluded; models for evaluation are not counted. */
+    /** Bits of the payloads and states in this message, without headers and without models sent for evaluation. */
     default long payloadBits() {
         return 0;
     }
 
-    /** Bytes of what it carries besides training: models for evaluation, model files, a training loop's buffers and state. */
+    /** Bytes of non-training content: models for evaluation, model files, a training loop's buffers and state. */
     default long otherBytes() {
         return 0;
     }
@@ -29,14 +29,13 @@ public sealed interface Message {
     /**
      * Server to worker: take part in a round.
      *
-     * @param term the server's term; a worker ignores lower ones than it has seen
-     * @param incarnation the addressee's incarnation
-     * @param round the round
-     * @param coins how the server's coins fell, bit k for the k-th coin
-     * @param acknowledged the round of the last uplink of this incarnation that counted; {@link #NONE} where none did
-     * @param offers for every stream of the method, in its order, what brings the worker's copy to the server's version: the
-     *     increments or the state; for an uplink stream an empty replay, which names the base version
-     * @param digest of all copies' states at those versions, see {@link #digest(long, long)}
+     * @param term the server's term; a worker ignores terms below the highest that it has received
+     * @param incarnation the receiver's incarnation
+     * @param coins the server's coin tosses, bit k for the k-th coin
+     * @param acknowledged the round of this incarnation's last uplink that counted; {@link #NONE} if none did
+     * @param offers for each stream of the method, in order, the increments or state that bring the worker's replica to the server's
+     *     version; for an uplink stream an empty replay, which names the base version
+     * @param digest of all replicas at those versions, see {@link #digest(long, long)}
      */
     record Downlink(
             int term, int incarnation, long round, int coins, long acknowledged, List<CatchUp> offers, long digest)
@@ -45,7 +44,7 @@ public sealed interface Message {
         /** No round. */
         public static final long NONE = -2;
 
-        /** The digest of the streams so far and one more; it starts at 0. */
+        /** Combines one more stream's digest with those so far. Start with 0. */
         public static long digest(long soFar, long next) {
             return SeededRandomness.mix(soFar) + next;
         }
@@ -60,12 +59,10 @@ public sealed interface Message {
      * Worker to server: the answer to a downlink.
      *
      * @param incarnation the sender's incarnation
-     * @param round the round it answers
-     * @param versions of the downlink streams, in the method's order
-     * @param increments of the uplink streams, in the method's order; empty where the worker declines: a gradient
-     *     is not finite, or will not be there
-     * @param lostBits payload bits of earlier uplinks of this incarnation that did not count
-     * @param repeatedBits payload bits of uplinks that it sent again
+     * @param versions of the worker's replicas, in the method's order of streams
+     * @param increments of the uplink streams, in the method's order; empty if the worker declines: it has no finite gradient
+     * @param lostBits payload bits of this incarnation's earlier uplinks that did not count
+     * @param repeatedBits payload bits of resent uplinks
      */
     record Uplink(
             int incarnation, long round, long[] versions, List<Increment> increments, long lostBits, long repeatedBits)
@@ -104,13 +101,13 @@ public sealed interface Message {
         }
     }
 
-    /** Worker to server: I have the {@link Update} for this round. */
+    /** Worker to server: acknowledges the {@link Update} of this round. */
     record Updated(int incarnation, long round) implements Message {}
 
     /**
-     * Worker to server, peer to coordinator: I hold no state, or one that does not match; I want to take part from here on.
+     * Worker to server, peer to coordinator: a request to take part, from a node that has no state or one that does not match.
      *
-     * @param nonce names this attempt; a repeat has the same. To the hub of slices it is the number of the new process
+     * @param nonce identifies this attempt; a retry has the same. In a sliced run it is the number of the new process
      */
     record Join(long nonce) implements Message {}
 
@@ -120,16 +117,16 @@ public sealed interface Message {
     /** Peer to neighbour. */
     sealed interface Gossip extends Message {
 
-        /** The {@link Epoch}'s number: what belongs to another one is not taken. */
+        /** The {@link Epoch}'s number. A message of another epoch is not applied. */
         int epoch();
     }
 
     /**
-     * Peer to neighbour: what the neighbour's copy of x̂ lacks.
+     * Peer to neighbour: brings the neighbour's replica of the sender's x̂ up to date.
      *
-     * @param offer the increments that it has not acknowledged, or the whole vector
+     * @param offer the unacknowledged increments, or the whole vector
      * @param acknowledged the version of the neighbour's x̂ that the sender holds; -1 for none
-     * @param digest of the sender's x̂ after them
+     * @param digest of the sender's x̂ after the offer
      */
     record Exchange(int epoch, CatchUp offer, long acknowledged, long digest) implements Gossip {
 
@@ -140,11 +137,11 @@ public sealed interface Message {
     }
 
     /**
-     * Peer to neighbour, without a global round: the sender's half of an exchange over their edge.
+     * Peer to neighbour, in asynchronous gossip: the sender's half of an exchange over their edge.
      *
      * @param number of the exchange on this edge, from 0
-     * @param offer what brings the neighbour's copy from the sender's half of the exchange before to that of this one
-     * @param digest of the sender's x̂ then
+     * @param offer brings the neighbour's replica from the sender's x̂ at the previous exchange to its x̂ at this one
+     * @param digest of the sender's x̂ after the offer
      */
     record Meeting(int epoch, long number, CatchUp offer, long digest) implements Gossip {
 
@@ -155,16 +152,16 @@ public sealed interface Message {
     }
 
     /**
-     * Peer to neighbour: I have lost x̂_i; what do you hold of it?
+     * Peer to neighbour: a peer that has lost its x̂ requests the neighbour's replica of it.
      *
      * @param whole whether to send the vector itself, instead of its version and digest
      */
     record Recall(int epoch, boolean whole) implements Gossip {}
 
     /**
-     * Peer to neighbour: what I hold of your x̂.
+     * Peer to neighbour: the reply to a {@link Recall}.
      *
-     * @param version 0 for nothing
+     * @param version 0 if the sender has no replica
      * @param state shape (d), or empty
      */
     record Recollection(int epoch, long version, long digest, double[] state) implements Gossip {
@@ -192,29 +189,28 @@ public sealed interface Message {
     /**
      * Coordinator to peer: run until {@code tick} ticks are done, then report.
      *
-     * @param epoch who takes part
-     * @param lost members that were lost since the epoch began: do not wait for them
+     * @param lost members lost since the epoch began, for which the peer must not wait
      */
     record Grant(long tick, Epoch epoch, BitSet lost) implements Message {}
 
     /**
-     * Coordinator to peer, without a global round: go on, and report when {@code grant.tick} own steps are done; or
-     * rest, which is to take no further step, and report.
+     * Coordinator to peer, in asynchronous gossip: continue, and report after {@code grant.tick} own steps; or, with {@code rest}, pause
+     * and report.
      *
-     * @param number of all that the coordinator asks, from 1; what it asked earlier does not count any more
+     * @param number counts the coordinator's requests, from 1; a request replaces all earlier ones
      */
     record Ask(long number, boolean rest, Grant grant) implements Message {}
 
     /**
-     * Peer to coordinator: where it stands after {@code tick} ticks.
+     * Peer to coordinator: the peer's model and counters after {@code tick} ticks.
      *
      * @param model x_i, shape (d)
-     * @param gossipBits payload bits sent so far, once per receiver, repeats included
-     * @param repeatedBits the part that was sent again
-     * @param theoryBits the papers' count
-     * @param wireBytes bytes over the transport; -1 where there is none
-     * @param repairs increments and states that were sent again, or instead of lost ones
-     * @param abandoned flows that may have been taken at this end only
+     * @param gossipBits payload bits sent so far, once per receiver, retries included
+     * @param repeatedBits the part of {@code gossipBits} that was resent
+     * @param theoryBits the bits as the papers count them
+     * @param wireBytes bytes over the transport; -1 without a transport
+     * @param repairs increments and states that were resent, or sent in place of lost ones
+     * @param abandoned edge exchanges that perhaps only this end has applied
      */
     record PeerStatus(
             long tick,
@@ -252,14 +248,13 @@ public sealed interface Message {
     }
 
     /**
-     * Peer to coordinator, without a global round: how far it has come.
+     * Peer to coordinator, in asynchronous gossip: the peer's progress.
      *
-     * @param status its tick counts its own steps
-     * @param heard the number of the newest {@link Ask} that it has heard
-     * @param rests whether it takes no further step and no exchange of its is open
-     * @param lagMax the most steps it has been ahead of an edge's last exchange
-     * @param exchanges that it has taken over each of its edges, in the order of neighbours, counted from the edge's epoch times
-     *     2^32 on
+     * @param status its tick is the number of the peer's own steps
+     * @param heard the number of the newest {@link Ask} received
+     * @param rests whether the peer has paused and has no open exchange
+     * @param lagMax the most steps that the peer has been ahead of an edge's last exchange
+     * @param exchanges completed on each edge, in the order of neighbours; an edge counts from its epoch times 2^32
      */
     record Progress(PeerStatus status, long heard, boolean rests, int lagMax, long[] exchanges) implements Message {
 
@@ -268,7 +263,7 @@ public sealed interface Message {
             return status.otherBytes();
         }
 
-        /** Whether it was said after another word of the same peer. */
+        /** Whether this report is at least as new as another of the same peer. */
         public boolean after(Progress other) {
             long more = Arrays.stream(exchanges).sum()
                     - Arrays.stream(other.exchanges).sum();
@@ -292,25 +287,25 @@ public sealed interface Message {
     }
 
     /**
-     * Worker to server, peer to neighbours: I have heard, and my gradient takes a while; to the hub, of a {@link EvaluationRequest}: it takes a
-     * while. Said now and then, so that nobody takes long work for a message that was lost.
+     * Worker to server, peer to neighbours, evaluating node to hub: a heartbeat during a slow gradient or evaluation. It keeps the receiver
+     * from mistaking the delay for a lost message.
      *
-     * @param round or tick of the step, or of the look
-     * @param againNanos after which it is said again if the work still takes
+     * @param round the round or tick of the step or evaluation
+     * @param againNanos the time until the next heartbeat, if the work lasts
      */
     record Working(long round, long againNanos) implements Message {}
 
     /**
-     * To the hub: a peer cannot go on, or a worker's gradient failed, which matters where the round has no other. With the outcome
-     * {@link Report.Outcome#STOPPED}: the node has left the run.
+     * Node to hub: a peer cannot continue, or a worker's gradient failed, which matters only if the round has too few others. With the
+     * outcome {@link Report.Outcome#STOPPED}, the node has left the run.
      */
     record Broken(Report.Outcome outcome, String reason) implements Message {}
 
     /**
-     * Hub to node: what do you measure at x? For models that the hub cannot evaluate itself.
+     * Hub to node: evaluate the model x. For models that the hub cannot evaluate itself.
      *
-     * @param round after which, or ~round where the others go on meanwhile; the answer has the same
-     * @param x shape (d); empty where the node holds the model itself
+     * @param round the finished rounds, or their complement {@code ~round} if training continues meanwhile; the reply has the same
+     * @param x shape (d); empty if the node holds the model itself
      */
     record EvaluationRequest(long round, float[] x) implements Message {
         @Override
@@ -330,10 +325,9 @@ public sealed interface Message {
     }
 
     /**
-     * Node to hub: the answer to a look.
+     * Node to hub: the reply to an {@link EvaluationRequest}.
      *
-     * @param at what was measured
-     * @param file the model at x as a file for its users; empty where the hub asks for that by {@link Fetch}
+     * @param file the evaluated model as a file for users; empty if the hub requests the file by {@link Fetch}
      */
     record EvaluationResult(long round, Evaluator.Evaluation at, byte[] file) implements Message {
         @Override
@@ -356,10 +350,10 @@ public sealed interface Message {
     }
 
     /**
-     * Server of a slice to the hub: its part of the model after this many rounds. The answer is a {@link EvaluationResult}.
+     * Server of a slice to hub: its part of the model after {@code round} rounds. The reply is an {@link EvaluationResult}.
      *
-     * @param x of the slice, shape (its width)
-     * @param counts of its messages
+     * @param x the slice's coordinates
+     * @param counts the slice's traffic counters
      * @param digest what x adds to the model's digest. If it is given, x does not cross the network
      */
     record Part(long round, Ranges x, Row counts, OptionalLong digest) implements Message {
@@ -369,14 +363,10 @@ public sealed interface Message {
         }
     }
 
-    /** Hub to the node that has answered a {@link EvaluationRequest}: send this chunk of the model's file. */
+    /** Hub to the node that answered an {@link EvaluationRequest}: send this chunk of the model file. */
     record Fetch(long round, int index) implements Message {}
 
-    /**
-     * One chunk of the file of the model after a round.
-     *
-     * @param count of the file's chunks
-     */
+    /** Node to hub: the reply to a {@link Fetch}. The model file has {@code count} chunks. */
     record FileChunk(long round, int index, int count, Chunks.Chunk chunk) implements Message {
         @Override
         public long otherBytes() {
@@ -384,15 +374,15 @@ public sealed interface Message {
         }
     }
 
-    /** Node to hub: I cannot measure anything there. */
+    /** Node to hub: the node cannot evaluate the model. */
     record EvaluationFailure(long round, String why) implements Message {}
 
     /**
-     * Between the nodes of a run with training loops: a remote call. The hub passes one between two workers on.
+     * Node to node, in a run with training loops: a remote call. The hub relays calls between two workers.
      *
      * @param id chosen by the caller; a retry has the same
      * @param peer on the way to the hub the callee, on the way from it the caller
-     * @param offset from which the result is wanted
+     * @param offset the first byte of the result that is wanted
      */
     record Call(long id, int peer, String topic, byte[] argument, int offset) implements Message {
         @Override
@@ -427,7 +417,7 @@ public sealed interface Message {
         /** There is no result. */
         public static final int NONE = -1;
 
-        /** The callee is still computing it. */
+        /** The callee is still computing the result. */
         public static final int PENDING = -2;
 
         @Override

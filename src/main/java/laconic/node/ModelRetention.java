@@ -1,16 +1,16 @@
 package laconic.node;
 
 /**
- * Which models of evaluated rounds are kept beside the last one.
+ * Selects the evaluated models that are saved besides the final one: periodic ones, and the best.
  *
- * @param every those of every so many rounds; 0 for none
- * @param best the one with the best value; null for none
+ * @param every the interval in rounds; 0 for none
+ * @param best the metric that selects the best model; null for none
  */
 public record ModelRetention(long every, Measure best) {
 
     public static final ModelRetention NOTHING = new ModelRetention(0, null);
 
-    /** Whether the model of a round is a numbered one. */
+    /** Whether this round's model is one of the periodic ones. */
     public boolean takes(long round) {
         return every > 0 && round > 0 && round % every == 0;
     }

@@ -2,42 +2,37 @@ package laconic.node;
 
 import java.util.function.UnaryOperator;
 
-/** What makes the nodes of a run: once each at the start, and again when a process that died comes back. */
+/** Creates the nodes of a run: each at the start, and again when its process is replaced. */
 @FunctionalInterface
 public interface NodeFactory extends AutoCloseable {
 
     /**
-     * A new process of a node, with no memory of earlier ones.
+     * Creates a node with no state from earlier processes.
      *
      * @param number the node's number; n is the hub
      * @param process a number that no other process of that node has
      * @param returning whether the run has begun without this process
-     * @param watch what the host puts around the node's gradients to charge or measure them, see {@link WatchedGradients}
+     * @param watch the host's wrapper that simulates or measures the time of gradients, see {@link WatchedGradients}
      */
     Node start(int number, long process, boolean returning, UnaryOperator<Gradients> watch);
 
-    /** The nodes will not be stepped for a while: gives back what they can have again. */
-    default void rest() {
-        // Most have nothing of the kind.
-    }
+    /** Releases the resources that can be acquired again, because the nodes will get no events for a while. */
+    default void rest() {}
 
-    /** The models that are kept besides the last one. */
     default ModelRetention keep() {
         return ModelRetention.NOTHING;
     }
 
-    /** Asks the hub to cancel the run after the round under way, with a last model file. Returns false if it has no need of that. */
+    /** Asks the hub to cancel the run after the current round, with a last model file. Returns false if the run needs no such end. */
     default boolean cancelSoon() {
         return false;
     }
 
-    /** Ends what the nodes had in common outside this program; they are not stepped any more. */
+    /** Releases what the nodes share outside this program, such as script processes. The nodes get no further events. */
     @Override
-    default void close() {
-        // Most have nothing there.
-    }
+    default void close() {}
 
-    /** The same for a host that does not look at gradients. */
+    /** Creates a node whose gradients are not wrapped. */
     default Node start(int number, long process, boolean returning) {
         return start(number, process, returning, UnaryOperator.identity());
     }

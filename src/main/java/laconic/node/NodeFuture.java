@@ -1,17 +1,13 @@
 package laconic.node;
 
-/** Something that is not there yet. */
+/** A result that a node waits for without blocking, such as a gradient that another process computes. */
 public interface NodeFuture {
 
-    /**
-     * Runs {@code news} once, on any thread, when it may be there. A source that does not say when is asked again at once.
-     */
+    /** Runs the callback once, on any thread, when the result may be ready. By default at once, so that the node polls. */
     default void whenDone(Runnable callback) {
         callback.run();
     }
 
-    /** The same for a host that has nothing else to do: returns when it may be there. */
-    default void await() {
-        // It is asked again at once.
-    }
+    /** Blocks until the result may be ready, for a host that has nothing else to do. By default it returns at once. */
+    default void await() {}
 }

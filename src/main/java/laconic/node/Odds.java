@@ -3,37 +3,37 @@ package laconic.node;
 import laconic.math.Draw;
 
 /**
- * What may happen to a message on its way. Hosts draw from it at an address of link and number, so that a seed decides for
- * every message of a link, whatever else is on the network.
+ * The probabilities of injected network faults: loss, duplication, reordering, corruption and delay of messages. Hosts derive the random
+ * numbers from the link and the message's number, so the seed decides each message's fate whatever else is on the network.
  *
  * @param loss probability that a message is lost
  * @param duplicate probability that it arrives twice
- * @param reorder probability that it is late, so that others overtake it
- * @param corrupt probability that its bytes arrive changed, which its checksum shows
- * @param delayNanos mean of an exponential time by which every message is late, ≥ 0
+ * @param reorder probability that it is delayed, so that others overtake it
+ * @param corrupt probability that its bytes arrive changed, which its checksum detects
+ * @param delayNanos mean of an exponentially distributed delay of every message, ≥ 0
  */
 public record Odds(double loss, double duplicate, double reorder, double corrupt, long delayNanos) {
 
-    /** Every message arrives once, at once. */
+    /** No faults: every message arrives once, without delay. */
     public static final Odds NONE = new Odds(0, 0, 0, 0, 0);
 
     /**
-     * What happens to one message.
+     * The faults that hit one message.
      *
-     * @param lateNanos by how much it arrives later
-     * @param repeatNanos how long after it a second copy arrives; -1 for none
+     * @param lateNanos its extra delay
+     * @param repeatNanos how long after it a duplicate arrives; -1 for none
      */
     public record Fate(boolean lost, boolean corrupted, long lateNanos, long repeatNanos) {
 
-        /** Nothing. */
+        /** No fault. */
         public static final Fate FAIR = new Fate(false, false, 0, -1);
 
-        /** The same, later by some nanoseconds ≥ 0. */
+        /** This fate with a further delay of {@code nanos} ≥ 0. */
         public Fate later(long nanos) {
             return nanos == 0 ? this : new Fate(lost, corrupted, lateNanos + nanos, repeatNanos);
         }
 
-        /** How many things happen. */
+        /** The number of faults. */
         public int count() {
             return (lost ? 1 : 0) + (corrupted ? 1 : 0) + (lateNanos > 0 ? 1 : 0) + (repeatNanos >= 0 ? 1 : 0);
         }
@@ -47,11 +47,7 @@ public record Odds(double loss, double duplicate, double reorder, double corrupt
     private static final int CORRUPT = 5;
     private static final int DELAY = 6;
 
-    /**
-     * The fate of a message.
-     *
-     * @param latenessMax the most by which one that others overtake is late
-     */
+    /** Draws the fate of one message. {@code latenessMax} limits the delay of a reordered message or a duplicate, in nanoseconds. */
     public Fate fate(Draw draw, long latenessMax) {
         if (loss > 0 && draw.uniform(LOSS) < loss) {
             return new Fate(true, false, 0, -1);
@@ -65,7 +61,7 @@ public record Odds(double loss, double duplicate, double reorder, double corrupt
         return new Fate(false, corrupted, late, repeated ? (long) (draw.uniform(REPEAT) * latenessMax) : -1);
     }
 
-    /** Whether nothing ever happens. */
+    /** Whether no fault is ever injected. */
     public boolean none() {
         return equals(NONE);
     }

@@ -1,35 +1,31 @@
 package laconic.node;
 
-/** What a node can ask of its host, and the host's clock. Nothing here blocks or throws. */
+/** A node's interface to its host: send messages, set timers, report, store state and read the clock. No call blocks or throws. */
 public interface Outbox {
 
-    /** Sends a message, at most once delivered; to a node that does not exist any more it is lost without a word. */
+    /** Sends a message, which is delivered at most once. A message to a node that no longer exists is dropped silently. */
     void send(int to, Message message);
 
     /**
-     * Keeps a part of this node's state, from which {@link Node#restore} rebuilds it. What is sent after it leaves when the part
-     * is durable. A host without disks does nothing.
+     * Stores a checkpoint or log entry for {@link Node#restore}. Messages sent afterwards leave only when it is durable. A host without a
+     * disk does nothing.
      */
     default void persist(Durable part) {}
 
     /**
-     * Asks for {@link Node#onTimer} after {@code nanos} ≥ 0 of the host's clock; it cannot be taken back. After 0 means as soon
-     * as all that has come by then is handled.
+     * Schedules {@link Node#onTimer} after {@code nanos} ≥ 0 on the host's clock. A timer cannot be cancelled. With 0 it fires as soon as
+     * all events that have arrived are handled.
      */
     void wakeAfter(long nanos, Timer timer);
 
-    /**
-     * Asks for {@link Node#onTimer} when something that was not there may be: the node goes on with everything else meanwhile. There
-     * may be less news than it seems.
-     */
+    /** Schedules {@link Node#onTimer} for when the future may be done. The wake-up can be spurious. Other events continue meanwhile. */
     void wakeWhenDone(NodeFuture of, Timer timer);
 
-    /** Returns what any thread may run to ask for {@link Node#onTimer}. In virtual time that has no effect. */
+    /** Returns a task that any thread may run to trigger {@link Node#onTimer}. In virtual time the task has no effect. */
     default Runnable alarm(Timer timer) {
         return () -> {};
     }
 
-    /** Tells the host what happened. */
     void report(Report report);
 
     /** The host's clock in nanoseconds since the run started: virtual time in the simulator. */

@@ -7,8 +7,8 @@ import laconic.coding.Chunks;
 import laconic.math.Ranges;
 
 /**
- * An evaluation that nodes make for the hub: it asks one of them at a time, until one has answered. If the hub needs the model's file, it
- * then fetches that from the same node, chunk by chunk.
+ * Tracks an evaluation that the hub has delegated to its nodes, asking one node at a time until one replies. If the hub needs the model
+ * file, it then fetches the file from the same node, chunk by chunk.
  */
 final class PendingEvaluation {
 
@@ -20,30 +20,29 @@ final class PendingEvaluation {
     private final HubModel model;
     private final long timeoutNanos;
     private final BitSet refused = new BitSet();
-    /** The model for nodes that do not hold it; null until one is asked. */
+    /** The model, for nodes that do not hold it; null until it is needed. */
     private float[] x;
 
     private int asked = NOBODY;
     private long until;
     private boolean armed;
 
-    /** The answer whose file is being fetched; null before that. */
     private Message.EvaluationResult result;
 
     private Chunks.Spool spool;
     private int fetched;
 
     /**
-     * @param number of the {@link Message.EvaluationRequest}
-     * @param counts of the round, to which the answer's numbers come
-     * @param timeoutNanos after which somebody else is asked, where the one that was asked is not heard of
+     * @param number the round field of the {@link Message.EvaluationRequest}
+     * @param counts the round's row, which the result completes
+     * @param timeoutNanos how long a node may be silent before another is asked
      */
     PendingEvaluation(long number, Row counts, HubModel model, long timeoutNanos) {
         this.number = number;
         this.counts = counts;
         this.model = model;
         this.timeoutNanos = timeoutNanos;
-        if (number < 0) { // The run goes on, and the model changes.
+        if (number < 0) { // Training continues, so copy the model before it changes.
             x();
         }
     }
@@ -64,12 +63,12 @@ final class PendingEvaluation {
         return number == round;
     }
 
-    /** Who is to answer; below 0 for nobody. */
+    /** The node whose reply is awaited; negative for none. */
     int asked() {
         return asked;
     }
 
-    /** Asks the next of those that are there, if any is. It begins with one that holds the model. */
+    /** Sends the request to the next available node, if there is one. The first choice is a node that holds the model. */
     void ask(BitSet there, Outbox out) {
         BitSet left = (BitSet) there.clone();
         left.andNot(refused);
@@ -96,7 +95,7 @@ final class PendingEvaluation {
         }
     }
 
-    /** Begins to fetch the file from a node that has answered. */
+    /** Starts fetching the model file from the node that replied. */
     void fetch(int node, Message.EvaluationResult answer, Outbox out) {
         asked = node;
         result = answer;
@@ -109,12 +108,12 @@ final class PendingEvaluation {
         await(out);
     }
 
-    /** The answer whose file is being fetched; null before that. */
+    /** The result whose model file is being fetched; null before that. */
     Message.EvaluationResult result() {
         return result;
     }
 
-    /** Returns the file that this chunk completes; else null. */
+    /** Accepts a chunk. Returns the file if it is now complete; else null. */
     Chunks take(int node, Message.FileChunk chunk, Supplier<Chunks.Spool> spools, Outbox out) {
         if (result == null || node != asked || chunk.index() != fetched) {
             return null;
@@ -131,14 +130,14 @@ final class PendingEvaluation {
         return null;
     }
 
-    /** A node is at work on its answer, and will say so again. */
+    /** Extends the time-out after a heartbeat of the node that was asked. */
     void works(int node, long againNanos, Outbox out) {
         if (node == asked) {
             until = out.nanos() + againNanos + timeoutNanos;
         }
     }
 
-    /** Where an answer is overdue, asks somebody else; for a chunk, the same node again. */
+    /** After a time-out, asks another node. A missing chunk is requested again from the same node, if that is still available. */
     void onTimer(BitSet there, Outbox out) {
         armed = false;
         long left = until - out.nanos();
@@ -151,7 +150,7 @@ final class PendingEvaluation {
         }
     }
 
-    /** A node cannot answer: false if none is left that might. */
+    /** Records that a node cannot evaluate, and asks another. Returns false if none is left. */
     boolean refused(int node, BitSet there, Outbox out) {
         refused.set(node);
         BitSet left = (BitSet) there.clone();

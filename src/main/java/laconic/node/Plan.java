@@ -6,40 +6,37 @@ import laconic.math.Purpose;
 import laconic.math.Randomness;
 
 /**
- * What every node of one run agrees on besides the method.
+ * The settings that all nodes of a run share, besides the method: number of workers, random numbers, wire precision and time-outs.
  *
- * @param n workers or peers; the server or coordinator is node n
- * @param randomness of the run
- * @param wire type of values on the wire
- * @param retry after which an answer that is missing is asked for again
- * @param lost what becomes of workers that are lost; of no meaning for peers
+ * @param n the number of workers or peers; the server or coordinator is node n
+ * @param wire the type of values on the wire
+ * @param lost how the server treats lost workers; peers ignore it
  */
 public record Plan(int n, Randomness randomness, Wire wire, RetryBounds retry, Plan.Lost lost) {
 
-    /** What becomes of workers that are lost. */
+    /** How the server treats lost workers. */
     public enum Lost {
-        /** What the server holds of them stands in for them, as for any uplink that is missing. */
+        /** The server uses its state of each lost worker in that worker's place, as for any missing uplink. */
         STAND_IN,
-        /** The server's means are taken without them until they count again. */
+        /** The server leaves lost workers out of its means until they count again. */
         LEAVE
     }
 
-    /** A plan in which what the server holds of lost workers stands in for them. */
     public Plan(int n, Randomness randomness, Wire wire, RetryBounds retry) {
         this(n, randomness, wire, retry, Plan.Lost.STAND_IN);
     }
 
-    /** The same where it is known after which time an answer is missing. */
+    /** A plan with a fixed time-out. */
     public Plan(int n, Randomness randomness, Wire wire, long retryNanos) {
         this(n, randomness, wire, RetryBounds.every(retryNanos));
     }
 
-    /** After which messages without a payload are sent again, and hosts look whether others are due. */
+    /** The interval at which messages without a payload are resent, and at which the time-outs of others are checked. */
     public long retryNanos() {
         return retry.leastNanos();
     }
 
-    /** How long to wait where nothing is known of how long an answer takes. */
+    /** The time-out while no response time has been measured. */
     public long timeoutNanos() {
         return retry.firstNanos();
     }
@@ -49,7 +46,7 @@ public record Plan(int n, Randomness randomness, Wire wire, RetryBounds retry, P
         return n;
     }
 
-    /** The random choices that all nodes share in a round. */
+    /** The random numbers that all nodes share in a round. */
     public Draw common(Purpose purpose, long round) {
         return randomness.draw(purpose, n, round);
     }

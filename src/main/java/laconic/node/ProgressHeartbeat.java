@@ -1,8 +1,8 @@
 package laconic.node;
 
 /**
- * Tells others of work that takes long, ever more seldom, so that nobody takes it for a message that was lost: first after half the
- * time after which they ask again, then after twice as long each time.
+ * Times the heartbeats of a long gradient or evaluation, so that waiting nodes do not mistake the delay for a lost message. The first is
+ * due after half the shortest retry interval. The interval then doubles each time.
  */
 final class ProgressHeartbeat {
 
@@ -13,13 +13,12 @@ final class ProgressHeartbeat {
     private long round = NONE;
     private long nanos;
 
-    /** @param cause of the wake-ups that it asks for */
     ProgressHeartbeat(Timer.Cause cause, Plan plan) {
         this.cause = cause;
         firstNanos = plan.retryNanos() / 2;
     }
 
-    /** Work for a round is under way; said again, nothing changes. */
+    /** Starts the heartbeats for a round, unless they are already running. */
     void begins(long round, Outbox out) {
         if (this.round != round) {
             this.round = round;
@@ -32,7 +31,7 @@ final class ProgressHeartbeat {
         round = NONE;
     }
 
-    /** What others are to hear at a wake-up; null for nothing. */
+    /** The heartbeat to send for this timer; null if the timer is stale or has another cause. Schedules the next one. */
     Message.Working due(Timer timer, Outbox out) {
         if (timer.cause() != cause || timer.number() != round) {
             return null;

@@ -5,12 +5,12 @@ import java.util.function.Supplier;
 import laconic.coding.Chunks;
 
 /**
- * How a hub has its nodes evaluate a script's model.
+ * Settings for evaluating a script's model on a worker or peer: whether the model is sent, and which model files come back.
  *
- * @param sendsModel whether it sends the model even to a node that holds it
- * @param reportsModel whether {@link Report.Finished} takes the model's numbers over the network
+ * @param sendsModel whether the hub sends the model even to a node that holds it
+ * @param reportsModel whether {@link Report.Finished} carries the model's values over the network
  * @param spools collect the chunks of a model file
- * @param cancelled whether the run is to end after the round under way, with a last model file
+ * @param cancelled whether the run is to end after the current round, with a last model file
  */
 public record RemoteEvaluation(
         boolean sendsModel,

@@ -8,20 +8,20 @@ import java.util.OptionalLong;
 import laconic.coding.Chunks;
 import laconic.math.Ranges;
 
-/** What a node tells its host about the run. */
+/** An event that a node reports to its host: a closed round, an evaluation, a model file, an incident, or the run's end. */
 public sealed interface Report {
 
     /**
-     * A round closed, with the cumulative counts at that moment.
+     * A round closed. The bit counts are cumulative.
      *
-     * @param participants how many were asked
-     * @param responders the workers whose uplinks counted, ascending; all peers of a gossip run. With the method, the seed
-     *     and this schedule a run can be computed again without any network
+     * @param participants the number of sampled workers
+     * @param responders the workers whose uplinks counted, ascending; in a gossip run all peers. The method, the seed and these lists
+     *     suffice to recompute a run without a network
      */
     record RoundClosed(long round, int participants, int[] responders, long upBits, long downBits, long gossipBits)
             implements Report {
 
-        /** Whether somebody who was asked did not count. */
+        /** Whether a sampled worker did not count. */
         public boolean missed() {
             return Arrays.stream(responders).distinct().count() < participants;
         }
@@ -49,7 +49,7 @@ public sealed interface Report {
     /**
      * The model of an evaluated round.
      *
-     * @param content a file for its users, where it is not the hub that knows how to write one; else its numbers, of eight bytes each
+     * @param content the file that a script wrote for users; or, if the hub evaluates the model itself, its values as float64
      */
     record ModelFile(long round, Chunks content) implements Report {
 
@@ -57,7 +57,6 @@ public sealed interface Report {
             this(round, Chunks.of(List.of(file)));
         }
 
-        /** A model that the hub has. */
         static ModelFile of(long round, double[] model) {
             byte[] bytes = new byte[Math.multiplyExact(Double.BYTES, model.length)];
             ByteBuffer.wrap(bytes).asDoubleBuffer().put(model);
@@ -69,7 +68,7 @@ public sealed interface Report {
             return content.toBytes();
         }
 
-        /** The model, of a file that is its numbers. */
+        /** The model's values, if the content is float64 values. */
         public double[] numbers() {
             byte[] file = file();
             double[] model = new double[file.length / Double.BYTES];
@@ -89,25 +88,25 @@ public sealed interface Report {
     }
 
     /**
-     * Something happened that the protocol handled and that a person or an alert may want to know.
+     * A fault or membership change that the protocol handled, and that may interest an operator or an alert.
      *
-     * @param nanos of the hub's clock, whose host sets it; 0 on the way there
+     * @param nanos the hub's clock, set by the hub's host; 0 until the incident arrives there
      */
     record Incident(Kind kind, int node, long round, String detail, long nanos) implements Report {
 
-        /** One that the hub has not heard of yet. */
+        /** An incident without a time yet. */
         public Incident(Kind kind, int node, long round, String detail) {
             this(kind, node, round, detail, 0);
         }
 
-        /** The report as the hub passes it on, which is now. */
+        /** Stamps an incident that has no time yet. Returns any other report unchanged. */
         public static Report at(long nanos, Report report) {
             return report instanceof Incident it && it.nanos == 0
                     ? new Incident(it.kind, it.node, it.round, it.detail, nanos)
                     : report;
         }
 
-        /** Whether a node is no longer counted only because its script has trained to its end. */
+        /** Whether a node is lost only because its script has finished training. */
         public boolean isEndOfLoop() {
             return (kind == Kind.WORKER_LOST || kind == Kind.PEER_LOST) && detail.endsWith(Finished.LOOP_OVER);
         }
@@ -115,41 +114,41 @@ public sealed interface Report {
         public enum Kind {
             /** A worker asked for the whole state. */
             JOINED,
-            /** A round was asked again, for want of a quorum or of an answer. */
+            /** A request was retried, because a quorum or an answer was missing. */
             ASKED_AGAIN,
-            /** A message came after its round, or belongs to an old incarnation. */
+            /** A message arrived after its round, or belongs to an old incarnation. */
             LATE,
-            /** Two copies of one version differ. */
+            /** Two replicas of the same version differ. */
             DIGEST_MISMATCH,
-            /** Increments were missing in between. */
+            /** A replica lacked earlier increments. */
             GAP,
-            /** Bytes that no encoder writes. */
+            /** A message could not be decoded. */
             UNDECODABLE,
-            /** A node has nothing to send in a round: a vector was not finite, or its gradients were declined. */
+            /** A node has nothing to send in a round: a vector was not finite, or it had no gradient. */
             DECLINED,
             /** A peer left, died or was cut off: its edges are suspended. */
             PEER_LOST,
-            /** A peer that was away takes part again. */
+            /** A lost peer takes part again. */
             PEER_RETURNED,
             /** All live peers have agreed on new weights. */
             EPOCH,
-            /** A flow of an edge may have been taken at one end only, since the other was lost. */
+            /** A peer was lost, so perhaps only one end of an edge has applied an exchange. */
             FLOW_ABANDONED,
             /** A worker cannot be reached, and a round has closed without it. */
             WORKER_LOST,
             /** A worker that was lost counts again. */
             WORKER_RETURNED;
 
-            /** @deprecated the name that {@link #DECLINED} had while a vector that is not finite was its only reason */
+            /** @deprecated use {@link #DECLINED} */
             @Deprecated
             public static final Kind NOT_FINITE = DECLINED;
         }
     }
 
     /**
-     * Something that a worker's script has said or done.
+     * Output or an event of a worker's script.
      *
-     * @param round how many rounds were done
+     * @param round the number of finished rounds
      * @param code the exit code of {@link Kind#EXIT}; else 0
      */
     record Script(Kind kind, int worker, long round, int code, String text) implements Report {
@@ -158,17 +157,17 @@ public sealed interface Report {
         public static final String CHOSEN = "# Laconic has chosen ";
 
         public enum Kind {
-            /** Lines that it has printed. */
+            /** Lines that the script printed. */
             OUTPUT,
-            /** What Laconic has understood of its training loop. */
+            /** What Laconic has detected about the training loop. */
             UNDERSTOOD,
-            /** What the reader of the result must know. */
+            /** A warning for the reader of the result. */
             WARNING,
-            /** It has failed, once or for good. */
+            /** The script failed. It may be restarted. */
             EXIT,
             /** The settings that the run has chosen, as lines of an experiment file below a comment. */
             CHOICE,
-            /** How the training loops get on, as {@link LoopProgress} writes it. */
+            /** The progress of the training loops, as {@link LoopProgress} writes it. */
             PROGRESS
         }
     }
@@ -177,22 +176,22 @@ public sealed interface Report {
      * The run ended.
      *
      * @param ranges the method's final model, shape (d)
-     * @param absent the nodes that have not counted to the end, ascending
+     * @param absent the nodes that were missing at the end, ascending
      * @param knownDigest of a script's model. If it is given, the model does not cross the network: it has come as a {@link ModelFile}
      */
     record Finished(Outcome outcome, String reason, Ranges ranges, List<Absent> absent, OptionalLong knownDigest)
             implements Report {
 
-        /** The reason of a run that somebody ended, for which the outcome is {@link Outcome#FAILED}. */
+        /** The reason of a cancelled run, whose outcome is {@link Outcome#FAILED}. */
         public static final String CANCELLED = "it was cancelled";
 
-        /** Between who has left and why, in the reason of a run that cannot go on without them. */
+        /** Separates who left from why, in the reason of a run that cannot continue without those nodes. */
         public static final String LEFT = " left: ";
 
-        /** Why a worker leaves whose script has trained to its end. */
+        /** The reason of a worker that leaves because its script has finished training. */
         public static final String LOOP_OVER = "its training loop is over";
 
-        /** Whether a run with this reason has ended as its scripts meant it to. */
+        /** Whether this reason means that the scripts finished training normally. */
         public static boolean isTrainedToEnd(String reason) {
             return reason.matches("(all \\w+ have|worker \\d+ has)" + LEFT + LOOP_OVER);
         }
@@ -201,7 +200,7 @@ public sealed interface Report {
             this(outcome, reason, Ranges.of(model), absent, OptionalLong.empty());
         }
 
-        /** An end to which nobody was absent, as far as is known. */
+        /** An end with no node known to be absent. */
         public Finished(Outcome outcome, String reason, double[] model) {
             this(outcome, reason, model, List.of());
         }
@@ -211,36 +210,35 @@ public sealed interface Report {
             return ranges.whole();
         }
 
-        /** Whether the run has come to a final model. */
         public boolean hasModel() {
             return knownDigest.isPresent() || ranges.length() > 0;
         }
 
-        /** Of the final model, as 16 hexadecimal digits; empty without one. */
+        /** The final model's digest, as 16 hexadecimal digits; empty without a model. */
         public String digest() {
             return hasModel() ? HexFormat.of().toHexDigits(knownDigest.orElseGet(() -> ranges.digest(0))) : "";
         }
 
-        /** The same end as a failure. */
+        /** This end with the outcome {@link Outcome#FAILED}. */
         public Finished failed(String why) {
             return new Finished(Outcome.FAILED, why, ranges, absent, knownDigest);
         }
 
-        /** Whether nodes have left without which the run cannot go on. The others may be in the middle of a round. */
+        /** Whether the run ended because nodes that it needs have left. The others may be in the middle of a round. */
         public boolean deserted() {
             return outcome == Outcome.STOPPED && reason.contains(LEFT);
         }
 
-        /** Whether somebody wanted this end. */
+        /** Whether the run was cancelled. */
         public boolean cancelled() {
             return outcome == Outcome.FAILED && reason.equals(CANCELLED);
         }
     }
 
     /**
-     * A worker or peer that was lost, or never in time, and stayed so to the run's end.
+     * A worker or peer that was lost, or always late, until the run's end.
      *
-     * @param since the first round that has done without it
+     * @param since the first round without it
      */
     record Absent(int node, long since) {}
 

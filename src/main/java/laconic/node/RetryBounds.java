@@ -1,20 +1,20 @@
 package laconic.node;
 
 /**
- * After which time an answer that is missing is asked for again; {@link AdaptiveTimeout} finds it between these bounds.
+ * The minimum, initial and maximum time-out before a request is retried. {@link AdaptiveTimeout} varies between these bounds.
  *
- * @param leastNanos never sooner; messages without a payload are repeated after it
- * @param firstNanos while nobody has answered yet
- * @param mostNanos never later, so that a message that is lost ends no run
+ * @param leastNanos the minimum, and the retry interval of messages without a payload
+ * @param firstNanos the time-out before the first reply
+ * @param mostNanos the maximum, so that a lost message cannot stall a run
  */
 public record RetryBounds(long leastNanos, long firstNanos, long mostNanos) {
 
-    /** Always after the same time, where it is known how long an answer takes at most. */
+    /** A fixed time-out, for a known longest response time. */
     public static RetryBounds every(long nanos) {
         return new RetryBounds(nanos, nanos, nanos);
     }
 
-    /** For a question without a payload, whose answer may take any time: it is repeated soon, and then ever more seldom. */
+    /** Bounds that start at the minimum, for a request without a payload whose reply may take any time. */
     public RetryBounds soon() {
         return new RetryBounds(leastNanos, leastNanos, mostNanos);
     }

@@ -5,8 +5,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * One evaluated round, a line of {@code rounds.csv}: a number for every {@link Column}, and for the further columns that
- * the problem brings. Who counts fills it in, the hub completes it; once reported it is not modified.
+ * The metrics of one evaluated round, a line of {@code rounds.csv}: a value for each {@link Column} and each custom column of the problem.
+ * The server or coordinator fills in the counters, and {@link Hub} adds the evaluation. A reported row is not modified.
  */
 public final class Row {
 
@@ -17,10 +17,10 @@ public final class Row {
     private final double[] values = NOTHING.clone();
     private final SortedMap<String, Double> further = new TreeMap<>();
 
-    /** A row of which nothing is known. */
+    /** An empty row: the time and the counts that every run has are 0, and all other values are unknown. */
     public Row() {}
 
-    /** @param value NaN where it is unknown, or -1 for a count; counts are exact below 2^53 */
+    /** @param value NaN if unknown, or -1 for an unknown count; counts are exact below 2^53 */
     public Row set(Column column, double value) {
         boolean unknown = value < 0 && column.kind() == Column.Kind.COUNT_IF_KNOWN;
         values[column.ordinal()] = unknown ? Double.NaN : value;
@@ -32,7 +32,7 @@ public final class Row {
         return set(column, get(column) + (count < 0 ? Double.NaN : count));
     }
 
-    /** Sets a number that the problem brings, under a name that is {@linkplain Column#isFree free}. */
+    /** Sets a custom metric. Its name must be {@linkplain Column#isFree free}. */
     public Row set(String name, double value) {
         if (!Column.isFree(name)) {
             throw new IllegalArgumentException("a problem's column cannot be named \"" + name + "\"");
@@ -41,23 +41,23 @@ public final class Row {
         return this;
     }
 
-    /** NaN where it is unknown. */
+    /** NaN if the value is unknown. */
     public double get(Column column) {
         return values[column.ordinal()];
     }
 
-    /** The number in the column of this key, of the table or further; NaN where it is unknown. */
+    /** The value of a built-in or custom column; NaN if it is unknown. */
     public double get(String key) {
         Column column = Column.of(key);
         return column == null ? further.getOrDefault(key, Double.NaN) : get(column);
     }
 
-    /** A whole number; -1 where it is unknown. */
+    /** The value as an integer; -1 if it is unknown. */
     public long count(Column column) {
         return Double.isNaN(get(column)) ? -1 : (long) get(column);
     }
 
-    /** What the problem brings, by name. */
+    /** The problem's custom metrics, by name. */
     public SortedMap<String, Double> further() {
         return further;
     }
@@ -66,7 +66,7 @@ public final class Row {
         return count(Column.ROUND);
     }
 
-    /** The host's clock. */
+    /** The time on the host's clock. */
     public long nanos() {
         return Math.round(get(Column.TIME_S) * 1e9);
     }
@@ -115,7 +115,7 @@ public final class Row {
         return get(Column.CONSENSUS_DISTANCE);
     }
 
-    /** All payload bits in all directions; unknown parts count nothing. */
+    /** The payload bits in all directions; unknown parts count as 0. */
     public long totalBits() {
         return Math.max(0, upBits()) + Math.max(0, downBits()) + Math.max(0, gossipBits());
     }
@@ -128,14 +128,14 @@ public final class Row {
     @Deprecated
     public record Membership(int livePeers, int suspendedEdges, int epoch, long abandonedFlows) {
 
-        /** Where there is a server. */
+        /** The value in a run with a server. */
         public static final Membership NONE = new Membership(-1, -1, -1, -1);
     }
 
     /**
-     * A row with a number for each column, in their order.
+     * A row with a value for each column, in column order.
      *
-     * @deprecated {@link #set} says which number is which
+     * @deprecated use {@link #set}, which names each column
      */
     @Deprecated
     public Row(

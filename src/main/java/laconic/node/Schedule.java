@@ -1,13 +1,13 @@
 package laconic.node;
 
 /**
- * When the hub evaluates, when it stops, and when it keeps its state.
+ * Says when the server or coordinator evaluates the model, stops the run, writes checkpoints and saves models.
  *
- * @param evaluator null where the nodes measure their model themselves
+ * @param evaluator null if workers or peers evaluate the model
  * @param evaluateEvery rounds between evaluations, ≥ 1
- * @param optimum f*, NaN where unknown
- * @param keep models that the hub reports
- * @param remote how nodes measure the model, where they do
+ * @param optimum f*, NaN if unknown
+ * @param keep the models that the hub reports
+ * @param remote how workers or peers evaluate the model, if they do
  */
 public record Schedule(
         Evaluator evaluator,
@@ -18,7 +18,7 @@ public record Schedule(
         ModelRetention keep,
         RemoteEvaluation remote) {
 
-    /** The same where the hub sends the model for each evaluation. */
+    /** A schedule in which the hub sends the model with each evaluation request. */
     public Schedule(
             Evaluator evaluator,
             long evaluateEvery,
@@ -29,12 +29,12 @@ public record Schedule(
         this(evaluator, evaluateEvery, optimum, stop, durability, keep, RemoteEvaluation.SENDING);
     }
 
-    /** The same for a new run that keeps no models. */
+    /** A schedule that saves only the final model. */
     public Schedule(Evaluator evaluator, long evaluateEvery, double optimum, Stop stop, Durable.Policy durability) {
         this(evaluator, evaluateEvery, optimum, stop, durability, ModelRetention.NOTHING);
     }
 
-    /** The same without keeping anything. */
+    /** A schedule without checkpoints. */
     public Schedule(Evaluator evaluator, long evaluateEvery, double optimum, Stop stop) {
         this(evaluator, evaluateEvery, optimum, stop, Durable.Policy.NONE);
     }

@@ -3,17 +3,13 @@ package laconic.node;
 import java.util.BitSet;
 import java.util.List;
 
-/** What the nodes of a run in slices need when workers are lost or late. An undisturbed run with all workers sends none of it. */
+/** The recovery messages for lost or late workers when several servers share the model. An undisturbed run with all workers sends none. */
 public sealed interface SliceMessage extends Message.OfSlices {
 
-    /**
-     * Where a slice has its server.
-     *
-     * @param term how many servers the slice has had before this one
-     */
+    /** The worker that hosts a slice's server. {@code term} is the number of earlier servers of the slice. */
     record Host(int worker, int term) {}
 
-    /** To or from the server of a slice that has moved. With a first server the message travels bare. */
+    /** Wraps a message to or from a slice's replacement server. Messages of a slice's first server are not wrapped. */
     record Addressed(int slice, int term, Message message) implements SliceMessage {
 
         @Override
@@ -28,36 +24,32 @@ public sealed interface SliceMessage extends Message.OfSlices {
     }
 
     /**
-     * Hub to worker: who takes part, and who serves which slice. The answer is a {@link Status}.
+     * Hub to worker: which workers take part, and which one serves each slice. The reply is a {@link Status}.
      *
-     * @param number of all assignments, which grows
-     * @param round with which new servers begin
+     * @param number grows with each assignment
+     * @param round the first round of new servers
      * @param processes for each worker the newest process that has sent a {@link Message.Join}; -1 for none
-     * @param hosts for each slice
+     * @param hosts one for each slice
      */
     record Assignment(long number, long round, BitSet reachable, List<Long> processes, List<Host> hosts)
             implements SliceMessage {}
 
-    /**
-     * Worker to hub: what it has of each slice.
-     *
-     * @param number of the assignment that it has applied
-     */
+    /** Worker to hub: the worker's state of each slice, after it has applied assignment {@code number}. */
     record Status(long number, List<Holding> slices) implements SliceMessage {}
 
     /**
-     * What a worker has of one slice.
+     * A worker's state of one slice.
      *
-     * @param replicaRound the round whose model its replica is; {@link Message.Downlink#NONE} for the start
-     * @param live false if a new process has the replica from a checkpoint, or has only the start
+     * @param replicaRound the round whose model the replica holds; {@link Message.Downlink#NONE} for the initial model
+     * @param live false if a new process has loaded the replica from a checkpoint, or has only the initial model
      * @param serverRound the round of the slice's server at this worker; {@link Message.Downlink#NONE} if it has none
      */
     record Holding(long replicaRound, boolean live, long serverRound) {}
 
     /**
-     * To a worker: some slice is at this round, so earlier ones are over.
+     * To a worker: some slice has reached this round, so earlier rounds are over.
      *
-     * @param number of the sender's assignment. After a return to a checkpoint, rounds of earlier ones mean nothing
+     * @param number the sender's assignment. After a rollback to a checkpoint, the rounds of earlier assignments mean nothing
      */
     record Ahead(long number, long round) implements SliceMessage {}
 }

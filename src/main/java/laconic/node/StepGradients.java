@@ -11,12 +11,12 @@ import laconic.math.Ranges;
 import laconic.method.Oracle;
 
 /**
- * One node's gradients, step by step. A step ends in its middle where a gradient is not there yet; whoever takes it undoes what it
- * has written, and takes the same step again when the host wakes the node.
+ * Runs a method's step with gradients that may arrive later, and aborts the step if one is not ready. The caller then undoes the step's
+ * writes, and repeats the step when the host wakes the node.
  */
 public final class StepGradients {
 
-    /** Ends a step that cannot go on. Nobody else sees it, and no method's {@code catch (Exception e)} holds it up. */
+    /** Aborts a step whose gradient is not ready. It is an error, so that a method's {@code catch (Exception e)} lets it pass. */
     private static final class NotYet extends Error {
 
         private static final long serialVersionUID = 1;
@@ -52,7 +52,7 @@ public final class StepGradients {
             return gradient;
         }
     };
-    /** To blame where the step's vectors turn out not to be finite, which their compressors tell at no cost. */
+    /** The last gradient. It is checked only if a compressor finds a non-finite value, which costs the compressor nothing. */
     private double[] latest;
 
     private long asking;
@@ -68,10 +68,10 @@ public final class StepGradients {
     }
 
     /**
-     * Takes a step, or a part of one.
+     * Runs a step, or a part of one.
      *
-     * @param step asks the gradients that it is given, and makes increments of them, which are refused where one is infinite or NaN
-     * @return false if one of them is not there yet: then the node {@link #waits} until {@link #arrived}
+     * @param step requests gradients from the oracle and turns them into increments, which must be finite
+     * @return false if a gradient is not ready: then the node {@link #waits} until {@link #arrived}
      */
     public boolean take(long round, Consumer<Oracle> step, Outbox out) {
         waiting = false;
@@ -83,17 +83,17 @@ public final class StepGradients {
         return !waiting;
     }
 
-    /** What those who wait for this step are to hear at a wake-up; null for nothing. */
+    /** The heartbeat to send for this timer to the nodes that wait for the step; null for none. */
     public Message.Working due(Timer timer, Outbox out) {
         return waiting ? longWork.due(timer, out) : null;
     }
 
-    /** Asks ahead for what a later step needs; what is wrong with it is that step's own matter. */
+    /** Prefetches the gradients of a later step. Failures are ignored here. */
     public void prepare(long round, Consumer<Oracle> step) {
         try {
             complete(round, step);
         } catch (NonFiniteException | DeclinedException e) {
-            // The step will ask for the same gradient.
+            // The step itself will request the same gradient, and handle the failure.
         }
     }
 
@@ -112,7 +112,7 @@ public final class StepGradients {
         }
     }
 
-    /** A round's mini-batch and time begin with the first gradient that is asked for. */
+    /** The source begins a round, with its mini-batch and timing, at the round's first gradient request. */
     private void ask(int h) {
         if (begun != asking) {
             if (begun != NONE) {
@@ -122,20 +122,20 @@ public final class StepGradients {
             source.begin(asking);
         }
         source.batch(h);
-        latest = null; // What the source refuses itself, it explains better.
+        latest = null; // If the source throws, its own message is the better one.
     }
 
-    /** Whether a step is to be taken again when there is news. */
+    /** Whether an aborted step waits for a gradient. */
     public boolean waits() {
         return waiting;
     }
 
-    /** Whether a wake-up is the news that the step waits for. */
+    /** Whether this timer signals the gradient that the step waits for. */
     public boolean arrived(Timer timer) {
         return waiting && timer.cause() == Timer.Cause.FUTURE_DONE && timer.number() == begun;
     }
 
-    /** The step is over: it counts, or it never happened. */
+    /** Commits or rolls back the step. */
     public void settle(boolean counted) {
         source.settle(counted);
         begun = NONE;
@@ -143,12 +143,11 @@ public final class StepGradients {
         waiting = false;
     }
 
-    /** As {@link Gradients#sent}. */
     public void sent(int from, double[] x, Payload counted) {
         source.sent(from, x, counted);
     }
 
-    /** The node forgets everything, and its source with it: as in a new process. */
+    /** Resets the source to its initial state, as in a new process. */
     public void reset() {
         settle(false);
         if (start.length() > 0) {

@@ -1,16 +1,16 @@
 package laconic.node;
 
 /**
- * The stop criteria: the first that is met ends the run. Gap is checked at evaluations, the others after every round.
+ * The stop criteria of a run; the first that is met ends it. The gap is checked at evaluations, the others after every round.
  *
- * @param rounds at most this many; {@link Long#MAX_VALUE} for no limit, as in all others
- * @param gap loss − optimum at most this; negative for no limit
- * @param upBits at least this many payload bits worker to server
- * @param downBits server to worker
- * @param totalBits in all directions
- * @param nanos of the host's clock
- * @param measure what has to get better in evaluations; null for nothing
- * @param patience so many evaluations without it end the run
+ * @param rounds the most rounds; {@link Long#MAX_VALUE} for no limit, as in the other integer limits
+ * @param gap the target for loss − optimum; negative for no limit
+ * @param upBits the limit of payload bits from workers to the server
+ * @param downBits the same from the server to workers
+ * @param totalBits the same in all directions
+ * @param nanos the time limit, on the host's clock
+ * @param measure the metric for early stopping; null for none
+ * @param patience the number of evaluations without improvement that ends the run
  */
 public record Stop(
         long rounds,
@@ -22,21 +22,21 @@ public record Stop(
         Measure measure,
         long patience) {
 
-    /** The limit of rounds where something else is to end the run. */
+    /** The default limit of rounds for a run that another criterion or its script is to end. */
     public static final long ROUNDS_MOST = 1_000_000;
 
-    /** The same where nothing has to get better. */
+    /** Criteria without early stopping. */
     public Stop(long rounds, double gap, long upBits, long downBits, long totalBits, long nanos) {
         this(rounds, gap, upBits, downBits, totalBits, nanos, null, Long.MAX_VALUE);
     }
 
-    /** After this many rounds. */
+    /** Stops after this many rounds, and for no other reason. */
     public static Stop after(long rounds) {
         return new Stop(
                 rounds, Double.NEGATIVE_INFINITY, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);
     }
 
-    /** The criterion that is met, in words; null where none is. Ask with the gap NaN where it was not evaluated. */
+    /** The name of the criterion that is met; null if none is. Pass NaN as the gap of a round that was not evaluated. */
     String met(long round, double gap, long up, long down, long gossip, long nanos) {
         if (gap <= this.gap) {
             return "gap";
@@ -56,7 +56,7 @@ public record Stop(
         return nanos >= this.nanos ? "seconds" : null;
     }
 
-    /** The same of the measure. */
+    /** The reason for early stopping; null if it is not due. */
     String met(BestRow best) {
         return best.since() < patience
                 ? null

@@ -1,29 +1,28 @@
 package laconic.node;
 
 /**
- * A wake-up.
+ * Identifies a timer that a node sets, and that the host passes back when it fires.
  *
- * @param cause what the node wanted to be woken for
- * @param number the round, tick or attempt that it was asked in; a node ignores wake-ups of the past
+ * @param number the round, tick or attempt in which the timer was set; a node ignores stale timers
  */
 public record Timer(Cause cause, long number) {
 
     public enum Cause {
         /** A round's deadline. */
         DEADLINE,
-        /** An answer has not come: ask again. */
+        /** A reply may be overdue. */
         RETRY,
-        /** All that has come is handled: the next step. */
+        /** All queued events are handled, so the next step may begin. */
         STEP,
-        /** A gradient that was not there may be. */
+        /** A pending gradient may be ready. */
         FUTURE_DONE,
-        /** A gradient takes long: those who wait for it are to hear so. */
+        /** The heartbeat of a slow gradient is due. */
         WORKING,
-        /** What the model looks like may be known, or nobody has said it for long. */
+        /** An evaluation result may be ready, or its request may have timed out. */
         EVALUATION,
-        /** To see what the model looks like takes long: the hub is to hear so. */
+        /** The heartbeat of a slow evaluation is due. */
         EVALUATION_HEARTBEAT,
-        /** A training loop has something to send, or a call of its is to be repeated. */
+        /** A training loop has something to send, or one of its remote calls is due for a retry. */
         CALL
     }
 }

@@ -5,10 +5,9 @@ import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 import laconic.compress.Payload;
 
-/** Gradients that a host watches, to charge or measure their time: what it does not ask for goes to the source as it is. */
+/** A wrapper of a gradient source, with which a host simulates or measures compute time. By default it delegates to the source. */
 public interface WatchedGradients extends Gradients {
 
-    /** Where they come from. */
     Gradients source();
 
     @Override

@@ -2,15 +2,12 @@ package laconic.node;
 
 import laconic.coding.SavedState;
 
-/** Where a worker keeps one checkpoint, which its next process finds. */
+/** Stores a worker's latest checkpoint, so that the worker's next process can load it. */
 public interface WorkerDisk {
 
-    /** Keeps nothing. */
     WorkerDisk NONE = new WorkerDisk() {
         @Override
-        public void write(SavedState checkpoint) {
-            // There is no disk.
-        }
+        public void write(SavedState checkpoint) {}
 
         @Override
         public SavedState read() {
@@ -18,10 +15,10 @@ public interface WorkerDisk {
         }
     };
 
-    /** Replaces the checkpoint. If that fails, the one before stays. */
+    /** Replaces the checkpoint. After a failure the previous one remains. */
     void write(SavedState checkpoint) throws Failure;
 
-    /** Null if there is none. */
+    /** Null if there is no checkpoint. */
     SavedState read() throws Failure;
 
     /** The disk is full, or the file is damaged. */

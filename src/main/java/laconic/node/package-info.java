@@ -1,5 +1,5 @@
 /**
- * The seam between the protocol and its hosts, and what nodes say to each other. Begin with {@link laconic.node.Node}
- * and {@link laconic.node.Outbox}, then {@link laconic.node.Message}, whose every record says who sends it to whom.
+ * The interface between the protocol and its hosts, and the messages between nodes. Begin with {@link laconic.node.Node} and
+ * {@link laconic.node.Outbox}, then {@link laconic.node.Message}, whose records name their sender and receiver.
  */
 package laconic.node;

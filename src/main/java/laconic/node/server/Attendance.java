@@ -12,13 +12,13 @@ import laconic.node.Plan;
 import laconic.node.Report;
 
 /**
- * Who takes part in a server's rounds: when each worker counted last, and who is lost. A worker is lost from the first round
- * that closes without it while the host cannot reach it, or after it has left, and until a round counts it again.
+ * Tracks for the server which workers are lost, and the last round in which each worker counted. A worker is lost from the first round that
+ * closes without it while it is unreachable or has left, until a round counts it again.
  */
 final class Attendance {
 
     private final long[] counted;
-    /** In how many rounds each has counted since this server began. */
+    /** For each worker, the number of rounds in which it has counted since this server started. */
     private final long[] rounds;
 
     private final int[] everyone;
@@ -44,12 +44,7 @@ final class Attendance {
         Arrays.stream(in.workers(counted.length)).forEach(lost::set);
     }
 
-    /**
-     * A round closes.
-     *
-     * @param workers who count in it
-     * @param away whom the host cannot reach
-     */
+    /** Records a closed round: {@code workers} counted in it, and {@code away} were unreachable. */
     void closes(long round, int[] workers, int[] away) {
         before = lost;
         lost = (BitSet) lost.clone();
@@ -61,11 +56,7 @@ final class Attendance {
         }
     }
 
-    /**
-     * Reports whom the round that has just closed lost or has back.
-     *
-     * @param why a worker is away
-     */
+    /** Reports the workers that were lost or returned in the round just closed. {@code why} gives the reason of a loss. */
     void report(long round, IntFunction<String> why, Outbox out) {
         BitSet changed = (BitSet) lost.clone();
         changed.xor(before);
@@ -85,7 +76,7 @@ final class Attendance {
         return lost.get(worker);
     }
 
-    /** The workers over whom the server's means are taken, ascending; where all have left, all of them. */
+    /** The workers over which the server averages, ascending; all workers if all are lost. */
     int[] members() {
         return lost.isEmpty() || !leave || lost.cardinality() == everyone.length
                 ? everyone
@@ -93,10 +84,8 @@ final class Attendance {
     }
 
     /**
-     * Whether the workers that remain would only make up for rounds that they have missed, without the others. That would pull the model
-     * toward their data. It holds if none remains.
-     *
-     * @param left those that have left the run
+     * Whether the remaining workers would only make up for missed rounds, without those that have left. That would pull the model toward
+     * their data. Also true if workers have left and none remains.
      */
     boolean onlyStragglers(BitSet remaining, BitSet left) {
         long most = left.stream().mapToLong(i -> rounds[i]).max().orElse(-1);
@@ -105,7 +94,7 @@ final class Attendance {
                 && remaining.stream().allMatch(i -> rounds[i] < most);
     }
 
-    /** The first round after the last one that counted a worker. */
+    /** The round after the last one in which the worker counted. */
     long since(int worker) {
         return counted[worker] + 1;
     }

@@ -6,14 +6,14 @@ import laconic.method.Responders;
 import laconic.method.ServerMethod;
 
 /**
- * Everybody who was asked is waited for: a round is over when all who are reachable have answered, or at the deadline with a quorum;
- * below it the round is asked again. What comes later is dropped.
+ * The synchronous round policy: a round closes when all reachable sampled workers have answered, or at the deadline with a quorum. Below
+ * the quorum the server retries. Answers that arrive after the round has closed are dropped.
  */
 public record Barrier(Participation participation, int n) implements RoundPolicy {
 
     @Override
     public int[] next(long round, int[] answered, ServerMethod.ServerHalf half) {
-        // A dense start is one uplink of every worker (algorithms: "initialisation is a round").
+        // A negative round is a method's initialisation, which takes one uplink of every worker.
         Sampling sampling = round < 0 ? Sampling.everyone(n) : participation.sampling();
         return half.participants(round, sampling.sample(round));
     }
@@ -40,9 +40,9 @@ public record Barrier(Participation participation, int n) implements RoundPolicy
     }
 
     /**
-     * The least number of uplinks with which this round may close, among the workers that have not left. A draw among many may meet
-     * others that are gone for good: they count as not having answered, or the run would wait for them for ever. A draw of nobody
-     * else may close empty.
+     * The fewest uplinks with which this round may close, among the workers that have not left. With partial participation a sample may
+     * include workers that are gone for good. So unreachable workers are left out, or the run would wait forever. A round that sampled only
+     * such workers may close empty.
      */
     private int quorum(Round round) {
         BitSet there = round.members();

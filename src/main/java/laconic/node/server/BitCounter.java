@@ -9,7 +9,7 @@ import laconic.compress.Wire;
 import laconic.replica.CatchUp;
 import laconic.replica.Outlet;
 
-/** The server's count of bits, taken from the payloads themselves. */
+/** Counts the server's uplink, downlink and repair bits from the actual payloads, and the bits that the papers would count. */
 final class BitCounter {
 
     private final Wire wire;
@@ -19,7 +19,6 @@ final class BitCounter {
     private long resyncs;
     private double theory;
 
-    /** @param wire type of values on the wire */
     BitCounter(Wire wire) {
         this.wire = wire;
     }
@@ -48,7 +47,7 @@ final class BitCounter {
         return resync;
     }
 
-    /** How often something was sent again or a whole state was asked for. */
+    /** The number of resends and joins. */
     long resyncs() {
         return resyncs;
     }
@@ -57,7 +56,7 @@ final class BitCounter {
         return theory;
     }
 
-    /** An uplink that counts. */
+    /** Counts an accepted uplink. */
     void up(List<Payload> payloads) {
         for (Payload payload : payloads) {
             up += payload.bits();
@@ -65,7 +64,7 @@ final class BitCounter {
         }
     }
 
-    /** A state for a worker that has none. */
+    /** Counts a whole state sent to a worker that has none. */
     void resync(long bits) {
         if (bits > 0) {
             down += bits;
@@ -78,12 +77,12 @@ final class BitCounter {
     }
 
     /**
-     * Increments or a state that bring a worker up to date. For several rounds that it was not in, the papers send it their
-     * increments or, where that is less, the state in the wire's type.
+     * Counts the increments or state that bring a worker up to date. For a worker that missed several rounds, the papers count their
+     * increments or the state in the wire's type, whichever is smaller.
      *
-     * @param have the version that it is known to have
-     * @param sent the version that it was sent before; by a server that died since, if less
-     * @param late whether it is behind because it did not answer: what goes beyond the papers' way is repair then
+     * @param have the version that the worker has acknowledged
+     * @param sent the version last sent to the worker; less than {@code have} only if a server has died since
+     * @param late whether the worker is behind because it did not answer: then bits beyond the papers' count are repair
      */
     void down(CatchUp catchUp, long have, long sent, boolean late, Outlet outlet) {
         down += catchUp.bits();

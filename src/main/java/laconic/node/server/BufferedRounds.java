@@ -6,12 +6,12 @@ import laconic.method.Responders;
 import laconic.method.ServerMethod;
 
 /**
- * Nobody is waited for: a round is over when {@code size} answers have come, and only those workers are asked again whose answers it
- * took. Every worker works on one exchange at a time, at its own pace, so that no answer is dropped for being slow.
+ * The asynchronous round policy: a round closes as soon as {@code size} answers have arrived, and only their senders get a new downlink.
+ * Each worker has one exchange open at a time and works at its own pace, so no answer is dropped for being slow.
  *
- * <p>A round moves the model by a whole step, so that a small buffer wants a smaller step size than a {@link Barrier}. Downlinks and
- * uplinks carry the number of the worker's own exchange; the method sees the number of the round. A method's dense start is a barrier:
- * everyone answers first.
+ * <p>Each round moves the model by a whole step, so a small buffer needs a smaller step size than a {@link Barrier}. Downlinks and uplinks
+ * carry the number of the worker's exchange; the method gets the number of the round. A method's initialisation round waits for all
+ * workers.
  *
  * @param size 1 … n
  */

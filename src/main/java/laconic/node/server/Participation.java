@@ -1,30 +1,28 @@
 package laconic.node.server;
 
 /**
- * The rule by which rounds are asked and closed.
+ * The settings of synchronous rounds: which workers are sampled, how many must answer, and the deadline.
  *
- * @param sampling who is asked
- * @param quorum fraction of those asked, in (0, 1], below which a round is asked again; where a round asks only some, of
- *     those among them that are reachable
- * @param deadline when a round closes without everyone
+ * @param quorum the fraction of sampled workers, in (0, 1], below which the server retries; with partial participation, the fraction of the
+ *     reachable ones among them
  */
 public record Participation(Sampling sampling, double quorum, Deadline deadline) {
 
-    /** Everybody, no deadline. */
+    /** All workers in every round, without a deadline. */
     public static Participation full(int n) {
         return new Participation(Sampling.everyone(n), 0.5, Deadline.NONE);
     }
 
-    /** The least number of uplinks with which a round of {@code asked} workers may close. */
+    /** The fewest uplinks with which a round of {@code asked} workers may close. */
     public int quorumOf(int asked) {
         return Math.max(1, (int) Math.ceil(quorum * asked));
     }
 
     /**
-     * The time after which a round closes with those that answered.
+     * The time after which a round closes with the answers that have arrived.
      *
-     * @param nanos fixed time; {@link #NEVER} to wait for everyone who is reachable; {@link #MEASURED} for three times the
-     *     running median response
+     * @param nanos a fixed time; {@link #NEVER} to wait for all reachable workers; {@link #MEASURED} for three times the running median of
+     *     response times
      */
     public record Deadline(long nanos) {
 
@@ -36,7 +34,7 @@ public record Participation(Sampling sampling, double quorum, Deadline deadline)
         public static final Deadline NONE = new Deadline(NEVER);
         public static final Deadline AUTO = new Deadline(MEASURED);
 
-        /** The deadline after a running median response of {@code median} nanoseconds (0: not known yet). */
+        /** The deadline for a median response time of {@code median} nanoseconds, which is 0 while unknown. */
         long after(double median) {
             if (nanos != MEASURED) {
                 return nanos;

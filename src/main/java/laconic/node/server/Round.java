@@ -4,14 +4,14 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The round of a server that is open, or the last one where none is: who is asked, who has answered, who can be reached. */
+/** The state of the server's open or last round: which workers were asked, have answered, are reachable, or have left the run. */
 public final class Round {
 
     private final int n;
     private final BitSet reachable = new BitSet();
-    /** Those that the host can reach, whether they have left or not. */
+    /** The nodes that the host can reach, including workers that have left. */
     private final BitSet hosted = new BitSet();
-    /** Why each of those has left that have. */
+    /** The workers that have left the run, each with its reason. */
     private final Map<Integer, String> left = new HashMap<>();
 
     private final BitSet open = new BitSet();
@@ -28,19 +28,17 @@ public final class Round {
         hosted.set(0, n);
     }
 
-    /** As in the paper's box. */
+    /** The round's number, as in the paper's pseudocode. */
     public long number() {
         return number;
     }
 
-    /** The next round begins. */
     void begin() {
         number++;
         counted = 0;
         isOpen = true;
     }
 
-    /** Its uplinks are being applied. */
     void close() {
         isOpen = false;
     }
@@ -49,18 +47,16 @@ public final class Round {
         return isOpen;
     }
 
-    /** How many workers the run has. */
     int workers() {
         return n;
     }
 
-    /** Asks a worker. */
     void ask(int worker) {
         open.set(worker);
         waiting.set(worker);
     }
 
-    /** The method cannot close it without everybody, or can. */
+    /** Sets whether the method needs the answers of all workers to close this round. */
     void needsEveryone(boolean needs) {
         needsEveryone = needs;
     }
@@ -69,25 +65,24 @@ public final class Round {
         return needsEveryone;
     }
 
-    /** Answers that have not come are not wanted any more. */
+    /** Stops waiting for missing answers. */
     void drop() {
         open.clear();
         waiting.clear();
     }
 
-    /** A worker has answered. */
     void answer(int worker, boolean counts) {
         waiting.clear(worker);
         counted += counts ? 1 : 0;
     }
 
-    /** A worker's answer is wanted anew. */
+    /** Waits for a worker's answer again. {@code counted} says whether its discarded answer had counted. */
     void renew(int worker, boolean counted) {
         waiting.set(worker);
         this.counted -= counted ? 1 : 0;
     }
 
-    /** The state after another round was taken over, with the answers that are wanted since before it. */
+    /** Continues after round {@code last}. The answers of the workers in {@code since} are still awaited. */
     void restore(long last, BitSet since) {
         number = last;
         drop();
@@ -95,27 +90,27 @@ public final class Round {
         waiting.or(since);
     }
 
-    /** Those whose answers count in it, come or not. */
+    /** The workers whose answers belong to this round, whether they have arrived or not. */
     BitSet open() {
         return open;
     }
 
-    /** Those whose answers are to come. */
+    /** The workers whose answers are missing. */
     public BitSet waiting() {
         return waiting;
     }
 
-    /** How many answers have come and count. */
+    /** The number of answers that have arrived and count. */
     int counted() {
         return counted;
     }
 
-    /** Those whose answers count in it but for those who have left. */
+    /** {@link #open} without the workers that have left. */
     BitSet members() {
         return staying(open);
     }
 
-    /** Whether an answer may still come, now or when somebody can be reached again. */
+    /** Whether an answer may still arrive, now or when a worker becomes reachable again. */
     boolean awaits() {
         return !staying(waiting).isEmpty();
     }
@@ -126,7 +121,7 @@ public final class Round {
         return staying;
     }
 
-    /** A worker takes no part any more: nobody reaches it. */
+    /** Records that a worker has left the run. It then counts as unreachable. */
     void leaves(int worker, String why) {
         left.put(worker, why);
         reachable.clear(worker);
@@ -136,22 +131,21 @@ public final class Round {
         return left.containsKey(worker);
     }
 
-    /** Whether nobody is left. */
+    /** Whether all workers have left. */
     boolean isDeserted() {
         return left.size() == n;
     }
 
-    /** Those that have left. */
     BitSet left() {
         return left.keySet().stream().collect(BitSet::new, BitSet::set, BitSet::or);
     }
 
-    /** Why one of them has. */
+    /** The reason of the lowest-numbered worker that has left. */
     String whyLeft() {
         return left.get(left().nextSetBit(0));
     }
 
-    /** Those that take part and can be reached. */
+    /** The workers that have not left and are reachable. */
     BitSet remaining() {
         return reachable.get(0, n);
     }
@@ -161,24 +155,23 @@ public final class Round {
         return !hasLeft(worker) && !reachable.get(worker);
     }
 
-    /** A worker has been heard that takes part, whatever was said before. */
+    /** Takes back a worker that had left, because it has joined or answered since. */
     void takesPart(int worker) {
         if (left.remove(worker) != null) {
             reachable.set(worker);
         }
     }
 
-    /** Why a worker is away. */
     String whyAway(int worker) {
         return hasLeft(worker) ? "it has left: " + left.get(worker) : "it cannot be reached";
     }
 
-    /** Those who can be reached, and perhaps the hub. */
+    /** The reachable workers that have not left, and perhaps the hub. */
     public BitSet reachable() {
         return reachable;
     }
 
-    /** Those who can say what a model is like: a worker that has left only where no other is there. */
+    /** The workers that may be asked to evaluate the model. Those that have left qualify only if no other is reachable. */
     BitSet witnesses() {
         BitSet there = (BitSet) (reachesAnybody() ? reachable : hosted).clone();
         there.clear(n);
@@ -190,7 +183,7 @@ public final class Round {
         return first >= 0 && first < n;
     }
 
-    /** These can be reached now; returns those that are back. */
+    /** Sets the reachable nodes. Returns those that were unreachable before and have not left. */
     BitSet reach(BitSet now) {
         hosted.clear();
         hosted.or(now);

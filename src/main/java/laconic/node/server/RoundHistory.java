@@ -6,12 +6,12 @@ import laconic.coding.DecodeException;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 
-/** What a server remembers of its rounds: when each worker was asked, who answered last, and how long answers take. */
+/** The server's statistics of past rounds: when each worker was asked, which workers answered, response times and staleness. */
 final class RoundHistory {
 
     private static final double MEDIAN_MEMORY = 0.9;
 
-    /** For each worker, the number of its newest exchange. {@link #askedAt} has the round in which that began. */
+    /** For each worker, the number of its newest exchange. {@link #askedAt} has the round in which that exchange began. */
     private final long[] numbers;
 
     private final long[] askedAt;
@@ -24,7 +24,7 @@ final class RoundHistory {
     private int participants;
     private int stalenessMax;
 
-    /** @param last the number before that of the first round */
+    /** @param last the first round's number minus one */
     RoundHistory(int n, long last) {
         numbers = new long[n];
         askedAt = new long[n];
@@ -38,7 +38,6 @@ final class RoundHistory {
         out.count(participants).workers(responders).workers(answered);
     }
 
-    /** Takes over what {@link #save} wrote. */
     void load(StateReader in) throws DecodeException {
         medianNanos = in.real();
         stalenessMax = in.size();
@@ -49,11 +48,7 @@ final class RoundHistory {
         answered = in.workers(numbers.length);
     }
 
-    /**
-     * Reads the same from the first format, whose fields depend on the kind of closing.
-     *
-     * @param last the last round
-     */
+    /** Reads a checkpoint of a format before 3, whose fields depend on the round policy. {@code last} is its last round. */
     void loadFirst(StateReader in, long last, boolean isAsynchronous) throws DecodeException {
         if (isAsynchronous) {
             stalenessMax = in.size();
@@ -68,7 +63,7 @@ final class RoundHistory {
         answered = isAsynchronous ? in.workers(numbers.length) : responders;
     }
 
-    /** A worker is asked in a round. */
+    /** Begins a worker's next exchange. */
     void begin(int worker, long round) {
         numbers[worker]++;
         askedAt[worker] = round;
@@ -79,12 +74,12 @@ final class RoundHistory {
         return numbers[worker];
     }
 
-    /** The round in which that began. */
+    /** The round in which a worker's newest exchange began. */
     long askedAt(int worker) {
         return askedAt[worker];
     }
 
-    /** A round's messages leave. */
+    /** Records when the round's downlinks are sent. */
     void open(long nanos) {
         opened = nanos;
     }
@@ -93,17 +88,17 @@ final class RoundHistory {
         responseNanos[worker] = nanos - opened;
     }
 
-    /** The running median of the time in which workers answer; 0 while it is not known. */
+    /** The running median of response times; 0 while unknown. */
     double medianNanos() {
         return medianNanos;
     }
 
-    /** Takes over that of a round that is repeated from the log. */
+    /** Restores the median when a round is replayed from the log. */
     void medianNanos(double nanos) {
         medianNanos = nanos;
     }
 
-    /** Adds the times of those who have answered in a round to the median. */
+    /** Updates the running median with these workers' response times. */
     void measure(IntStream workers) {
         long[] times = workers.mapToLong(i -> responseNanos[i]).sorted().toArray();
         if (times.length > 0) {
@@ -113,9 +108,9 @@ final class RoundHistory {
     }
 
     /**
-     * A round closes.
+     * Records a closed round.
      *
-     * @param answered the workers whose answers it took
+     * @param answered the workers whose answers the round accepted
      * @param responders those among them whose answers count, perhaps with repeats
      */
     void close(long round, int participants, int[] answered, int[] responders) {
@@ -127,7 +122,7 @@ final class RoundHistory {
         }
     }
 
-    /** The workers whose answers the last round took; everybody before the first. */
+    /** The workers whose answers the last round accepted; all workers before the first round. */
     int[] answered() {
         return answered;
     }

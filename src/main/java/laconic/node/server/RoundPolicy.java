@@ -4,39 +4,38 @@ import java.util.function.IntToDoubleFunction;
 import laconic.method.Responders;
 import laconic.method.ServerMethod;
 
-/** When a server's rounds close: who is asked next and under which number, whether a round is over, and what each answer weighs. */
+/** Decides which workers the server asks in a round, when the round closes, and how the answers are weighted. */
 public interface RoundPolicy {
 
-    /** A round waits until it is over by itself. */
+    /** The deadline of a round that has none. */
     long NEVER = Long.MAX_VALUE;
 
-    /** Whether an open round is over. */
     enum Verdict {
-        /** Answers are to come. */
+        /** More answers are expected. */
         WAIT,
-        /** It closes with those that have come. */
+        /** The round closes with the answers that have arrived. */
         CLOSE,
-        /** All have come, and too few of them count. */
+        /** All answers have arrived, and too few of them count. */
         HOPELESS
     }
 
     /**
-     * Who is asked in a round that begins, ascending, perhaps with repeats.
+     * The workers to ask in a new round, ascending, perhaps with repeats.
      *
-     * @param answered those whose answers the last round took; everybody in the first
+     * @param answered the workers whose answers the last round accepted; all workers in the first round
      */
     int[] next(long round, int[] answered, ServerMethod.ServerHalf half);
 
     /**
-     * The number under which a worker is asked, and answers.
+     * The round number in a worker's downlink and uplink.
      *
-     * @param exchange how often it has been asked, counted from the number of the first round
+     * @param exchange how often the worker has been asked, counted from the number of the first round
      */
     default long number(long round, long exchange) {
         return isAsynchronous() ? exchange : round;
     }
 
-    /** Whether an answer that comes when its round has closed counts in the one that is open then. */
+    /** Whether an answer that arrives after its round has closed counts in the round that is open then. */
     boolean isAsynchronous();
 
     /** Whether the server has only a slice of the model. */
@@ -44,21 +43,17 @@ public interface RoundPolicy {
         return false;
     }
 
-    /**
-     * The time in nanoseconds after which the round closes with fewer answers, or is asked again.
-     *
-     * @param median of the time in which workers answer; 0 while it is not known
-     */
+    /** Nanoseconds until the round closes with fewer answers, or is retried. {@code median} is the response time, 0 while unknown. */
     long deadline(Round round, double median);
 
     /** @param late whether the deadline has passed */
     Verdict verdict(Round round, boolean late);
 
     /**
-     * What the answers that count weigh.
+     * Weights the answers that count.
      *
-     * @param workers whose they are, ascending, perhaps with repeats
-     * @param members over whom means are taken
+     * @param workers their senders, ascending, perhaps with repeats
+     * @param members the workers over which the server averages
      * @param responseRate the share of rounds that a worker answers
      */
     Responders weigh(int[] workers, int[] members, IntToDoubleFunction responseRate);

@@ -7,13 +7,13 @@ import laconic.math.Draw;
 import laconic.math.Purpose;
 import laconic.math.Randomness;
 
-/** Who is asked in a round. */
+/** Chooses the workers that take part in each round: all of them, or a random sample. */
 public interface Sampling {
 
-    /** The workers asked in a round, ascending; at least one, possibly with repeats. */
+    /** The sampled workers, ascending; at least one, possibly with repeats. */
     int[] sample(long round);
 
-    /** The probability in (0, 1] that a round asks a given worker. */
+    /** The probability in (0, 1] that a given worker is sampled in a round. */
     double probability();
 
     private static Sampling of(double probability, LongFunction<int[]> sample) {
@@ -30,13 +30,12 @@ public interface Sampling {
         };
     }
 
-    /** Everybody, always. */
     static Sampling everyone(int n) {
         int[] all = IntStream.range(0, n).toArray();
         return of(1, round -> all);
     }
 
-    /** Every worker with probability {@code fraction}, independently; drawn again while nobody is. */
+    /** Samples each worker independently with probability {@code fraction}. An empty sample is drawn again. */
     static Sampling bernoulli(int n, double fraction, Randomness randomness) {
         double somebody = 1 - StrictMath.pow(1 - fraction, n);
         return of(Math.min(1, fraction / somebody), round -> {
@@ -62,7 +61,7 @@ public interface Sampling {
                 round -> randomness.draw(Purpose.PARTICIPATION, n, round).subset(size, n));
     }
 
-    /** max(1, round(fraction · n)) draws of one worker each, uniform and independent, so that some come more than once. */
+    /** max(1, round(fraction · n)) uniform, independent draws of one worker each, so a worker may occur more than once. */
     static Sampling withReplacement(int n, double fraction, Randomness randomness) {
         int size = (int) Math.max(1, Math.round(fraction * n));
         return of((double) size / n, round -> {

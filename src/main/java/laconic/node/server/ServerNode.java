@@ -25,11 +25,11 @@ import laconic.node.Timer;
 import laconic.replica.Replica;
 
 /**
- * The server of a {@link ServerMethod}. It opens a round, sends a downlink to each sampled worker, collects their uplinks, and closes
- * the round when its {@link RoundPolicy} says so.
+ * The training server: it opens a round, sends each sampled worker a downlink, collects the uplinks, and updates the model. The
+ * {@link RoundPolicy} decides when a round closes, and the {@link ServerMethod} computes the update.
  *
- * <p>Once a round is open, its messages never change: a retry sends the same bytes. When the round closes, all uplinks are applied in
- * the order of workers. A worker that lost its state sends a {@link Message.Join} and gets the state with its next downlink.
+ * <p>Once a round is open, its messages never change: a retry sends the same bytes. When the round closes, all uplinks are applied in the
+ * order of workers. A worker that lost its state sends a {@link Message.Join} and gets the state with its next downlink.
  */
 public final class ServerNode implements Node {
 
@@ -48,7 +48,7 @@ public final class ServerNode implements Node {
     private int[] asked = {};
 
     private boolean retryArmed;
-    /** Rounds that have closed. */
+    /** The number of closed rounds. */
     private long done;
 
     private boolean restored;
@@ -57,10 +57,7 @@ public final class ServerNode implements Node {
     /** The newest reason why a worker had no gradient in this round; null if there is none. */
     private Message.Broken broken;
 
-    /**
-     * @param closing the rule by which rounds close
-     * @param term the server's term, higher than that of any server of this run before it
-     */
+    /** @param term the server's term, higher than that of any earlier server of this run */
     public ServerNode(ServerMethod method, Plan plan, RoundPolicy closing, Schedule schedule, int term) {
         this.plan = plan;
         this.closing = closing;
@@ -86,12 +83,12 @@ public final class ServerNode implements Node {
                         .toList();
     }
 
-    /** The method's model at this moment. */
+    /** The method's current model, in one array. */
     public double[] model() {
         return half.model();
     }
 
-    /** The same without copying it together. */
+    /** The current model in ranges, without a copy. */
     public Ranges ranges() {
         return half.ranges();
     }
@@ -106,14 +103,14 @@ public final class ServerNode implements Node {
         return round.number() + (round.isOpen() ? 0 : 1);
     }
 
-    /** Replaces a lost server, before {@link #onStart}: continues in a round with a worker's replicas. */
+    /** Replaces a lost server, before {@link #onStart}: continues in round {@code next} from a worker's replicas. */
     public void takeOver(long next, List<Replica> replicas) {
         ends.adopt(replicas);
         IntStream.range(0, plan.n()).forEach(i -> uplinks.link(i).assumeCurrent());
         round.restore(Math.max(round.number(), next - 1), new BitSet());
     }
 
-    /** The workers whose answers the open round lacks. */
+    /** The reachable workers whose answers the open round lacks. */
     public IntStream awaited() {
         return round.waiting().stream().filter(round.reachable()::get);
     }
@@ -170,9 +167,8 @@ public final class ServerNode implements Node {
     }
 
     /**
-     * Reads the rounds from the first format. It does not say when each worker counted last, so all of them count as present until now.
-     *
-     * @return the number of the last round
+     * Reads the rounds from a checkpoint of a format before 3, and returns the last round's number. That format does not store when each
+     * worker last counted, so all workers count as present until then.
      */
     private long loadFirst(StateReader in) throws DecodeException {
         long last = in.number() - (closing.isAsynchronous() ? 1 : 0);
@@ -181,7 +177,7 @@ public final class ServerNode implements Node {
         return last;
     }
 
-    /** Repeats one round from its log entry, with the uplinks that counted then. */
+    /** Replays one round from its log entry, with the uplinks that counted then. */
     private void restore(StateReader entry) throws DecodeException {
         long expected = entry.number();
         boolean first = entry.isBefore(3);
@@ -215,7 +211,7 @@ public final class ServerNode implements Node {
         return Arrays.stream(uplinks.attendance().lost()).collect(BitSet::new, BitSet::set, BitSet::or);
     }
 
-    /** The log entry of the round that has closed: its uplinks, or what the method has made of them if that is less. */
+    /** The log entry of the round just closed: its uplinks, or their effect on the server's state if that is smaller. */
     private SavedState entry() {
         StateWriter out =
                 new StateWriter().borrowing(ranged).number(round.number()).real(exchanges.medianNanos());
@@ -337,7 +333,7 @@ public final class ServerNode implements Node {
         wake(out);
     }
 
-    /** Retries: sends the downlink again to workers whose time-out is over. Their downlink or uplink may be lost. */
+    /** Resends the downlink to workers whose time-out has expired. Their downlink or uplink may be lost. */
     private void askAgain(Outbox out) {
         BitSet late = round.waiting().stream()
                 .filter(i -> !uplinks.link(i).owes(out.nanos()))
@@ -393,7 +389,7 @@ public final class ServerNode implements Node {
         }
     }
 
-    /** A worker leaves the run. The message is ignored if that worker was not asked: another process has replaced the sender. */
+    /** Handles a worker's notice that it leaves. If that worker was not asked, the sender has been replaced, and is ignored. */
     private void leaves(int worker, String why, Outbox out) {
         if (!round.waiting().get(worker) && !hub.isEvaluating()) {
             return;
@@ -429,7 +425,7 @@ public final class ServerNode implements Node {
 
     private void answer(int worker, Message.Uplink uplink, Outbox out) {
         if (round.hasLeft(worker) && uplink.increments().isEmpty()) {
-            return; // Its empty uplink repeats that it has left.
+            return; // The empty uplink only repeats that the worker has left.
         }
         round.takesPart(worker);
         long expected = closing.number(round.number(), exchanges.number(worker));
@@ -446,7 +442,7 @@ public final class ServerNode implements Node {
         }
     }
 
-    /** Closes the round if its rule allows it. During an evaluation answers are kept, and no round closes. */
+    /** Closes the round if the policy allows it. During an evaluation answers are buffered, and no round closes. */
     public void closeIfOver(Outbox out) {
         if (!round.isOpen() || hub.isEvaluating() || hub.finished()) {
             return;
@@ -466,11 +462,7 @@ public final class ServerNode implements Node {
         }
     }
 
-    /**
-     * Counts the uplinks of the round. Returns what each weighs.
-     *
-     * @param away the unreachable workers
-     */
+    /** Folds the uplinks that count into the replicas, and returns their weights. {@code away} are the unreachable workers. */
     private Responders count(int[] away) {
         round.close();
         BitSet came = (BitSet) round.open().clone();
@@ -535,7 +527,7 @@ public final class ServerNode implements Node {
                 counts.gossipBits()));
     }
 
-    /** The run's counts at this moment. */
+    /** The run's current counters. */
     public Row counts(Outbox out) {
         int atWork = closing.isAsynchronous() ? round.open().cardinality() : exchanges.participants();
         int responders = (int) Arrays.stream(exchanges.responders()).distinct().count();

@@ -18,7 +18,7 @@ import laconic.replica.Replica;
 import laconic.replica.Stream;
 import laconic.replica.Writer;
 
-/** The server's ends of a method's streams, the vectors that it alone holds, and this round's coins. */
+/** Holds the server's state of a method: the replicas of all streams, the server's private vectors, and this round's coin tosses. */
 public final class ServerStreams implements ServerMethod.ServerEnds {
 
     /** The stream of a model that is sent whole. */
@@ -28,7 +28,7 @@ public final class ServerStreams implements ServerMethod.ServerEnds {
     private final List<Stream> streams;
     private final Replica[][] copies;
     private final List<double[]> vectors = new ArrayList<>();
-    /** The vectors that are the model, with the index of the stream that shows each. */
+    /** The vectors that make up the model, each with the index of the stream that broadcasts it. */
     private final List<Map.Entry<double[], Integer>> models = new ArrayList<>();
 
     private final long[] versionsBeforeClose;
@@ -50,7 +50,7 @@ public final class ServerStreams implements ServerMethod.ServerEnds {
         }
     }
 
-    /** Writes all copies and vectors to a kept state, between two rounds. */
+    /** Writes all replicas and vectors to a checkpoint. Call it between two rounds. */
     void save(StateWriter out) {
         for (Replica[] each : copies) {
             for (Replica copy : each) {
@@ -79,7 +79,7 @@ public final class ServerStreams implements ServerMethod.ServerEnds {
         }
     }
 
-    /** One copy of a model that is sent whole was there for all workers. */
+    /** Formats before 3 store one replica for all workers if the model is sent whole. */
     private static void loadShared(StateReader in, Replica[] copies) throws DecodeException {
         copies[0].load(in);
         StateWriter shared = new StateWriter();
@@ -89,7 +89,7 @@ public final class ServerStreams implements ServerMethod.ServerEnds {
         }
     }
 
-    /** Takes a worker's replicas as all copies of the downlink streams, and as the model. */
+    /** Copies a worker's replicas into all replicas of the downlink streams, and into the model. */
     public void adopt(List<Replica> replicas) {
         for (int s = 0; s < copies.length; s++) {
             for (Replica copy : copies[s]) {
@@ -105,7 +105,7 @@ public final class ServerStreams implements ServerMethod.ServerEnds {
         }
     }
 
-    /** Ranges drop what no worker needs any more: the round's uplinks, and the increments that all readers have. */
+    /** Frees what the streams of ranges no longer need: the round's uplinks, and the increments that all readers have. */
     void release(ToLongBiFunction<Integer, Integer> acknowledged) {
         for (int s = 0; s < copies.length && streams.get(s).isRange(); s++) {
             for (int c = 0; c < copies[s].length; c++) {
@@ -121,7 +121,7 @@ public final class ServerStreams implements ServerMethod.ServerEnds {
         }
     }
 
-    /** The sum over the copies of a downlink stream; 0 for an uplink. */
+    /** The sum of the versions of a downlink stream's replicas; 0 for an uplink stream. */
     private long versions(int s) {
         long sum = 0;
         for (int c = 0; c < copies[s].length && copies[s][c] instanceof Outlet; c++) {
@@ -130,7 +130,7 @@ public final class ServerStreams implements ServerMethod.ServerEnds {
         return sum;
     }
 
-    /** The method is about to close a round. */
+    /** Records the versions before the method closes a round. */
     void closes() {
         for (int s = 0; s < copies.length; s++) {
             versionsBeforeClose[s] = versions(s);
@@ -138,8 +138,8 @@ public final class ServerStreams implements ServerMethod.ServerEnds {
     }
 
     /**
-     * Bytes of {@link #saveResult}; the most that there is where the result cannot stand for the uplinks. It can if the server keeps no
-     * memories of workers, and has written at most one increment to each broadcast.
+     * The size of {@link #saveResult}; {@link Long#MAX_VALUE} if the result cannot replace the uplinks in the log. It can if the server has
+     * no memories of workers, and has written at most one increment to each broadcast.
      */
     long resultBytes() {
         long bytes = vectors.stream().mapToLong(vector -> 8L * vector.length).sum();
@@ -192,17 +192,16 @@ public final class ServerStreams implements ServerMethod.ServerEnds {
         return copies[s][streams.get(s).copyOf(worker)];
     }
 
-    /** How many vectors the method has taken for the server alone. */
+    /** The number of the server's private vectors. */
     public int vectorCount() {
         return vectors.size();
     }
 
-    /** How the coins of this round fell. */
+    /** This round's coin tosses, one bit each. */
     public int coins() {
         return coins;
     }
 
-    /** A new round has coins of its own. */
     public void clearCoins() {
         coins = 0;
     }
@@ -240,7 +239,7 @@ public final class ServerStreams implements ServerMethod.ServerEnds {
         return heads;
     }
 
-    /** A coin among those that a downlink carries. */
+    /** The coin's bit in a downlink. */
     static int bit(Purpose coin) {
         return switch (coin) {
             case COIN -> 1;

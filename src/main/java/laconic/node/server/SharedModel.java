@@ -9,8 +9,8 @@ import laconic.node.HubModel;
 import laconic.node.Outbox;
 
 /**
- * A server's model as its hub evaluates it. The workers of the next round get that round's increments first, in a {@link Message.Update}.
- * Their replicas are then the model, and one of them evaluates it.
+ * Brings the workers' replicas up to the server's model before an evaluation, so that a worker can evaluate it without extra traffic. The
+ * workers of the next round get that round's increments early, in a {@link Message.Update}.
  */
 final class SharedModel implements HubModel {
 
@@ -18,7 +18,7 @@ final class SharedModel implements HubModel {
     private final RoundPolicy closing;
     private final Round round;
     private final Uplinks uplinks;
-    /** Without a barrier workers are in the midst of their steps. */
+    /** False in asynchronous rounds, where workers are in the middle of their steps, and if no stream carries the model. */
     private final boolean possible;
 
     private final BitSet holders = new BitSet();
@@ -36,7 +36,7 @@ final class SharedModel implements HubModel {
         return half.ranges();
     }
 
-    /** The round whose downlinks bring the model. It is open if workers have left in its midst. */
+    /** The round whose downlinks carry the model. It is already open if workers left during it. */
     private long next() {
         return round.number() + (round.isOpen() ? 0 : 1);
     }
@@ -59,7 +59,7 @@ final class SharedModel implements HubModel {
         Arrays.stream(workers).forEach(holders::set);
         holders.stream()
                 .filter(i -> !round.isMissing(i) && !hasAnswered(i))
-                // One server can send its model with the question. A hub of slices has none.
+                // A single server can send its model with the evaluation request. A hub of slices has no model.
                 .filter(i -> closing.isOfSlice() || !uplinks.link(i).isFresh())
                 .forEach(i -> uplinks.update(i, next(), out));
     }

@@ -19,18 +19,17 @@ import laconic.node.Row;
 import laconic.replica.Increment;
 
 /**
- * A server's desk for what workers send: it checks uplinks, keeps those that count until their round or update closes, welcomes
- * processes that join, and counts bits.
+ * Validates the workers' uplinks for the server, and buffers them until their round closes. It also sends downlinks, answers joins, and
+ * counts bits.
  */
 final class Uplinks {
 
-    /** What became of an uplink. */
     enum Verdict {
-        /** It is kept for its round. */
+        /** The uplink is buffered for its round. */
         TAKEN,
-        /** It is a repeat, or of a round that is over; what it says of the worker's versions was noted. */
+        /** The uplink is a duplicate, or its round has closed. The worker's versions in it were recorded. */
         LATE,
-        /** It is of an old process, or not what an encoder writes. */
+        /** The uplink is from an old incarnation, or cannot be decoded. */
         REFUSED
     }
 
@@ -40,10 +39,10 @@ final class Uplinks {
     private final BitCounter tally;
     private final Attendance attendance;
     private final Message.Uplink[] kept;
-    /** What the kept uplinks hold, until it counts. */
+    /** The decoded payloads of each worker's buffered uplink, until they are folded. */
     private final List<List<Payload>> payloads = new ArrayList<>();
 
-    /** What the method is about to take. */
+    /** The folded payloads, until the method has read them. */
     private final List<Payload> folded = new ArrayList<>();
 
     private final BitSet touched = new BitSet();
@@ -61,7 +60,7 @@ final class Uplinks {
         }
     }
 
-    /** Writes what is known of all workers to a kept state; uplinks that wait for their round are not part of it. */
+    /** Writes the state of all workers to a checkpoint, without the buffered uplinks. */
     void save(StateWriter out) {
         out.count(term);
         tally.save(out);
@@ -71,7 +70,7 @@ final class Uplinks {
         }
     }
 
-    /** Takes over what {@link #save} wrote, as the server of a new term: a later one, and not before the one it was made for. */
+    /** Reads what {@link #save} wrote. The term becomes the stored term plus one, unless this server's own is higher. */
     void load(StateReader in) throws DecodeException {
         term = Math.max(term, (int) Math.min(Integer.MAX_VALUE, in.size() + 1L));
         tally.load(in);
@@ -83,7 +82,7 @@ final class Uplinks {
         }
     }
 
-    /** Bytes of the answers of these workers. */
+    /** The payload bytes of these workers' uplinks. */
     long bytes(int[] workers) {
         return Arrays.stream(workers)
                 .mapToLong(i -> kept[i].payloadBits() / Byte.SIZE)
@@ -91,9 +90,9 @@ final class Uplinks {
     }
 
     /**
-     * Writes the answers of these workers, and what has changed since this was last called.
+     * Writes a log entry: these workers' uplinks, and the links that have changed since the last call.
      *
-     * @param payloads false to leave their bytes out
+     * @param payloads false to leave out the uplinks' bytes
      */
     void saveRound(int[] workers, boolean payloads, StateWriter out) {
         out.workers(workers);
@@ -111,7 +110,7 @@ final class Uplinks {
         touched.clear();
     }
 
-    /** Takes over the answers of a round, as if they had come; from these workers. */
+    /** Buffers the uplinks of a log entry as if they had arrived. Returns their senders. */
     int[] loadAnswers(StateReader in, boolean withPayloads) throws DecodeException {
         int[] workers = in.workers(links.length);
         for (int i : workers) {
@@ -126,7 +125,7 @@ final class Uplinks {
         return workers;
     }
 
-    /** Takes over what {@link #saveRound} wrote after the answers, once they have been counted. */
+    /** Reads what {@link #saveRound} wrote after the uplinks. Call it after they have been folded. */
     void loadChanges(StateReader in) throws DecodeException {
         tally.load(in);
         for (int left = in.length(2); left > 0; left--) {
@@ -134,7 +133,7 @@ final class Uplinks {
         }
     }
 
-    /** Every worker must have the state anew. */
+    /** Starts a new incarnation of every worker, so that each must get the whole state. */
     void renewAll() {
         for (WorkerLink link : links) {
             link.renew(term);
@@ -149,7 +148,7 @@ final class Uplinks {
         return attendance;
     }
 
-    /** The workers that will not have counted to the end if the run ends now: the lost, and those that are never in time. */
+    /** The workers that are absent if the run ends now: those that are lost, and those that are always late. */
     List<Report.Absent> absent() {
         return IntStream.range(0, links.length)
                 .filter(i -> attendance.isLost(i) || links[i].silent())
@@ -157,12 +156,12 @@ final class Uplinks {
                 .toList();
     }
 
-    /** Whether the worker's answer is kept and holds increments: it did not decline. */
+    /** Whether the worker's uplink is buffered and has increments, that is, the worker did not decline. */
     boolean counts(int worker) {
         return kept[worker] != null && !kept[worker].increments().isEmpty();
     }
 
-    /** Asks a worker for its answer of a round or exchange. */
+    /** Sends a worker the downlink of a round or exchange. */
     void ask(int worker, long round, Outbox out) {
         touched.set(worker);
         out.send(
@@ -179,7 +178,7 @@ final class Uplinks {
         }
     }
 
-    /** Welcomes a process; true if it is new, in which case an answer of the process before it is forgotten. */
+    /** Answers a join. Returns true if the join is new; then the uplink of the worker's previous incarnation is discarded. */
     boolean join(int worker, Message.Join join, long round, Outbox out) {
         boolean fresh = links[worker].joins(join.nonce(), term);
         int incarnation = links[worker].incarnation();
@@ -195,11 +194,11 @@ final class Uplinks {
     }
 
     /**
-     * Checks an uplink.
+     * Validates an uplink, and buffers it if it is wanted.
      *
-     * @param expected the round or exchange that the worker is asked for
+     * @param expected the round or exchange that the worker was asked for
      * @param open whether an answer of that round is still wanted
-     * @param round of the server, for reports
+     * @param round the server's round, for incidents
      */
     Verdict take(int worker, Message.Uplink uplink, long expected, boolean open, long round, Outbox out) {
         WorkerLink link = links[worker];
@@ -230,10 +229,7 @@ final class Uplinks {
         return Verdict.TAKEN;
     }
 
-    /**
-     * Folds the workers' kept increments into the server's copies, those of several workers at a time where they are long, and
-     * acknowledges them with their next downlinks.
-     */
+    /** Folds the buffered increments into the server's replicas, in parallel if they are long. The next downlinks acknowledge them. */
     void fold(int[] workers) {
         IntStream each = Arrays.stream(workers);
         (isLong(workers) ? each.parallel() : each).forEach(i -> links[i].fold(kept[i], payloads.get(i)));
@@ -245,7 +241,7 @@ final class Uplinks {
         }
     }
 
-    /** The method has taken what was folded. */
+    /** Frees buffers after the method has read the folded payloads. */
     void rest() {
         folded.forEach(Payload::rest);
         folded.clear();
@@ -262,7 +258,7 @@ final class Uplinks {
         payloads.set(worker, List.of());
     }
 
-    /** The run's counts at this moment. */
+    /** The run's current counters. */
     Row counts(int participants, int responders, int stalenessMax, Outbox out) {
         long up = tally.up();
         long repeated = 0;

@@ -15,7 +15,7 @@ import laconic.replica.Outlet;
 import laconic.replica.Replica;
 import laconic.replica.Stream;
 
-/** What the server knows of one worker: its incarnation, what it has acknowledged, what it was sent, how it responds. */
+/** The server's state of one worker: its incarnation, the versions sent and acknowledged, its time-out and its response rate. */
 final class WorkerLink {
 
     private static final int NONCES_KEPT = 8;
@@ -34,12 +34,12 @@ final class WorkerLink {
     private int incarnation;
     private boolean fresh;
     private boolean owes;
-    /** The round of its newest {@link Message.Update}, which is not stored; and the versions that this brings. */
+    /** The round of the newest {@link Message.Update}; {@link #updateVersions} has its versions. Neither is checkpointed. */
     private long updateRound = Message.Downlink.NONE;
 
     private final long[] updateVersions;
     private boolean updated;
-    /** Whether its downlink waits for the update to arrive. */
+    /** Whether the downlink is held back until the worker acknowledges the update. */
     private boolean updating;
 
     private long askedRound = Message.Downlink.NONE;
@@ -97,26 +97,22 @@ final class WorkerLink {
     }
 
     /**
-     * The share r̂ of rounds that it answers, at least 0.1: (k + 1) / (m + 1) after k answers in the last m ≤ 64 rounds that
-     * asked it, before the present one. Where rounds are answered independently with probability r, 1/r̂ has the mean
-     * (1 − (1 − r)^(m+1)) / r and does not depend on the present answer, so that an answer weighted by it counts once on
-     * average (Chapman 1951, for inverse binomial counts). An outage is no chance: rounds in which it is lost are left out, or it
-     * would come back with ten times its weight.
+     * The estimated share r̂ of rounds that the worker answers, at least 0.1: (k + 1) / (m + 1) after k answers in the last m ≤ 64 closed
+     * rounds that asked it. If rounds are answered independently with probability r, 1/r̂ has the mean (1 − (1 − r)^(m+1)) / r and does not
+     * depend on the current answer. So an answer weighted by 1/r̂ counts once on average (Chapman 1951, for inverse binomial counts). An
+     * outage is not random: rounds in which the worker is lost are left out, or it would return with ten times its weight.
      */
     double responseRate() {
         return Math.max(LEAST_RATE, (Long.bitCount(answers) + 1.0) / (asks + 1));
     }
 
-    /** A round that asked it has closed, with its answer or without. */
+    /** Records whether the worker counted in a closed round that asked it. */
     void responded(boolean yes) {
         answers = answers << 1 | (yes ? 1 : 0);
         asks = Math.min(ROUNDS_REMEMBERED, asks + 1);
     }
 
-    /**
-     * Whether it is never in time, and not by chance: none of the last 64 rounds that asked it counted it, nor any at all where
-     * fewer did, at least 16.
-     */
+    /** Whether the worker is always late: it counted in none of the last 64 rounds that asked it, and at least 16 did ask it. */
     boolean silent() {
         return answers == 0 && asks >= SILENCE_LEAST;
     }
@@ -126,17 +122,17 @@ final class WorkerLink {
         return lostBefore + lostBits;
     }
 
-    /** An uplink that was to count, and of which the process that sent it can no longer tell. */
+    /** Counts a buffered uplink as lost, because the incarnation that sent it can no longer report that. */
     void lost(List<Payload> payloads) {
         payloads.forEach(payload -> lostBefore += payload.bits());
     }
 
-    /** Payload bits of uplinks that it sent again. */
+    /** Payload bits of this worker's resent uplinks. */
     long repeatedBits() {
         return repeatedBefore + repeatedBits;
     }
 
-    /** A join; true if it is a new one, which starts a new incarnation, above all that earlier terms may have given. */
+    /** Handles a join. Returns true if the nonce is new; that starts an incarnation above all that earlier terms may have given. */
     boolean joins(long nonce, int term) {
         if (nonces.contains(nonce)) {
             return false;
@@ -149,7 +145,7 @@ final class WorkerLink {
         return true;
     }
 
-    /** From here on the worker must have the state anew; what it holds is not what this server knows. */
+    /** Starts a new incarnation, which must get the whole state: the worker's replicas do not match this server's. */
     void renew(int term) {
         incarnation = Math.max(incarnation, Math.min(term, TERMS_MAX) * INCARNATIONS_PER_TERM) + 1;
         fresh = true;
@@ -164,18 +160,18 @@ final class WorkerLink {
         repeatedBits = 0;
     }
 
-    /** The worker is taken to have the server's versions. If it has not, it joins. */
+    /** Assumes that the worker has the server's versions. If it does not, it will join. */
     void assumeCurrent() {
         Arrays.setAll(acknowledged, s -> ends.shared(s, worker).version());
         System.arraycopy(acknowledged, 0, sent, 0, sent.length);
     }
 
-    /** Whether it needs the whole state. */
+    /** Whether the worker needs the whole state. */
     boolean isFresh() {
         return fresh;
     }
 
-    /** Takes note of what an uplink of the present incarnation says, late or not: the worker has these versions. */
+    /** Records the versions and counters in an uplink of the current incarnation, even a late one. */
     void heard(Message.Uplink uplink, long now) {
         fresh = false;
         if (owes && uplink.round() >= askedRound) {
@@ -189,7 +185,7 @@ final class WorkerLink {
         repeatedBits = Math.max(repeatedBits, uplink.repeatedBits());
     }
 
-    /** It has heard what it was asked, and is at work on it. */
+    /** Extends the time-out if the heartbeat is for the round that the worker owes. */
     void works(Message.Working working, long now) {
         if (owes && working.round() == askedRound) {
             timeout.works(working.againNanos(), now);
@@ -200,21 +196,20 @@ final class WorkerLink {
         applied = round;
     }
 
-    /** Whether it was asked and has not answered, and is not overdue: it may be at work. */
+    /** Whether a reply is outstanding and not yet overdue, so that the worker may still be computing. */
     boolean owes(long now) {
         return (owes || updating) && !timeout.isOver(now);
     }
 
-    /** The newest round that it was asked in. */
     long askedRound() {
         return askedRound;
     }
 
     /**
-     * The downlink for a round, counted.
+     * Builds the downlink of a round, and counts its bits.
      *
-     * @param lost whether it was lost, and has not counted since
-     * @param now by the host's clock
+     * @param lost whether the worker was lost, and has not counted since
+     * @param now the host's clock
      */
     Message.Downlink downlink(int term, long round, int coins, BitCounter tally, boolean lost, long now) {
         List<CatchUp> offers = new ArrayList<>(sent.length);
@@ -252,9 +247,8 @@ final class WorkerLink {
     }
 
     /**
-     * The increments of a round's downlink, ahead of it. They are counted with that downlink, so an evaluation changes no count.
-     *
-     * @return null if the worker has them, or they may be on their way
+     * The increments of a round's downlink, to be sent ahead of it. Their bits are counted with that downlink, so an evaluation changes no
+     * count. Returns null if the worker has them, or if they may be in flight.
      */
     Message.Update update(int term, long round, long now) {
         if (owes(now) || updateRound == round && updated) {
@@ -287,7 +281,7 @@ final class WorkerLink {
         return update;
     }
 
-    /** Returns whether its downlink has waited for this answer. */
+    /** Handles the acknowledgement of an update. Returns whether the downlink was held back for it. */
     boolean updated(Message.Updated answer) {
         if (answer.incarnation() != incarnation || answer.round() != updateRound) {
             return false;
@@ -304,17 +298,16 @@ final class WorkerLink {
         return waited;
     }
 
-    /** The round of its newest update. */
     long updateRound() {
         return updateRound;
     }
 
-    /** The version of stream {@code s} that it is known to have. */
+    /** The version of stream {@code s} that the worker has acknowledged. */
     long acknowledged(int s) {
         return acknowledged[s];
     }
 
-    /** Whether an uplink has the shape that the method's streams ask for, and names versions that there are. */
+    /** Whether an uplink matches the method's streams in shape, and names only versions that exist. */
     boolean fits(Message.Uplink uplink) {
         int ups = 0;
         for (Stream stream : ends.streams()) {
@@ -333,7 +326,7 @@ final class WorkerLink {
         return true;
     }
 
-    /** Folds the increments of an uplink that counts into the server's copies; payloads in stream order. */
+    /** Folds the increments of an uplink that counts into the server's replicas. The payloads are in stream order. */
     void fold(Message.Uplink uplink, List<Payload> payloads) {
         int k = 0;
         for (int s = 0; s < sent.length && k < payloads.size(); s++) {
@@ -344,7 +337,7 @@ final class WorkerLink {
         }
     }
 
-    /** Checks an uplink's increments against the streams. */
+    /** Decodes an uplink's increments, in stream order. */
     List<Payload> decode(Message.Uplink uplink) throws DecodeException {
         List<Payload> payloads = new ArrayList<>(uplink.increments().size());
         for (int s = 0; s < sent.length && payloads.size() < uplink.increments().size(); s++) {

@@ -28,11 +28,11 @@ import laconic.replica.Proposal;
 import laconic.replica.Replica;
 
 /**
- * One worker of a {@link ServerMethod}. A step is a transaction: memories and local vectors change when the server acknowledges the
- * uplink of that step. Otherwise the step never happened. A retry sends the same bytes. If the worker's state does not match the
- * server's, the worker drops it and joins again.
+ * A training worker: it applies the server's downlink, takes a step of the {@link ServerMethod}, and answers with a compressed uplink.
  *
- * <p>While the worker waits for a gradient, its step has not begun. It still handles messages, and a newer round replaces the step.
+ * <p>A step is a transaction: memories and local vectors change only when the server acknowledges its uplink. A retry sends the same bytes.
+ * If the worker's state does not match the server's, the worker drops it and joins again. While the worker waits for a gradient, its step
+ * has not begun. It still handles messages, and a newer round replaces the step.
  */
 public final class WorkerNode implements Node {
 
@@ -51,13 +51,13 @@ public final class WorkerNode implements Node {
     private long caughtUp;
 
     private Message.Uplink sent;
-    /** The message with which it left the run; null while it takes part. */
+    /** The message with which the worker left the run; null while it takes part. */
     private Message.Broken farewell;
 
     private int joins;
     private long nonce;
     private boolean joining;
-    /** Whether its server has replaced a lost one, and may have begun with other replicas than these. */
+    /** Whether the server has replaced a lost one, and may have started from other replicas than this worker's. */
     private boolean unverified;
 
     private long lostBits;
@@ -66,9 +66,9 @@ public final class WorkerNode implements Node {
     private long repeatedBitsReported;
 
     /**
-     * @param worker its number, 0 … n-1
+     * @param worker the worker's number, 0 … n-1
      * @param process a number that no other process of this worker has
-     * @param returning whether the run began before this process, so that it must ask for the state
+     * @param returning whether the run began before this process, which must then request the state
      */
     public WorkerNode(ServerMethod method, Plan plan, int worker, Gradients data, long process, boolean returning) {
         this.method = method;
@@ -151,7 +151,7 @@ public final class WorkerNode implements Node {
         return streams.ends().get(s);
     }
 
-    /** All of them. When it joins again it leaves these as they are, and makes new ones. */
+    /** All replicas. When the worker joins again, it creates new ones and leaves these unchanged. */
     public List<Replica> replicas() {
         return streams.ends();
     }
@@ -161,7 +161,7 @@ public final class WorkerNode implements Node {
         return caughtUp;
     }
 
-    /** Its server is lost. The next one has taken over these replicas, or another worker's. */
+    /** Switches to a replacement server, which has started from {@code replicas}: this worker's, or another's. */
     public void changeServer(List<Replica> replicas) {
         endStep(false);
         streams.adopt(replicas);
@@ -177,12 +177,12 @@ public final class WorkerNode implements Node {
         repeatedBitsReported = 0;
     }
 
-    /** Whether its step waits for the gradient. */
+    /** Whether the step waits for its gradient. */
     public boolean waits() {
         return gradients.waits();
     }
 
-    /** The gradient of this round will not come: answers with nothing. */
+    /** Answers with an empty uplink, because this round's gradient will not arrive. */
     public void skip(Outbox out) {
         gradients.settle(false);
         answer(List.of(), out);
@@ -197,12 +197,12 @@ public final class WorkerNode implements Node {
                         .toList());
     }
 
-    /** The highest term of a server so far, for invariant checks. */
+    /** The highest server term received, for invariant checks. */
     public int term() {
         return term;
     }
 
-    /** Whether it waits for the server's {@link Message.Welcome}. Until then it shares no state. */
+    /** Whether the worker waits for the server's {@link Message.Welcome}. Until then it shares no state. */
     public boolean joining() {
         return joining;
     }
@@ -272,7 +272,7 @@ public final class WorkerNode implements Node {
         }
     }
 
-    /** Whether a downlink is for this process, and is no old one. */
+    /** Whether a downlink is current and for this incarnation. If it shows that the states differ, the worker joins again. */
     private boolean admits(Message.Downlink downlink, Outbox out) {
         boolean behind = downlink.incarnation() < incarnation || downlink.round() < Math.max(round, caughtUp);
         if (joining || downlink.term() < term || behind && downlink.term() == term) {
@@ -290,7 +290,7 @@ public final class WorkerNode implements Node {
         return true;
     }
 
-    /** Takes a downlink's increments, but no step. */
+    /** Applies a downlink's increments without taking a step. */
     private void update(Message.Downlink downlink, Outbox out) {
         if (downlink.round() > round) {
             acknowledge(downlink);
@@ -307,7 +307,7 @@ public final class WorkerNode implements Node {
         endStep(sent != null && downlink.acknowledged() == sent.round());
     }
 
-    /** Ends the last step's transaction. */
+    /** Commits or rolls back the last step. */
     private void endStep(boolean counted) {
         lostBits += sent == null || counted ? 0 : sent.payloadBits();
         sent = null;
@@ -339,7 +339,7 @@ public final class WorkerNode implements Node {
             streams.tell(downlink.coins());
             step(out);
         } else if (whole) {
-            // It has just joined. Joining again would bring the same state.
+            // The worker has just joined. Joining again would bring the same state.
             round = downlink.round();
             fail("worker " + worker + " cannot take the state that the server sent whole", out);
             answer(List.of(), out);
@@ -348,7 +348,7 @@ public final class WorkerNode implements Node {
         }
     }
 
-    /** Local vectors come first: a range repeats its step for them. */
+    /** Settles local vectors first, because a range repeats its step to compute them. */
     private void settle(boolean counts) {
         for (Local local : streams.locals()) {
             local.settle(counts);
@@ -383,7 +383,7 @@ public final class WorkerNode implements Node {
         return true;
     }
 
-    /** Reports why the replicas are not the server's, unless that was to be expected. Returns false. */
+    /** Reports why the replicas differ from the server's, unless a change of server explains it. Returns false. */
     private boolean differs(Report.Incident.Kind kind, Message.Downlink downlink, String detail, Outbox out) {
         if (!unverified) {
             out.report(new Report.Incident(kind, worker, downlink.round(), detail));
@@ -391,7 +391,7 @@ public final class WorkerNode implements Node {
         return false;
     }
 
-    /** Takes this round's step and sends the uplink. If the gradient is not there yet, the step is undone. */
+    /** Takes this round's step and sends the uplink. If the gradient is not ready, the step is undone. */
     private void step(Outbox out) {
         List<Increment> increments = List.of();
         try {
@@ -425,10 +425,10 @@ public final class WorkerNode implements Node {
     }
 
     /**
-     * Sends the uplink. A worker that has left the run keeps it for a retry: the server may have missed the message, or may be of a
-     * release that waits for an uplink in any case.
+     * Sends the uplink. A worker that has left the run sends it only on a retry: the server may have missed the notice, or may be of a
+     * release that always waits for an uplink.
      *
-     * @param increments empty if it has nothing to send in this round
+     * @param increments empty if the worker has nothing to send in this round
      */
     private void answer(List<Increment> increments, Outbox out) {
         long[] versions = new long[streams.ends().size()];

@@ -15,7 +15,7 @@ import laconic.replica.Replica;
 import laconic.replica.Stream;
 import laconic.replica.Writer;
 
-/** One worker's ends of a method's streams, the vectors that it alone holds, and the coins of its round. */
+/** Holds one worker's state of a method: its replicas of all streams, its private vectors, and this round's coin tosses. */
 public final class WorkerStreams implements ServerMethod.WorkerEnds {
 
     private final Plan plan;
@@ -24,7 +24,7 @@ public final class WorkerStreams implements ServerMethod.WorkerEnds {
     private final List<Local> locals = new ArrayList<>();
     private int coins;
 
-    /** Ends at version 0. */
+    /** Creates the replicas at version 0. */
     public WorkerStreams(Plan plan, List<Stream> streams, int worker) {
         this.plan = plan;
         this.streams = streams;
@@ -37,7 +37,7 @@ public final class WorkerStreams implements ServerMethod.WorkerEnds {
         }
     }
 
-    /** In the order of the streams; those of uplinks are {@link Proposal}s. */
+    /** The replicas in stream order. Those of uplink streams are {@link Proposal}s. */
     public List<Replica> ends() {
         return ends;
     }
@@ -50,15 +50,14 @@ public final class WorkerStreams implements ServerMethod.WorkerEnds {
         return coins;
     }
 
-    /** @param coins of this round, as {@link ServerStreams#coins} says them */
+    /** @param coins this round's tosses, as {@link ServerStreams#coins} returns them */
     public void tell(int coins) {
         this.coins = coins;
     }
 
     /**
-     * Becomes what a server expects that has {@linkplain ServerStreams#adopt adopted} these replicas. Memories begin anew, and local vectors stay.
-     *
-     * @param replicas in the order of the streams
+     * Matches a server that has {@linkplain ServerStreams#adopt adopted} these replicas, which are in stream order. Memories restart, and
+     * local vectors stay.
      */
     public void adopt(List<Replica> replicas) {
         for (int s = 0; s < ends.size(); s++) {
@@ -70,7 +69,6 @@ public final class WorkerStreams implements ServerMethod.WorkerEnds {
         }
     }
 
-    /** As {@link Proposal#endStep}, for all uplinks. */
     public void endStep(long round) {
         for (Replica end : ends) {
             if (end instanceof Proposal uplink) {
@@ -79,7 +77,7 @@ public final class WorkerStreams implements ServerMethod.WorkerEnds {
         }
     }
 
-    /** Tells the gradients what the open uplink has carried of each range of the model. */
+    /** Reports to the gradient source what the pending uplink carried of each range of the model. */
     void tellSent(List<Stream> model, boolean counted, StepGradients gradients) {
         int from = 0;
         Iterator<Stream> ranges = model.iterator();

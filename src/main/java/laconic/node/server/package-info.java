@@ -1,5 +1,5 @@
 /**
- * A server and its workers: rounds with or without a barrier, and nothing of gossip. Begin with {@link
- * laconic.node.server.WorkerNode}, whose step is a transaction, then {@link laconic.node.server.ServerNode}.
+ * The protocol of a server and its workers, in synchronous or asynchronous rounds. It does not use gossip. Begin with
+ * {@link laconic.node.server.WorkerNode}, whose step is a transaction, then {@link laconic.node.server.ServerNode}.
  */
 package laconic.node.server;
