@@ -3,7 +3,7 @@ package laconic.cluster.protocol;
 import akka.actor.typed.ActorRef;
 import akka.cluster.Member;
 
-/** Addresses of actor systems. */
+/** Converts between Akka addresses and the host:port names of cluster members. */
 public final class Addresses {
 
     /** The name of every actor system: members of one cluster share it. */

@@ -1,6 +1,6 @@
 package laconic.cluster.protocol;
 
-/** Says in one sentence why this process cannot go on, and with which exit code it should end. */
+/** A failure that ends a cluster member or client, with a one-sentence message for the user and an exit code. */
 public final class ClusterException extends Exception {
 
     private static final long serialVersionUID = 1;
@@ -8,7 +8,7 @@ public final class ClusterException extends Exception {
     /** Bad input: a file, an option, a port. */
     public static final int BAD_INPUT = 2;
 
-    /** The run, or the membership, could not be finished or not be begun. */
+    /** The run or the membership could not start, or could not finish. */
     public static final int NOT_FINISHED = 3;
 
     private final int exitCode;
@@ -30,7 +30,7 @@ public final class ClusterException extends Exception {
         over = rejected.over();
     }
 
-    /** Whether there is no run to go on with. */
+    /** Whether no run is left to resume. */
     public boolean isOver() {
         return over;
     }
@@ -40,7 +40,7 @@ public final class ClusterException extends Exception {
         return exitCode;
     }
 
-    /** Refuses an experiment that, with all its defaults, is longer than a cluster takes. */
+    /** Rejects an experiment whose text, with all defaults, exceeds {@link Control#EXPERIMENT_MAX}. */
     public static void checkLength(String experiment) throws ClusterException {
         if (experiment.length() > Control.EXPERIMENT_MAX) {
             throw new ClusterException(

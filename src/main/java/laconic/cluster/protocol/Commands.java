@@ -1,12 +1,12 @@
 package laconic.cluster.protocol;
 
-/** What each actor of a cluster may be told. The messages that travel between machines are in {@link Control}; the others stand with the actor. */
+/** Marker interfaces for the messages that each kind of cluster actor accepts. {@link Control} has those that cross machines. */
 public final class Commands {
 
-    /** To the actor that tells a client who is there. */
+    /** To the actor that lists the cluster's members for a client. */
     public interface Contact {}
 
-    /** To a server's actor that looks for the members that it knew. */
+    /** To the server's actor that searches for previously known members. */
     public interface Known {}
 
     /** To a client that measures links. */
@@ -18,7 +18,7 @@ public final class Commands {
     /** To the host of one node. */
     public interface Node {}
 
-    /** To a client that has an experiment completed. */
+    /** To a client that asks a member to complete an experiment. */
     public interface Resolve {}
 
     /** To a run, at its server. */
@@ -30,7 +30,7 @@ public final class Commands {
     /** To a server. */
     public interface Server {}
 
-    /** To what speaks for a run with the members that host its nodes. */
+    /** To a run's deployment actor, which talks to the members that host the run's nodes. */
     public interface Deployment {}
 
     /** To a client that follows a run. */

@@ -14,18 +14,18 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** What a client, which is no member of the cluster, asks first: any member tells it who is there. */
+/** An actor on every cluster member that gives outside clients the list of servers and of members that host nodes. */
 public final class ContactActor extends AbstractBehavior<Commands.Contact> {
 
     /** Members of one kind, as the receptionist knows them. */
     private record Here(Receptionist.Listing listing) implements Commands.Contact {}
 
-    /** What to say where members answer and none is a server. */
+    /** The error message for a cluster that has members but no server. */
     public static final String NO_SERVER =
             "the cluster has no server; a server started with the state directory of the last one continues "
                     + "its runs";
 
-    /** Its name at every member. */
+    /** The actor's name on every member. */
     public static final String NAME = "contact";
 
     private Set<ActorRef<Commands.Server>> servers = Set.of();
@@ -43,16 +43,12 @@ public final class ContactActor extends AbstractBehavior<Commands.Contact> {
         return Behaviors.setup(ContactActor::new);
     }
 
-    /**
-     * The one of a member.
-     *
-     * @param hostPort the member's address
-     */
+    /** The contact actor of the member at {@code hostPort}. */
     public static ActorRef<Commands.Contact> at(String hostPort, ActorSystem<?> from) {
         return ActorRefResolver.get(from).resolveActorRef(Addresses.address(hostPort) + "/user/" + NAME);
     }
 
-    /** What to say when none of them has answered in this time. */
+    /** The error message for contacts that have not answered within this time. */
     public static String silent(List<ActorRef<Commands.Contact>> contacts, Duration time) {
         return "no cluster answered at " + Addresses.name(contacts.get(0)) + " within " + time.toSeconds()
                 + " s; members of releases before 4b8f47a answer the laconic of their own release only";

@@ -12,14 +12,15 @@ import laconic.cluster.rules.Placement;
 import laconic.frame.FrameVersions;
 
 /**
- * What the actors of a cluster tell each other about runs, as CBOR. The list of types is closed: nothing else is ever
- * instantiated from what arrives.
+ * The control messages that clients, servers and members of a cluster exchange to submit, place and end runs. They are sent as CBOR. The
+ * list of types is closed: no other class is instantiated from received bytes. Components named {@code stage} are the run's deployment
+ * actor; that name is part of the wire format.
  *
- * <p>A run, as messages: client → any member {@link Find}, answered by {@link Found}; client → server {@link Submit}, or {@link Resume} for one that is there; server →
- * client {@link Started}, or {@link Rejected}; server → each member {@link Host}, answered by {@link Hosted} or
- * {@link Declined}; server → each member {@link Begin}, answered by {@link Begun}; then frames; {@link End} at the end.
- * {@link Placement} and {@link Hosting} say what each means, and ask again what was lost. A server that takes a run up asks each member by {@link Recall} first what it still holds, answered by {@link Held},
- * and hands out the rest by {@link Host}.
+ * <p>A client sends {@link Find} to any member and receives {@link Found}. It sends {@link Submit} or {@link Resume} to a server and
+ * receives {@link Started} or {@link Rejected}. The server sends each member {@link Host} (reply: {@link Hosted} or {@link Declined}), then
+ * {@link Begin} (reply: {@link Begun}). Frames follow, and finally {@link End}. A server that resumes a run first sends {@link Recall}
+ * (reply: {@link Held}), then {@link Host} for the missing slots. {@link Placement} and {@link Hosting} define the meanings and the
+ * retries.
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
 @JsonSubTypes({
@@ -52,30 +53,26 @@ import laconic.frame.FrameVersions;
 })
 public sealed interface Control {
 
-    /** The largest experiment text that is taken, in characters; with it every control message fits Akka's frame. */
+    /** The longest experiment text, in characters. With this limit every control message fits into an Akka frame. */
     int EXPERIMENT_MAX = 200_000;
 
     /** The most nodes that a run on a cluster may have: {@link Begin} names them all. */
     int NODES_MAX = 4_000;
 
-    /** Client to any member: who is there? */
+    /** Client to any member: list the cluster's servers and hosting members. */
     record Find(ActorRef<Found> client) implements Control, Commands.Contact {}
 
-    /**
-     * Member to client: these can be reached.
-     *
-     * @param hosts members that host workers or peers
-     */
+    /** Member to client: the reachable servers, and the {@code hosts}: members that host workers or peers. */
     record Found(List<ActorRef<Commands.Server>> servers, List<ActorRef<Commands.Member>> hosts)
             implements Control, Commands.Submit, Commands.Resolve, Commands.Link, Commands.Known, Commands.Runs {}
 
     /**
-     * Client to server: run this.
+     * Client to server: run this experiment.
      *
      * @param experiment the resolved text
-     * @param members on how many members that host nodes; 0: on all that are free, one at least
-     * @param tied whether the run is to end with the client
-     * @param wires what the client speaks
+     * @param members how many members are to host nodes; 0 for all that are free, at least one
+     * @param tied whether the run ends with the client
+     * @param wires the wire versions that the client supports
      * @param first the member that is to host worker 0, which evaluates a script's model; empty for any
      */
     record Submit(
@@ -94,43 +91,39 @@ public sealed interface Control {
     }
 
     /**
-     * Client to server: tell me of this run, and go on with it where it was interrupted.
+     * Client to server: send this run's reports, and resume the run if it was interrupted.
      *
      * @param session the run's number
-     * @param round the newest of which the client has a row; -1 for none
+     * @param round the newest round for which the client has a row; -1 for none
      */
     record Resume(long session, long round, FrameVersions wires, ActorRef<Commands.Submit> client)
             implements Control, Commands.Server {}
 
-    /** Client to server: which runs are there? */
+    /** Client to server: list the runs. */
     record ListRuns(ActorRef<Commands.Runs> client) implements Control, Commands.Server {}
 
-    /** Client to server: end this run, and say which are there. */
+    /** Client to server: end this run, and list the runs. */
     record Cancel(long session, ActorRef<Commands.Runs> client) implements Control, Commands.Server {}
 
-    /** Server to client: these, in the order in which they were submitted. */
+    /** Server to client: the runs, in the order of submission. */
     record Runs(ActorRef<Commands.Server> server, List<Run> runs) implements Control, Commands.Runs {}
 
     /**
-     * Server to client: the run is here; its reports come as pieces of frames of this session.
+     * Server to client: the run is accepted. Its reports follow as pieces of frames of this session.
      *
      * @param wire the version of the frames to the client
-     * @param kept whether the run goes on without the client, and outlives the server
-     * @param round the reports are of what came after it; -1 from the beginning
+     * @param kept whether the run is persistent: it continues without the client, and outlives the server
+     * @param round the reports begin after this round; -1 for all reports
      * @param experiment the resolved text
-     * @param run takes the client's credits; watched by the client
+     * @param run receives the client's flow-control credits; the client watches it
      */
     record Started(long session, int wire, boolean kept, long round, String experiment, ActorRef<Commands.Run> run)
             implements Control, Commands.Submit {}
 
-    /**
-     * Server to client: you will hear no more of this run.
-     *
-     * @param over whether there is nothing to go on with
-     */
+    /** Server to client: the last message about this run. {@code over} is true if no run is left to resume. */
     record Rejected(int exitCode, String reason, boolean over) implements Control, Commands.Submit {}
 
-    /** Server to client: something that a waiting person wants to know. */
+    /** Server to client: a progress message for the user. */
     record Notice(String text) implements Control, Commands.Submit {}
 
     /**
@@ -138,10 +131,10 @@ public sealed interface Control {
      *
      * @param keys of the slots, in their order ({@link NodeKeys})
      * @param process the number of the slots' new processes
-     * @param returning whether the run has begun without them
-     * @param kept whether the run outlives its server, and the slots are to wait for its successor
+     * @param returning whether the run has begun without these processes
+     * @param kept whether the run is persistent, so that the slots wait for a lost server's successor
      * @param contract what the member's own contract must equal
-     * @param wires what the run can be spoken in
+     * @param wires the wire versions that the run can use
      */
     record Host(
             long session,
@@ -157,10 +150,10 @@ public sealed interface Control {
             implements Control, Commands.Member {}
 
     /**
-     * Member to server: they are there.
+     * Member to server: the slots are hosted.
      *
-     * @param process the one that was asked for, as in {@link Declined}
-     * @param wires what the member speaks
+     * @param process the requested process, as in {@link Declined}
+     * @param wires the wire versions that the member supports
      */
     record Hosted(
             ActorRef<Commands.Member> member,
@@ -169,16 +162,16 @@ public sealed interface Control {
             FrameVersions wires)
             implements Control, Commands.Deployment {}
 
-    /** Member to server: they cannot be hosted here. */
+    /** Member to server: the slots cannot be hosted here. */
     record Declined(ActorRef<Commands.Member> member, long process, String reason)
             implements Control, Commands.Deployment {}
 
     /**
-     * Server to member: where the nodes are that yours send to; begin, if you have not.
+     * Server to member: the addresses that the member's nodes send to. Starts these nodes if they have not started.
      *
      * @param process of the member's slots, as in {@link Host}
-     * @param table the number of this state of things, which grows
-     * @param wire the version that the run speaks
+     * @param table the increasing version of this address table
+     * @param wire the run's wire version
      */
     record Begin(
             long session,
@@ -189,14 +182,14 @@ public sealed interface Control {
             ActorRef<Commands.Deployment> stage)
             implements Control, Commands.Member {}
 
-    /** Server to member: do you hold nodes of this run? Then hold them for this server. */
+    /** Server to member: report any nodes of this run, and hold them for this server. */
     record Recall(long session, ActorRef<Commands.Deployment> stage) implements Control, Commands.Member {}
 
     /**
-     * Member to server: these, which may be none.
+     * Member to server: the nodes that the member holds, possibly none.
      *
-     * @param process that they are of; any for none
-     * @param wires the one version that they speak, or what the member speaks where they have not begun
+     * @param process the nodes' process; arbitrary if there are no nodes
+     * @param wires the nodes' wire version, or the member's supported versions if the nodes have not started
      */
     record Held(
             ActorRef<Commands.Member> member,
@@ -205,29 +198,24 @@ public sealed interface Control {
             FrameVersions wires)
             implements Control, Commands.Deployment {}
 
-    /** Member to server: they know, and have begun. */
+    /** Member to server: the nodes have this address table and have started. */
     record Begun(ActorRef<Commands.Member> member, long table) implements Control, Commands.Deployment {}
 
     /** Member to server: a node failed, which fails the run. */
     record Broken(int node, String reason) implements Control, Commands.Deployment {}
 
     /**
-     * Server to member: what the run looks like, for those who look at the member's page.
-     * A member that does not host that process answers {@link Released}.
+     * Server to member: the run's status, for the member's web page. A member that does not host this process replies {@link Released}.
      *
      * @param run JSON of {@link laconic.metrics.LiveRun#view}, at most {@link #EXPERIMENT_MAX} characters
      */
     record RunStatus(long session, long process, String run, ActorRef<Commands.Deployment> stage)
             implements Control, Commands.Member {}
 
-    /** Member to server: nothing of this process is here any more. */
+    /** Member to server: this process's nodes are no longer here. */
     record Released(ActorRef<Commands.Member> member, long process) implements Control, Commands.Deployment {}
 
-    /**
-     * Server to member: let go of this run's nodes.
-     *
-     * @param over whether the run has ended, so that nobody needs what they have saved
-     */
+    /** Server to member: stop this run's nodes. {@code over} is true if the run has ended, so that their checkpoints are not needed. */
     record End(long session, boolean over) implements Control, Commands.Member {
 
         public End(long session) {
@@ -235,31 +223,23 @@ public sealed interface Control {
         }
     }
 
-    /**
-     * Server to member: this cluster was for one run, and ends. Only members of {@code laconic join} heed it.
-     *
-     * @param reason for the member's user
-     */
+    /** Server to member: this single-run cluster ends. Only members of {@code laconic join} obey, and show the reason to their user. */
     record Dismiss(int exitCode, String reason) implements Control, Commands.Member {}
 
-    /** Client to member: complete this experiment with what you know of its model. */
+    /** Client to member: complete this experiment with the member's description of the model. */
     record Resolve(String experiment, ActorRef<Commands.Resolve> client) implements Control, Commands.Member {}
 
-    /**
-     * Member to client.
-     *
-     * @param text the completed experiment, or one sentence that says why there is none
-     */
+    /** Member to client: the reply to {@link Resolve}. {@code text} is the completed experiment, or one sentence on why that failed. */
     record Resolved(boolean completed, String text) implements Control, Commands.Resolve {}
 
     /** The most bytes that an {@link Echo} may ask for. */
     int ECHO_MAX = 1 << 17;
 
     /**
-     * Client to member: answer this at once, for the link is being measured.
+     * Client to member: reply at once, to measure the link.
      *
-     * @param load whatever fills the way there
-     * @param answerBytes what is to fill the way back, at most {@link #ECHO_MAX}
+     * @param load padding for the request
+     * @param answerBytes the size of the reply's padding, at most {@link #ECHO_MAX}
      */
     record Echo(byte[] load, int answerBytes, ActorRef<Commands.Link> client) implements Control, Commands.Member {}
 

@@ -12,10 +12,9 @@ import java.io.NotSerializableException;
 import java.util.Optional;
 
 /**
- * The serializer of {@link Control} messages: Jackson's CBOR with Akka's modules, which know actor references.
+ * Serializes the cluster's {@link Control} messages as CBOR, using Jackson and Akka's modules for actor references.
  *
- * <p>It is not Akka's own Jackson serializer, which inflates compressed frames to whatever length they announce: here a
- * compressed frame is no CBOR and is refused.
+ * <p>Akka's own Jackson serializer inflates compressed frames to any length that they announce. This one rejects them as invalid CBOR.
  */
 public final class ControlSerializer extends SerializerWithStringManifest {
 
@@ -28,7 +27,7 @@ public final class ControlSerializer extends SerializerWithStringManifest {
     private final ExtendedActorSystem system;
     private volatile ObjectMapper made;
 
-    /** Akka looks for this constructor, and gives it 20 seconds: too few for the mapper on a machine that is overloaded. */
+    /** Akka calls this constructor with a 20 s time-out, too short to build the mapper on an overloaded machine. So the mapper is lazy. */
     public ControlSerializer(ExtendedActorSystem system) {
         this.system = system;
     }
@@ -52,7 +51,7 @@ public final class ControlSerializer extends SerializerWithStringManifest {
                 .create("jackson-cbor", Optional.of(factory))
                 .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
                 .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-                // A later version may say more than this one knows.
+                // A later release may send additional fields.
                 .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
     }
 

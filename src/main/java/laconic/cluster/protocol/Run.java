@@ -5,22 +5,22 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * A run that a server has, or had lately.
+ * One entry in a server's list of current and recent runs.
  *
- * @param session its number
- * @param name of its experiment
- * @param active whether it waits or goes on
+ * @param session the run's number
+ * @param name of the run's experiment
+ * @param active whether the run is waiting or running
  * @param state in a few words: its round, what it waits for, or why it ended
  * @param seconds since it was submitted
  */
 public record Run(long session, String name, boolean active, String state, long seconds) {
 
-    /** The run's number as people and programs see it. */
+    /** The run's number in hexadecimal, as commands print it. */
     public String number() {
         return HexFormat.of().toHexDigits(session);
     }
 
-    /** What programs are told of it, by name. */
+    /** The named fields for machine-readable output. */
     public Map<String, Object> fields() {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("run", number());

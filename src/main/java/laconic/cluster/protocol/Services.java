@@ -4,8 +4,8 @@ import akka.actor.typed.internal.receptionist.DefaultServiceKey;
 import akka.actor.typed.receptionist.ServiceKey;
 
 /**
- * Where actors are found in a cluster. Akka compares the names of their types between members, so these stay as release 4b8f47a has
- * them.
+ * The Akka receptionist keys under which a cluster's servers and hosting members are registered. Akka compares the keys' type names between
+ * members, so these names must stay as in release 4b8f47a.
  */
 public final class Services {
 

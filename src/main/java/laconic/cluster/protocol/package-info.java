@@ -1,2 +1,2 @@
-/** What the machines of a cluster tell each other. Begin with {@link laconic.cluster.protocol.Control}, which lists every message. */
+/** The control protocol between a cluster's machines. Begin with {@link laconic.cluster.protocol.Control}, which lists every message. */
 package laconic.cluster.protocol;

@@ -6,8 +6,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Which members host nodes for which run of a server, so that each has one at a time. Whoever decides by {@link #free} holds this
- * object's monitor until {@link #take}.
+ * Reserves cluster members for a server's runs, so that each member works for one run at a time. A caller that decides by {@link #free}
+ * must hold this object's monitor until {@link #take}.
  *
  * @param <M> a member
  */
@@ -15,7 +15,7 @@ public final class Claims<M> {
 
     private final Map<Long, Set<M>> taken = new HashMap<>();
 
-    /** Those of the members that no other run has. */
+    /** The given members that no other run has reserved. */
     public synchronized Set<M> free(long session, Set<M> members) {
         return members.stream()
                 .filter(member -> taken.entrySet().stream()
@@ -24,7 +24,7 @@ public final class Claims<M> {
                 .collect(Collectors.toSet());
     }
 
-    /** A run has these members, and no others; none when it has ended. */
+    /** Reserves exactly these members for a run. An empty set ends the reservation. */
     public synchronized void take(long session, Set<M> members) {
         if (members.isEmpty()) {
             taken.remove(session);

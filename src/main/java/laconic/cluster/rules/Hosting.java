@@ -6,42 +6,41 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * What a member hosts, of which runs: its side of {@link Placement}, as a state machine. Questions may come late, repeated or not
- * at all; one that was answered is answered again in the same way, and one of earlier times changes nothing.
+ * The state machine by which a cluster member creates, starts and stops the nodes that servers ask it to host. {@link Placement} is the
+ * server's side. Requests may be late, repeated or lost. A repeated request gets the same reply, and an outdated one changes nothing.
  *
- * @param <S> a server's stage
- * @param <N> the nodes of one run, made by the host
+ * @param <S> the server's deployment actor of a run
+ * @param <N> the nodes of one run, created by the host
  */
 public final class Hosting<S, N> {
 
-    /** Does what was decided. */
+    /** The actions that the state machine triggers. */
     public interface Effects<S, N> {
 
-        /** The nodes are hosted. */
+        /** Replies that the nodes are hosted. */
         void hosted(S deployment, long process, N nodes);
 
-        /** They cannot be. */
+        /** Replies that the nodes cannot be hosted. */
         void declined(S deployment, long process, String reason);
 
-        /** The nodes know this state of things, and have begun. */
+        /** Replies that the nodes have this address table and have started. */
         void begun(S deployment, long table);
 
-        /** What is asked about is not here any more. */
+        /** Replies that this process's nodes are no longer here. */
         void released(S deployment, long process);
 
-        /** A run was refused, for too many are here. */
+        /** Reports that a run was refused because the member hosts too many. */
         void full();
 
-        /** Nobody needs them any more. */
         void stop(N nodes);
 
-        /** Calls {@link #lost} when this stage has ended, and not for the one before; either may be null. */
+        /** Stops watching {@code before}, and calls {@link #lost} when {@code deployment} terminates. Either may be null. */
         void watch(long session, S before, S deployment);
 
-        /** Asks for {@link #forget} when the server has been gone for long. */
+        /** Schedules {@link #forget}, in case no server returns in time. */
         void hold(long session, S deployment, N nodes);
 
-        /** What is hosted has changed. */
+        /** Reports that the set of hosted nodes has changed. */
         void changed();
     }
 
@@ -49,7 +48,7 @@ public final class Hosting<S, N> {
         private final long process;
         private final boolean kept;
         private S deployment;
-        /** Null while they are being made. */
+        /** Null while the nodes are being created. */
         private N nodes;
 
         private long table = -1;
@@ -62,7 +61,7 @@ public final class Hosting<S, N> {
         }
     }
 
-    /** The most runs of which a member hosts nodes. */
+    /** The most runs for which a member hosts nodes. */
     static final int SESSIONS_MAX = 8;
 
     private static final int ENDED_MAX = 1000;
@@ -70,7 +69,7 @@ public final class Hosting<S, N> {
     private final Effects<S, N> effects;
     private final boolean holds;
     private final Map<Long, Session<S, N>> sessions = new LinkedHashMap<>();
-    /** The newest process of runs that have ended here, so that a late question does not begin them again. */
+    /** The newest process of each run that has ended here, so that a late request does not restart the run. */
     private final Map<Long, Long> ended = new LinkedHashMap<>() {
         private static final long serialVersionUID = 1;
 
@@ -80,17 +79,13 @@ public final class Hosting<S, N> {
         }
     };
 
-    /** @param holds whether the nodes of a run that is kept outlive its server */
+    /** @param holds whether the nodes of a persistent run outlive its server */
     public Hosting(boolean holds, Effects<S, N> effects) {
         this.holds = holds;
         this.effects = effects;
     }
 
-    /**
-     * A server asks for the slots of a new process.
-     *
-     * @param make begins to make them, and calls {@link #made} or {@link #notMade}
-     */
+    /** Handles a request to host a new process. {@code make} starts creating the nodes, then calls {@link #made} or {@link #notMade}. */
     public void host(long session, long process, boolean kept, S deployment, Runnable make) {
         Session<S, N> known = sessions.get(session);
         if (known != null && process < known.process) {
@@ -124,7 +119,6 @@ public final class Hosting<S, N> {
         make.run();
     }
 
-    /** The slots of a process are there. */
     public void made(long session, long process, N nodes) {
         Session<S, N> known = sessions.get(session);
         if (known == null || known.process != process) {
@@ -136,7 +130,6 @@ public final class Hosting<S, N> {
         effects.changed();
     }
 
-    /** They cannot be made. */
     public void notMade(long session, long process, String reason) {
         Session<S, N> known = sessions.get(session);
         if (known != null && known.process == process) {
@@ -146,12 +139,7 @@ public final class Hosting<S, N> {
         }
     }
 
-    /**
-     * A server tells where everybody is.
-     *
-     * @param table the number of this state of things
-     * @param tell the nodes, if they do not know
-     */
+    /** Handles version {@code table} of the node addresses. The callback passes them to the nodes, and runs only for a newer version. */
     public void begin(long session, long process, long table, S deployment, Consumer<N> tell) {
         if (!acceptsStatus(session, process, deployment)) {
             return;
@@ -165,10 +153,10 @@ public final class Hosting<S, N> {
     }
 
     /**
-     * A server speaks of the slots of a process: it is not gone, though Akka may report the end of its address's last process as its
-     * own.
+     * Handles a server's message about a process. The message proves that the server is alive, although Akka may have mistaken the
+     * termination of an earlier process at the same address for the server's.
      *
-     * @return whether they are here; if not, it is told
+     * @return whether the process's nodes are here; if not, the server is notified
      */
     public boolean acceptsStatus(long session, long process, S deployment) {
         Session<S, N> known = sessions.get(session);
@@ -183,7 +171,7 @@ public final class Hosting<S, N> {
         return true;
     }
 
-    /** A server that takes a run up asks what is here of it, and has it from now on; null for nothing. */
+    /** Hands a run's nodes over to a server that resumes the run. Returns them, or null if none are here. */
     public N recall(long session, S deployment) {
         Session<S, N> known = sessions.get(session);
         if (known == null || known.nodes == null) {
@@ -197,7 +185,7 @@ public final class Hosting<S, N> {
         return known.nodes;
     }
 
-    /** A server is gone; what belongs to a run that is kept waits for the next one. */
+    /** Handles the loss of a server. The nodes of a persistent run wait for its successor. */
     public void lost(long session, S deployment) {
         Session<S, N> known = sessions.get(session);
         if (known == null || !known.deployment.equals(deployment) || known.waiting) {
@@ -211,7 +199,7 @@ public final class Hosting<S, N> {
         effects.hold(session, deployment, known.nodes);
     }
 
-    /** The next server has not come in time. */
+    /** Ends a run whose next server has not arrived in time. */
     public void forget(long session, S deployment) {
         Session<S, N> known = sessions.get(session);
         if (known != null && known.waiting && known.deployment.equals(deployment)) {
@@ -219,7 +207,7 @@ public final class Hosting<S, N> {
         }
     }
 
-    /** A run is over, or cannot go on here. */
+    /** Stops the nodes of a run that has ended or cannot continue here. */
     public void end(long session) {
         Session<S, N> known = sessions.remove(session);
         if (known != null) {
@@ -232,13 +220,13 @@ public final class Hosting<S, N> {
         }
     }
 
-    /** The stage that a run belongs to; null where nothing of it is here. */
+    /** The run's deployment actor; null if the run is not hosted here. */
     public S deployment(long session) {
         Session<S, N> known = sessions.get(session);
         return known == null ? null : known.deployment;
     }
 
-    /** What is hosted, by run. */
+    /** The hosted nodes, by run. */
     public Map<Long, N> nodes() {
         Map<Long, N> nodes = new HashMap<>();
         sessions.forEach((session, it) -> {

@@ -14,82 +14,76 @@ import laconic.cluster.protocol.ClusterException;
 import laconic.frame.FrameVersions;
 
 /**
- * Where the nodes of a run are: the server's side, as a state machine that hears members and asks them. What it asks it asks again
- * until it is answered, so that a lost message delays a run and never leaves a slot dead; {@link Hosting} is the other side.
+ * The state machine by which a server places a run's nodes on cluster members, and moves them when a member is lost. {@link Hosting} is the
+ * member's side. Requests are retried until answered, so a lost message delays a run but never leaves a slot empty.
  *
- * <p>It waits for members, has them host all slots, tells them where everybody is, and begins. From then on it gives the slots of a
- * lost member to another. Where a server takes a run up, it asks every member first what it still holds, and begins when all slots
- * are found that were not lost before; where some are not in time, others get them.
+ * <p>It waits for members, has them host all slots, sends them the table of node addresses, and starts the run. A server that resumes a run
+ * first asks every member which slots it still holds. It starts once all slots are found, except those lost earlier. Slots that are not
+ * found in time go to other members.
  *
- * <p>A lost member costs a run time, or rounds; it ends one that cannot go on without all that its nodes knew.
+ * <p>A lost member costs a run time or rounds. It ends a run that cannot continue without the lost nodes' state.
  *
  * @param <M> a member
- * @param <N> where a node is
+ * @param <N> a node's address
  */
 public final class Placement<M, N> {
 
-    /** What a member is asked. */
+    /** A request to a member. */
     public sealed interface Question permits Recall, Host, Begin {}
 
-    /** What do you hold of this run? */
+    /** Asks which slots of this run the member holds. */
     enum Recall implements Question {
-        /** The only such question. */
         HOLD
     }
 
     /**
-     * Host these slots.
+     * Asks the member to host these slots.
      *
-     * @param process the number of the slots' new processes, which grows
-     * @param returning whether the run has begun without them
+     * @param process the increasing number of the slots' new processes
+     * @param returning whether the run has begun without these processes
      */
     public record Host(long process, List<Integer> slots, boolean returning) implements Question {}
 
-    /**
-     * Here is everybody; begin, if you have not.
-     *
-     * @param process of the slots that the member hosts
-     * @param table the number of this state of things, which grows
-     */
+    /** Sends version {@code table} of the node addresses, and starts the nodes of {@code process} if needed. Versions increase. */
     public record Begin(long process, long table) implements Question {}
 
-    /** Does what a placement has decided. */
+    /** The actions that the state machine triggers. */
     public interface Effects<M, N> {
 
-        /** Asks a member, for the first time or again. */
+        /** Sends or resends a request. */
         void ask(M member, Question question);
 
-        /** The member need not hold anything for this run. */
+        /** Lets the member drop its nodes of this run. */
         void release(M member);
 
-        /** The hub finds these nodes there from now on. */
+        /** Gives the hub these nodes' addresses. */
         void connect(Map<Integer, N> nodes);
 
-        /** All nodes are there and know each other: the hub begins. */
+        /** Starts the hub, once all nodes are hosted and have the address table. */
         void begin();
 
-        /** The hub can reach these slots only. */
+        /** Notifies the hub that only these slots are reachable. */
         void reachable(BitSet slots);
 
-        /** Tells a waiting person. */
+        /** Shows a progress message to the user. */
         void notice(String text);
 
-        /** There will be no run, or it cannot go on. */
+        /** Ends a run that cannot start or continue. */
         void end(int exitCode, String reason);
     }
 
     /**
-     * What is placed.
+     * The run's requirements for placement.
      *
-     * @param n how many slots
+     * @param n the number of slots
      * @param gossip whether nodes send to each other, and not only to the hub
-     * @param survives whether the run goes on without some of them
-     * @param members on how many, for which it waits; 0: on all that are there, one at least
+     * @param survives whether the run continues when nodes are lost
+     * @param members how many members to wait for and use; 0 for all that are present, at least one
      * @param term how many servers had the run before this one
-     * @param resumes whether members may hold nodes of it
-     * @param known how many members the last server had; 0 where that is not known
-     * @param lost the slots that the run had to do without then
-     * @param wires what this server speaks
+     * @param resumes whether members may still hold nodes of the run
+     * @param known how many members the previous server had; 0 if unknown
+     * @param lost the slots that were already lost under the previous server
+     * @param wires the wire versions that this server supports
      * @param timeout how long to wait for members
      */
     public record Terms(
@@ -165,7 +159,7 @@ public final class Placement<M, N> {
         this.now = now;
         roster = new Roster<>(order);
         wires = terms.wires;
-        // No process and no table of an earlier server's has these numbers.
+        // Process and table numbers must differ from those of earlier servers.
         process = (long) terms.term << Integer.SIZE;
         table = process;
         if (terms.term == 0) {
@@ -185,7 +179,7 @@ public final class Placement<M, N> {
         enter(Phase.WAITING, terms.timeout, null);
     }
 
-    /** The members of a kind that are in the cluster, and those of them that are reachable. */
+    /** Updates the members of one kind: {@code all} are in the cluster, and {@code up} are reachable. */
     public void members(String kind, Set<M> all, Set<M> up) {
         roster.update(kind, all, up);
         switch (phase) {
@@ -196,7 +190,7 @@ public final class Placement<M, N> {
         }
     }
 
-    /** Time has come to this moment: asks again what is unanswered, and gives up what is overdue. */
+    /** Advances the clock, retries unanswered requests, and handles time-outs. */
     public void tick(long to) {
         now = to;
         for (Map.Entry<M, Open> each : List.copyOf(open.entrySet())) {
@@ -238,7 +232,7 @@ public final class Placement<M, N> {
         recalling.unasked(roster.reachableMembers()).forEach(member -> ask(member, Recall.HOLD));
         int slots = recalling.slots();
         boolean answered = Collections.disjoint(open.keySet(), roster.reachableMembers());
-        // As many as there were have said what they hold: what is not found was lost with its processes.
+        // As many members as before have replied, so the missing slots were lost with their processes.
         boolean everybody = answered
                 && terms.survives
                 && terms.known > 0
@@ -258,16 +252,16 @@ public final class Placement<M, N> {
     }
 
     /**
-     * A member holds these slots, or none, for this server.
+     * Handles a member's reply to a recall: the slots that it holds, possibly none.
      *
-     * @param theirs the one version that they speak, or what the member speaks where they have not begun
+     * @param theirs the nodes' wire version, or the member's supported versions if the nodes have not started
      */
     public void held(M member, long number, Map<Integer, N> there, FrameVersions theirs) {
         boolean asked = answers(member, Recall.class, 0);
         if (asked) {
             open.remove(member);
         }
-        if (!there.isEmpty() && !processes.containsKey(member)) { // else it has newer ones by now
+        if (!there.isEmpty() && !processes.containsKey(member)) { // otherwise the member has newer nodes by now
             if (phase == Phase.RECALLING && asked && recalling.found(member, there.keySet(), terms.n)) {
                 processes.put(member, number);
                 nodes.putAll(there);
@@ -285,7 +279,7 @@ public final class Placement<M, N> {
         return processes.getOrDefault(member, -1L);
     }
 
-    /** Goes on with the members that hold slots; where nobody does, with any. */
+    /** Resumes the run on the members that hold slots. If no member holds any, places all slots anew. */
     private void takeUp() {
         open.clear();
         if (recalling.slots() == 0) {
@@ -318,7 +312,7 @@ public final class Placement<M, N> {
         ask(task.member(), new Host(process++, task.slots(), phase == Phase.RUNNING || terms.term > 0));
     }
 
-    /** A member hosts the slots of this process. */
+    /** Handles a member's reply that it hosts the slots of this process. */
     public void hosted(M member, long number, Map<Integer, N> there, FrameVersions theirs) {
         if (!answers(member, Host.class, number)) {
             return;
@@ -342,14 +336,14 @@ public final class Placement<M, N> {
         }
     }
 
-    /** A new run needs all its slots. One that is taken up needs those that have a member. */
+    /** A new run needs all its slots. A resumed run needs only those that have a member. */
     private void beginIfHosted() {
         if (recalling.slots() > 0 ? open.isEmpty() : roster.complete()) {
             beginAll();
         }
     }
 
-    /** The run speaks no version that a member does not. */
+    /** Restricts the run's wire versions to those that the member supports. */
     private void narrow(M member, FrameVersions theirs) {
         FrameVersions all = wires.and(theirs);
         if (all.newest() < wires.newest()) {
@@ -370,17 +364,17 @@ public final class Placement<M, N> {
         ask(member, new Begin(process(member), table));
     }
 
-    /** What the run can be spoken in; one version once it is to begin. */
+    /** The wire versions that the run can use; exactly one once it starts. */
     public FrameVersions wires() {
         return wires;
     }
 
-    /** Where all nodes are. */
+    /** The node addresses, by slot. */
     public Map<Integer, N> nodes() {
         return nodes;
     }
 
-    /** A member's slots know everybody and have begun. */
+    /** Handles a member's reply that its nodes have the address table and have started. */
     public void begun(M member, long number) {
         if (!answers(member, Begin.class, number)) {
             return;
@@ -389,7 +383,7 @@ public final class Placement<M, N> {
         watch();
     }
 
-    /** A member cannot host what it was asked to. */
+    /** Handles a member's refusal to host slots. */
     public void declined(M member, long number, String why) {
         if (!answers(member, Host.class, number)) {
             return;
@@ -405,7 +399,7 @@ public final class Placement<M, N> {
         watch();
     }
 
-    /** A member hosts nothing of this process any more, though the run goes on. */
+    /** Handles a member's report that it no longer hosts this process, although the run continues. */
     public void released(M member, long number) {
         if (phase != Phase.OVER && number == process(member)) {
             lost(roster.release(member));
@@ -413,7 +407,7 @@ public final class Placement<M, N> {
         }
     }
 
-    /** Which process's slots a member hosts, for those that do. */
+    /** The process number of each member that has confirmed its slots. */
     public Map<M, Long> hosts() {
         Map<M, Long> hosts = new LinkedHashMap<>();
         roster.settledHosts().forEach(member -> hosts.put(member, process(member)));
@@ -425,17 +419,17 @@ public final class Placement<M, N> {
         return roster.tasks();
     }
 
-    /** Who is not free for other runs. */
+    /** The members that are not free for other runs. */
     public Set<M> taken() {
         return phase == Phase.RECALLING ? involved() : phase == Phase.OVER ? Set.of() : Set.copyOf(roster.hosts());
     }
 
-    /** Whoever may hold something of this run. */
+    /** The members that may hold nodes of this run. */
     public Set<M> involved() {
         return Set.copyOf(processes.keySet());
     }
 
-    /** Looks who was lost, who is back, and who can take the slots that nobody hosts. */
+    /** Handles lost members, gives unhosted slots to free members, and advances the phase. */
     private void watch() {
         lost(roster.lost());
         if (phase == Phase.BEGINNING && open.isEmpty()) {
@@ -469,8 +463,8 @@ public final class Placement<M, N> {
     }
 
     /**
-     * Tells the hub whom it can reach: all whose members the cluster has not given up. A member that is merely silent, for a
-     * pause of its garbage collector or on a loaded machine, is waited for, so that such pauses do not change a result.
+     * Notifies the hub of the reachable slots: those whose members the cluster has not removed. The run waits for a member that is merely
+     * silent, such as during garbage collection or under load, so that pauses do not change a result.
      */
     private void tellReachable() {
         BitSet slots = roster.settledSlots();

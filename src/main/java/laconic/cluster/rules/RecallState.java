@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * What a server that takes a run up has found out: whom it has asked, and who still holds which slots.
+ * Records, while a server resumes a run, which cluster members it has asked and which worker or peer slots each still holds.
  *
  * @param <M> a member
  */
@@ -18,12 +18,12 @@ final class RecallState<M> {
     private final Set<Integer> slots = new HashSet<>();
     private final List<Roster.Task<M>> tasks = new ArrayList<>();
 
-    /** Those of these members that were not asked yet; they count as asked from now on. */
+    /** Returns the members that were not asked yet, and marks them as asked. */
     List<M> unasked(List<M> members) {
         return members.stream().filter(asked::add).toList();
     }
 
-    /** Takes note of slots that a member holds; false if they are not among 0 … n-1, or another member's already. */
+    /** Records a member's slots. Returns false if one is outside 0 … n-1 or belongs to another member. */
     boolean found(M member, Set<Integer> held, int n) {
         if (held.stream().anyMatch(slot -> slot < 0 || slot >= n || slots.contains(slot))) {
             return false;
@@ -43,7 +43,6 @@ final class RecallState<M> {
         return IntStream.range(0, n).allMatch(slot -> slots.contains(slot) || lost.get(slot));
     }
 
-    /** Who holds what. */
     List<Roster.Task<M>> tasks() {
         return tasks;
     }

@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * The members of one run: who is in the cluster, who is reachable, and who hosts which slots. When a member is lost, its
- * slots wait for a member that hosts none.
+ * Tracks which cluster members are present and reachable, and assigns a run's worker or peer slots to them in blocks. A lost member's slots
+ * wait for a member that hosts none.
  *
  * @param <M> a member
  */
@@ -27,7 +27,7 @@ public final class Roster<M> {
     private final Map<String, Set<M>> reachable = new HashMap<>();
     private final Set<M> settled = new HashSet<>();
     private final Set<M> unwilling = new HashSet<>();
-    /** The member of every block, null where its slots wait; block b has the slots from_b to from_(b+1) − 1. */
+    /** The member of each block, or null if it has none. Block b has the slots from[b] to from[b + 1] − 1. */
     private List<M> hosts = List.of();
 
     private int[] from = {};
@@ -37,13 +37,12 @@ public final class Roster<M> {
         this.order = order;
     }
 
-    /** The members of one kind are these, and these of them are reachable. */
+    /** Updates the members of one kind: {@code all} are in the cluster, and {@code up} are reachable. */
     void update(String kind, Set<M> all, Set<M> up) {
         present.put(kind, all);
         reachable.put(kind, up);
     }
 
-    /** The reachable members in their order. */
     List<M> reachableMembers() {
         return reachable.values().stream().flatMap(Set::stream).sorted(order).toList();
     }
@@ -54,8 +53,8 @@ public final class Roster<M> {
     }
 
     /**
-     * Places n slots on the reachable members, of which there is at least one, and on the first {@code most} of them: contiguous
-     * blocks in the members' order, the first (n mod members) one slot longer.
+     * Places n slots on the first {@code most} reachable members, of which there must be at least one. The blocks are contiguous and in the
+     * members' order. The first (n mod members) blocks are one slot longer.
      */
     List<Task<M>> place(int n, int most) {
         List<M> members = reachableMembers();
@@ -68,10 +67,7 @@ public final class Roster<M> {
         return hosts.stream().map(this::task).toList();
     }
 
-    /**
-     * Takes over where the n slots are: at these members, which have settled; the others wait, each gap between them as one
-     * block.
-     */
+    /** Adopts an existing placement of n slots, whose members count as confirmed. Each gap becomes one block without a member. */
     void take(int n, List<Task<M>> tasks) {
         hosts = new ArrayList<>();
         List<Integer> begins = new ArrayList<>();
@@ -102,38 +98,36 @@ public final class Roster<M> {
                 member, IntStream.range(from[block], from[block + 1]).boxed().toList());
     }
 
-    /** Takes note that a member has done what it was asked; false if it hosts nothing. */
+    /** Records that a member has confirmed its slots. Returns false if it has none, or had confirmed them already. */
     boolean settle(M member) {
         return hosts.contains(member) && settled.add(member);
     }
 
-    /** Whether every block has a member, which has settled. */
+    /** Whether every block has a member that has confirmed it. */
     boolean complete() {
         return settled.containsAll(hosts);
     }
 
-    /** A member does not want to host; it is not asked again. */
+    /** Frees the slots of a member that refuses to host them. The member is not asked again. */
     void decline(M member) {
         unwilling.add(member);
         free(member);
     }
 
-    /** The members that host slots. */
     List<M> hosts() {
         return hosts.stream().filter(Objects::nonNull).toList();
     }
 
-    /** What each of them hosts, or is about to. */
+    /** The slots that each member hosts, or is about to. */
     List<Task<M>> tasks() {
         return hosts().stream().map(this::task).toList();
     }
 
-    /** Those of them that have settled. */
     List<M> settledHosts() {
         return hosts().stream().filter(settled::contains).toList();
     }
 
-    /** A member hosts nothing any more, though it is there: its slots wait from now on; none if it had none. */
+    /** Frees and returns the block of a member that is still in the cluster; empty if it had none. */
     List<Task<M>> release(M member) {
         if (!hosts.contains(member)) {
             return List.of();
@@ -143,7 +137,7 @@ public final class Roster<M> {
         return List.of(task);
     }
 
-    /** Those that have left the cluster since the last call; their slots wait from now on. */
+    /** Frees and returns the blocks of members that have left the cluster since the last call. */
     List<Task<M>> lost() {
         List<Task<M>> lost = new ArrayList<>();
         for (M member : hosts()) {
@@ -160,7 +154,7 @@ public final class Roster<M> {
         hosts.replaceAll(host -> member.equals(host) ? null : host);
     }
 
-    /** Gives waiting slots to reachable members that host nothing, one block each. */
+    /** Gives unhosted blocks to reachable members that host nothing, one block each. */
     List<Task<M>> adoptions() {
         List<Task<M>> tasks = new ArrayList<>();
         for (M member : reachableMembers()) {
@@ -172,7 +166,7 @@ public final class Roster<M> {
         return tasks;
     }
 
-    /** The slots on members that have settled and not been lost. */
+    /** The confirmed slots of members that are not lost. */
     BitSet settledSlots() {
         BitSet slots = new BitSet();
         for (M member : hosts()) {

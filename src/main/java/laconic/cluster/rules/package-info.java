@@ -1,2 +1,2 @@
-/** Who hosts which nodes, and what becomes of them, as state machines without Akka. Begin with {@link laconic.cluster.rules.Placement}. */
+/** State machines, free of Akka, that place a run's nodes on cluster members. Begin with {@link laconic.cluster.rules.Placement}. */
 package laconic.cluster.rules;

@@ -22,17 +22,16 @@ import laconic.node.Timer;
 import laconic.topology.MixingMatrix;
 
 /**
- * The coordinator of a gossip run without a global round: it starts, observes and stops. A round is n steps of whatever peers
- * took them. It looks at the mean of the models that peers have reported newest, which are of different moments; nobody waits for
- * it, also where a peer has to measure that mean.
+ * Starts, evaluates and stops an asynchronous gossip run, in which each peer steps at its own pace. A round is n steps, by any peers.
+ * Evaluation uses the mean of the latest reported models, which are from different moments. No peer waits for an evaluation, even if a peer
+ * computes it.
  *
- * <p>Where a criterion seems met it lets all peers rest. They take no further step and complete the exchanges that have begun;
- * when both ends of every edge have taken as many, each flow has been taken twice, with opposite signs. That state is looked at,
- * and ends the run if the criterion is met there too.
+ * <p>When a stop criterion seems met, all peers pause: they take no further step and complete their open exchanges. Once both ends of every
+ * edge count the same exchanges, each flow has been applied twice, with opposite signs. The run ends if this state meets the criterion too.
  */
 public final class AsynchronousCoordinatorNode extends Coordinator {
 
-    /** More than it asks between two states that it keeps. */
+    /** Exceeds the number of requests between two checkpoints. A restored coordinator skips this many request numbers. */
     private static final long ASKED_MAX = 1L << Integer.SIZE;
 
     private final Message.Progress[] told;
@@ -40,15 +39,15 @@ public final class AsynchronousCoordinatorNode extends Coordinator {
     /** The epoch in which each peer's process began. */
     private final long[] began;
 
-    /** Those that a coordinator which has returned knows nothing of yet. */
+    /** The peers that have not reported since this coordinator was restored. */
     private final BitSet unheard = new BitSet();
 
     private long looked;
-    /** Who was live then. Peers that leave at the same time are not heard of at once, so that those of the look before count. */
+    /** The live peers at the last evaluation. Simultaneous departures arrive one by one, so {@link #last} lags by one evaluation. */
     private BitSet before = (BitSet) last.clone();
 
     private long asked;
-    /** From this number on all have been asked the same, with the same peers lost. */
+    /** From this request number on, all peers got the same instruction and the same set of lost peers. */
     private long since;
 
     private boolean resting;
@@ -101,13 +100,13 @@ public final class AsynchronousCoordinatorNode extends Coordinator {
         }
         if (restored || hub.isEvaluating() || hub.continues(0, counts, witnesses(), out)) {
             hub.checkpointIfStrict(
-                    looked, this::state, out); // A successor must not ask in numbers that peers have heard.
+                    looked, this::state, out); // A successor must not reuse request numbers that peers have received.
             grantAll(out);
             out.wakeAfter(plan.retryNanos(), new Timer(Timer.Cause.RETRY, 0));
         }
     }
 
-    /** Steps that it has heard of. */
+    /** The reported steps of all peers together. */
     private long steps() {
         long steps = 0;
         for (Message.PeerStatus each : statuses) {
@@ -132,7 +131,6 @@ public final class AsynchronousCoordinatorNode extends Coordinator {
         }
     }
 
-    /** A peer has looked at the model, or cannot. */
     private void seen(int peer, Message answer, Outbox out) {
         boolean met = hub.onAnswer(peer, answer, witnesses(), out);
         if (resting) {
@@ -166,7 +164,6 @@ public final class AsynchronousCoordinatorNode extends Coordinator {
         }
     }
 
-    /** Looks at the run if its next look is due. */
     private void look(Outbox out) {
         long rounds = steps() / plan.n();
         long due = hub.nextEvaluation(looked);
@@ -200,7 +197,7 @@ public final class AsynchronousCoordinatorNode extends Coordinator {
         return counts(present(), out).set(Column.STALENESS_MAX, lag);
     }
 
-    /** Goes on, or ends the run, where all live peers rest and the two ends of every edge have taken as many exchanges. */
+    /** Continues or ends the run once all live peers have paused and both ends of every edge count the same exchanges. */
     private void settle(Outbox out) {
         BitSet live = live();
         boolean rests = !live.isEmpty() && live.stream().allMatch(i -> rests(i, live));
@@ -228,7 +225,7 @@ public final class AsynchronousCoordinatorNode extends Coordinator {
         return told[i].rests() && told[i].heard() >= since;
     }
 
-    /** A new process begins in an epoch of its own. Nobody waits for it, or for who is cut off, until it has reported. */
+    /** Gives each new process its own epoch. Nobody waits for a new or unreachable peer until that peer has reported. */
     @Override
     void goOn(Outbox out) {
         for (int i = 0; i < plan.n(); i++) {
@@ -262,10 +259,7 @@ public final class AsynchronousCoordinatorNode extends Coordinator {
         ask(peer, out);
     }
 
-    /**
-     * Asks a peer to report after its share, at its pace so far, of the steps that are left until the next look; at once where it
-     * was lost; or to rest.
-     */
+    /** Asks a peer to pause, to report at once if it is lost, or to report after its pace-based share of the steps until evaluation. */
     private void ask(int peer, Outbox out) {
         long done = statuses[peer].tick();
         double left = (double) hub.nextEvaluation(looked) * plan.n() - steps();

@@ -17,13 +17,13 @@ import laconic.replica.Outlet;
 import laconic.topology.MixingMatrix;
 
 /**
- * One end of an edge of a gossip graph without a global round. The edge counts exchanges of its own: each end gives its half
- * of exchange k, its vector as it is then, when it has taken exchange k − 1 and has something newer to show. An end that has
- * given and got its half takes the flow of exchange k from these two versions, once; they are the same two at both ends.
+ * One peer's end of an edge in asynchronous gossip: runs the numbered exchanges of vectors with one neighbour. Each end sends its current
+ * vector as its half of exchange k, once it has completed exchange k − 1 and has a newer vector. With both halves it applies the flow of
+ * exchange k exactly once. Both ends compute that flow from the same two versions.
  *
- * <p>An end begins exchange k + 1 only when it has the neighbour's half of k, so the neighbour lacks two of its halves at most. However
- * long the two are cut off from each other, they go on where they were. A new process has an {@link #epoch} of its own; whoever
- * hears of it begins anew with exchange 0 and whole vectors, and nothing of the earlier process is taken any more.
+ * <p>An end begins exchange k + 1 only after receiving the neighbour's half of k, so the neighbour lacks at most two halves. After a
+ * partition of any length both ends continue where they were. A new process has its own {@link #epoch}. An end that learns of it restarts
+ * at exchange 0 with whole vectors, and ignores the earlier process.
  */
 final class AsynchronousEdge extends Edge {
 
@@ -52,7 +52,7 @@ final class AsynchronousEdge extends Edge {
                 .toArray(AsynchronousEdge[]::new);
     }
 
-    /** The state of an end with no exchange open. */
+    /** Writes the state. No exchange may be open. */
     void save(StateWriter out) {
         theirs.save(out);
         out.count(epoch).number(shown).count(taken).count(metAt);
@@ -67,11 +67,11 @@ final class AsynchronousEdge extends Edge {
     }
 
     /**
-     * A new process stands at one of the ends. What has come of the earlier one's vector is folded, for a neighbour's copies are its
-     * checkpoint.
+     * Resets the edge for a new process at either end. A half that has arrived is still applied to the copy, because neighbours' copies are
+     * a peer's checkpoint.
      *
      * @param since the epoch in which that process began
-     * @return whether the earlier process may have taken a last flow that this end has not, or the other way round
+     * @return whether the last flow may have been applied at one end only
      */
     boolean renew(int since, long tick) {
         boolean doubtful = given != null || got == null && taken > 0;
@@ -90,7 +90,7 @@ final class AsynchronousEdge extends Edge {
         return doubtful;
     }
 
-    /** How large that flow is at most, about: ‖w_ij (x̂_j − x̂_i)‖. */
+    /** An approximate bound on the norm of a flow that only one end applied: ‖w_ij (x̂_j − x̂_i)‖. */
     double doubt() {
         return weight * Math.sqrt(Vectors.squaredDistance(mine, theirs.now()));
     }
@@ -101,7 +101,7 @@ final class AsynchronousEdge extends Edge {
         metAt = version;
     }
 
-    /** Says whether the neighbour is lost; true if it was and is back. */
+    /** Sets whether the neighbour is lost. Returns true if a lost neighbour has returned. */
     boolean suspend(boolean lost, long tick) {
         boolean back = suspended && !lost;
         metAt = back ? tick : metAt;
@@ -109,22 +109,22 @@ final class AsynchronousEdge extends Edge {
         return back;
     }
 
-    /** Exchanges that this end has taken, which only grows: they are counted from the epoch times 2^32 on. */
+    /** The number of completed exchanges plus epoch × 2^32, so that the value never decreases. */
     long taken() {
         return (long) epoch << Integer.SIZE | taken;
     }
 
-    /** Whether no exchange has been taken since one of the two processes began in the place of another. */
+    /** Whether no exchange has completed since a process at either end was replaced. */
     boolean isNew() {
         return epoch > 0 && taken == 0;
     }
 
-    /** The own vector in the newest half that was given. */
+    /** This peer's vector in the last half sent. */
     double[] mine() {
         return mine;
     }
 
-    /** Its version. */
+    /** The version of {@link #mine}. */
     long shown() {
         return shown;
     }
@@ -133,27 +133,27 @@ final class AsynchronousEdge extends Edge {
         return weight;
     }
 
-    /** Whether the neighbour's half of the open exchange is awaited: this end's own is given. */
+    /** Whether this end has sent its half of the open exchange and awaits the neighbour's. */
     boolean waits() {
         return given != null;
     }
 
-    /** Whether the neighbour's half of the open exchange is here. */
+    /** Whether the neighbour's half of the open exchange has arrived. */
     boolean asked() {
         return got != null;
     }
 
-    /** Own steps since the last exchange, or since the neighbour is there again; 0 while it is lost. */
+    /** Own steps since the last exchange or the neighbour's return; 0 while the neighbour is lost. */
     long lag(long tick) {
         return suspended ? 0 : tick - metAt;
     }
 
-    /** Whether the newest half that was given is from before the last {@code steps} of its own steps, or there is none. */
+    /** Whether the last half sent is at least {@code steps} own steps old. If none was sent, its version counts as −1. */
     boolean isOutdated(long tick, int steps) {
         return tick - shown >= steps;
     }
 
-    /** This end's half of the open exchange: the vector as it is now. */
+    /** Creates this end's half of the open exchange from the current vector. */
     Message.Meeting give(Outlet own, long nanos) {
         given = new Message.Meeting(epoch, taken, own.since(shown), own.digest());
         shown = own.version();
@@ -162,7 +162,7 @@ final class AsynchronousEdge extends Edge {
         return given;
     }
 
-    /** Takes the exchange if both halves are here; false if not. The flow is from {@link #mine} and {@link #theirs}. */
+    /** Completes the exchange; false if a half is missing. The caller computes the flow from {@link #mine} and {@link #theirs}. */
     boolean meets(long tick) {
         if (given == null || got == null) {
             return false;
@@ -185,18 +185,14 @@ final class AsynchronousEdge extends Edge {
         }
     }
 
-    /** Ends the exchange that {@link #meets} has taken; false where the copy differs from the original. */
+    /** Clears the exchange that {@link #meets} completed. Returns false if the copy's digest differs from the original's. */
     boolean agrees() {
         boolean equal = theirs.digest() == got.digest();
         got = null;
         return equal;
     }
 
-    /**
-     * Takes the neighbour's half, if it is of the open exchange.
-     *
-     * @return whether the neighbour gives its half of the exchange before again: it lacks this end's
-     */
+    /** Accepts the neighbour's half. Returns true if it repeats the previous exchange, so that the neighbour lacks this end's half. */
     boolean take(Message.Meeting meeting) throws DecodeException {
         if (meeting.number() == taken + 1) {
             keep(meeting);

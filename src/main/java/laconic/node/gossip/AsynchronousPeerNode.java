@@ -17,30 +17,30 @@ import laconic.node.Timer;
 import laconic.topology.MixingMatrix;
 
 /**
- * One peer of a {@link GossipMethod} without a global round: it steps on its own clock, and each of its edges advances by
- * exchanges of its own, see {@link AsynchronousEdge}. What one end of an edge gains the other loses, so the mean of all models
- * moves only by gradients.
+ * A peer in asynchronous gossip: trains at its own pace and exchanges vectors with each neighbour independently, without global rounds. It
+ * runs a {@link GossipMethod} over {@link AsynchronousEdge}s. One end of an edge gains what the other loses, so only gradients move the
+ * mean of all models.
  *
- * <p>After a step it gives its half of an exchange on every edge whose last one it has taken, so that what it shows over an
- * edge holds that edge's own flows so far. It waits only where it is {@code lagMax} steps ahead of an edge's last exchange. No
- * circle of peers can wait for each other: one that waits has taken a step after the newest half that its neighbour gave, which
- * was not before the first of the steps that the neighbour is ahead of the next. Where it was, because one of the two had been
- * lost, the neighbour gives another half before its next step.
+ * <p>After a step the peer sends its half on every edge whose last exchange is complete, so the vector sent includes that edge's earlier
+ * flows. The peer waits only when it is {@code lagMax} steps ahead of an edge's last exchange.
  *
- * <p>A step that waits for a gradient has begun: flows and the coordinator's word come after it, as if the peer computed.
+ * <p>Waiting cannot form a cycle. If A waits for B and B for C, then A has stepped after B's newest half, and B sent that half no earlier
+ * than the first step of its lead over C. If the half is older, because A or B was lost, B sends another one before its next step.
+ *
+ * <p>While a step waits for its gradient, flows and the coordinator's requests are deferred, as if the peer were computing.
  */
 public final class AsynchronousPeerNode extends Peer<AsynchronousEdge> {
 
     private static final long NOT_ASKED = Long.MAX_VALUE;
 
-    /** Steps after which it waits for a coordinator that does not answer. */
+    /** Steps beyond its grant after which the peer waits for the coordinator. */
     private static final long UNHEARD_MAX = 256;
 
     private static final int NONE = -1;
 
     private final int lagMax;
 
-    /** In which this process began. */
+    /** The epoch in which this process began. */
     private int epoch;
 
     private long heard;
@@ -52,10 +52,8 @@ public final class AsynchronousPeerNode extends Peer<AsynchronousEdge> {
     private int lagSeen;
 
     /**
-     * A process of a peer.
-     *
-     * @param lagMax own steps since the last exchange over an edge after which this peer waits, ≥ 1
-     * @param process {@link Epoch#FIRST}, or above it that of every earlier process: then this one has to join
+     * @param lagMax own steps since an edge's last exchange after which this peer waits, ≥ 1
+     * @param process {@link Epoch#FIRST}, or for a replacement, which must join, a number above those of all earlier processes
      */
     public AsynchronousPeerNode(
             GossipMethod method, Plan plan, MixingMatrix mixing, int lagMax, int peer, Gradients data, long process) {
@@ -64,7 +62,7 @@ public final class AsynchronousPeerNode extends Peer<AsynchronousEdge> {
         epoch = blank ? NONE : 0;
     }
 
-    /** The state of a peer that rests, when no exchange is open. */
+    /** The peer must be paused, with no exchange open. */
     @Override
     public SavedState save() {
         if (!rests()) {
@@ -94,27 +92,26 @@ public final class AsynchronousPeerNode extends Peer<AsynchronousEdge> {
         in.end();
     }
 
-    /** Own steps so far. */
     public long tick() {
         return tick;
     }
 
-    /** The epoch in which the later of the two processes at an edge began, as this one knows it, for invariant checks. */
+    /** The epoch in which the newer of an edge's two processes began, as far as this peer knows; for invariant checks. */
     public int epochOf(int neighbour) {
         return edge(neighbour).epoch;
     }
 
-    /** The version of its own vector in the newest half of an exchange that it has given to a neighbour. */
+    /** The version of this peer's vector in the last half sent to a neighbour. */
     public long shownTo(int neighbour) {
         return edge(neighbour).shown();
     }
 
-    /** The most steps that it has been ahead of an edge's last exchange. */
+    /** The largest lead so far over an edge's last exchange, in steps. */
     public int lagSeen() {
         return lagSeen;
     }
 
-    /** Exchanges that it has taken with a neighbour, counted from the edge's epoch times 2^32 on, for invariant checks. */
+    /** The number of completed exchanges with a neighbour plus the edge's epoch × 2^32, for invariant checks. */
     public long exchanges(int neighbour) {
         return edge(neighbour).taken();
     }
@@ -146,7 +143,6 @@ public final class AsynchronousPeerNode extends Peer<AsynchronousEdge> {
         }
     }
 
-    /** Does what the coordinator asked last. */
     private void hear(Outbox out) {
         Message.Grant grant = asked.grant();
         resting = asked.rest();
@@ -178,7 +174,6 @@ public final class AsynchronousPeerNode extends Peer<AsynchronousEdge> {
         }
     }
 
-    /** Has a neighbour hear of the edge's epoch. */
     private void tell(AsynchronousEdge edge, Outbox out) {
         out.send(edge.neighbour, new Message.Recall(edge.epoch, false));
     }
@@ -186,7 +181,7 @@ public final class AsynchronousPeerNode extends Peer<AsynchronousEdge> {
     private void gossip(AsynchronousEdge edge, Message.Gossip gossip, Outbox out) {
         if (gossip.epoch() < edge.epoch) {
             if (!(gossip instanceof Message.Recollection)) {
-                tell(edge, out); // What answers itself is not answered.
+                tell(edge, out); // A reply gets no reply.
             }
             return;
         }
@@ -217,14 +212,14 @@ public final class AsynchronousPeerNode extends Peer<AsynchronousEdge> {
         try {
             boolean asks = edge.take(meeting);
             if (asks && !edge.timeout.isFresh(out.nanos())) {
-                again(edge, out); // Repeats that answer repeats would multiply.
+                again(edge, out); // Otherwise retries that answer retries would multiply.
             }
         } catch (DecodeException e) {
             incident(Report.Incident.Kind.UNDECODABLE, e.getMessage(), out);
         }
     }
 
-    /** Gives what is due now, and sees to it that the next step is taken when there is one to take. */
+    /** Sends the halves that are due, and schedules the next step if one is allowed. */
     private void advance(Outbox out) {
         if (broken != null || steps.waits() || blank && !returns(out)) {
             return;
@@ -241,7 +236,7 @@ public final class AsynchronousPeerNode extends Peer<AsynchronousEdge> {
         }
     }
 
-    /** Whether a new process has its vector back: it goes on after the step in which that was shown. */
+    /** Returns whether a new process has recovered its vector. It then continues after the step that produced this vector. */
     private boolean returns(Outbox out) {
         if (epoch == NONE || !recalled(out)) {
             return false;
@@ -279,7 +274,7 @@ public final class AsynchronousPeerNode extends Peer<AsynchronousEdge> {
         }
     }
 
-    /** Takes what came while a step waited for its gradient. */
+    /** Handles the request and the flows that were deferred while a step waited for its gradient. */
     @Override
     void goOn(Outbox out) {
         if (steps.waits()) {
@@ -297,7 +292,7 @@ public final class AsynchronousPeerNode extends Peer<AsynchronousEdge> {
         }
     }
 
-    /** Gives this end's half of the open exchange; true if that completes it. */
+    /** Sends this end's half of the open exchange; true if that completes the exchange. */
     private boolean give(AsynchronousEdge edge, Outbox out) {
         Message.Meeting half = edge.give(own, out.nanos());
         counts.sent(half.payloadBits(), edge.isNew());
@@ -307,7 +302,7 @@ public final class AsynchronousPeerNode extends Peer<AsynchronousEdge> {
     }
 
     private boolean flow(AsynchronousEdge edge, Outbox out) {
-        boolean paused = resting && edge.suspended(); // What a lost peer still says changes no state that is looked at.
+        boolean paused = resting && edge.suspended(); // A lost peer must not change the state under evaluation.
         if (broken != null || paused || steps.waits() || !edge.meets(tick)) {
             return false;
         }
@@ -340,7 +335,7 @@ public final class AsynchronousPeerNode extends Peer<AsynchronousEdge> {
         }
     }
 
-    /** Whether it takes no further step, and no exchange is open with a neighbour that is there. */
+    /** Whether the peer is paused and has no open exchange with a live neighbour. */
     private boolean rests() {
         return resting && Arrays.stream(edges).noneMatch(edge -> edge.waits() && !edge.suspended());
     }

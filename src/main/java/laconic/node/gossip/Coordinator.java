@@ -23,8 +23,8 @@ import laconic.node.Timer;
 import laconic.topology.Mixing;
 
 /**
- * The coordinator of a gossip run: it starts, observes and stops, and takes no part in training. It knows which process stands for
- * each peer and who is lost, and looks at the mean of the others' models.
+ * Base class of the nodes that start, evaluate and stop a gossip run. A coordinator does not train. It tracks each peer's current process
+ * and the lost peers, and evaluates the mean of the live peers' models.
  */
 abstract class Coordinator implements Node {
 
@@ -32,7 +32,7 @@ abstract class Coordinator implements Node {
     final GossipMethod method;
     final Mixing mixing;
     final Hub hub;
-    /** What each peer's process has told last. */
+    /** The latest status of each peer's current process. */
     final Message.PeerStatus[] statuses;
 
     /** The newest process of each peer. */
@@ -41,12 +41,12 @@ abstract class Coordinator implements Node {
     final BitSet lost = new BitSet();
     final BitSet reachable = new BitSet();
     private final BitSet left = new BitSet();
-    /** Those that the host can reach, whether they have left or not. */
+    /** The peers that the host can reach, including those that have left. */
     private final BitSet hosted = new BitSet();
-    /** Whose models count when all have left. */
+    /** The peers whose models count once all peers have left. */
     BitSet last = new BitSet();
 
-    /** Why a run ends whose method needs peers that have left, unless the others leave at the same tick; null while it goes on. */
+    /** Set when a peer leaves a method that needs all peers: why the run stops unless the others leave at the same tick. Otherwise null. */
     private String stuck;
 
     final double[] mean;
@@ -80,24 +80,24 @@ abstract class Coordinator implements Node {
         return Ranges.of(mean);
     }
 
-    /** The mean of the live peers' models as they told them last. */
+    /** The mean of the live peers' last reported models. */
     public final double[] model() {
         return mean;
     }
 
-    /** Members that are not lost. */
+    /** The epoch's members that are not lost. */
     public final BitSet live() {
         BitSet live = epoch.members();
         live.andNot(lost);
         return live;
     }
 
-    /** Those whose models count: the live peers, or where all have left, those that did so last. */
+    /** The peers whose models count: the live ones or, if all have left, the last to leave. */
     final BitSet present() {
         return left.cardinality() < plan.n() ? live() : last;
     }
 
-    /** Those who can say what a model is like: a peer that has left only where no other is there. */
+    /** The peers that can evaluate a model: the live ones or, if there are none, reachable ones that have left. */
     final BitSet witnesses() {
         BitSet there = live();
         if (there.isEmpty()) {
@@ -115,7 +115,7 @@ abstract class Coordinator implements Node {
                 .toList();
     }
 
-    /** Writes what all processes have sent, as of those that are gone: who is left tells it again. */
+    /** Writes the state. It has the traffic counters of former processes only, because current processes report theirs again. */
     final void save(StateWriter out) {
         out.numbers(newest);
         for (int i = 0; i < plan.n(); i++) {
@@ -126,11 +126,11 @@ abstract class Coordinator implements Node {
         hub.save(out);
     }
 
-    /** Takes over what {@link #save} wrote after so many rounds. */
+    /** Reads what {@link #save} wrote after {@code rounds} rounds. */
     final void load(StateReader in, long rounds) throws DecodeException {
         long[] known = new long[plan.n()];
         in.numbers(known);
-        if (!hub.losesRounds()) { // With a log it is the coordinator alone that was lost.
+        if (!hub.losesRounds()) { // With a log only the coordinator was lost, not the peers.
             System.arraycopy(known, 0, newest, 0, known.length);
         }
         for (int i = 0; i < before.length; i++) {
@@ -147,7 +147,7 @@ abstract class Coordinator implements Node {
         hub.recall(rows);
     }
 
-    /** Takes the mean of the live peers' models; what all have sent so far. */
+    /** Updates the mean of the live peers' models. Returns a row with the consensus distance and all traffic so far. */
     final Row counts(BitSet live, Outbox out) {
         Vectors.zero(mean);
         live.stream().forEach(i -> Vectors.add(statuses[i].model(), mean));
@@ -183,7 +183,7 @@ abstract class Coordinator implements Node {
         return suspended;
     }
 
-    /** Payload bits that all have sent so far. */
+    /** Payload bits that all peers have sent so far. */
     final long gossipBits() {
         long bits = 0;
         for (int i = 0; i < plan.n(); i++) {
@@ -215,19 +215,19 @@ abstract class Coordinator implements Node {
         }
     }
 
-    /** A peer tells something. */
+    /** Handles the messages that {@link #onMessage} leaves to the subclass. */
     abstract void hears(int peer, Message message, Outbox out);
 
-    /** Others are there than before. */
+    /** Called after peers have joined, left, been lost or become reachable. */
     abstract void goOn(Outbox out);
 
-    /** All have left: the run ends with where they stood. */
+    /** Called when all peers have left: ends the run with their last reported state. */
     abstract void end(Outbox out);
 
-    /** How far the run is, for incidents. */
+    /** The round number for incident reports. */
     abstract long round();
 
-    /** A peer takes no part any more: it is lost until another process stands for it. */
+    /** A peer that leaves counts as lost until a new process replaces it. */
     private void leaves(int peer, String why, Outbox out) {
         if (left.get(peer)) {
             return;
@@ -265,10 +265,10 @@ abstract class Coordinator implements Node {
         }
     }
 
-    /** Asks for what is overdue. */
+    /** Repeats the requests whose replies are overdue. */
     abstract void askAgain(Timer timer, Outbox out);
 
-    /** A new process: the earlier one is gone, whatever the host believes. */
+    /** Registers a peer's new process. The earlier process counts as dead, even if the host still reports it reachable. */
     void joins(int peer, long process, Outbox out) {
         if (left.get(peer) && process >= newest[peer]) {
             left.clear(peer);

@@ -21,23 +21,23 @@ import laconic.topology.Mixing;
 import laconic.topology.MixingMatrix;
 
 /**
- * The coordinator of a gossip run with a global round: peers run a stretch of ticks, report where they stand, and go on when all
- * have.
+ * Starts, evaluates and stops a synchronous gossip run: grants the peers some ticks, waits for all their reports, and grants the next
+ * ticks.
  *
- * <p>It also says who takes part. A peer that is lost is not waited for from that moment on; where all stand, at the end of
- * the stretch, the next {@link Epoch} begins, with those that are there.
+ * <p>It also decides which peers take part. Nobody waits for a peer once it is lost. When all live peers have paused at the granted tick,
+ * the next {@link Epoch} begins with the reachable peers.
  */
 public final class CoordinatorNode extends Coordinator {
 
-    /** What becomes of a graph that losses have divided. */
+    /** The policy for a graph that lost peers have partitioned. */
     public enum Divided {
-        /** The largest part goes on, of equal ones that with the lowest peer; the others wait. */
+        /** The largest part continues, and the others wait. In a tie, the part with the lowest peer number continues. */
         STOP_MINORITY,
-        /** All parts go on, each by itself, until they are joined again. */
+        /** All parts continue independently until they are reconnected. */
         CONTINUE
     }
 
-    /** Ticks after which peers stand in any case, so that no change waits longer. */
+    /** The most ticks in one grant, which bounds how long a change of membership waits. */
     private static final long GRANT_TICKS_MAX = 256;
 
     private static final int GAP_PEERS_MAX = 300;
@@ -61,12 +61,12 @@ public final class CoordinatorNode extends Coordinator {
         weights = mixing;
     }
 
-    /** Who takes part, for invariant checks. */
+    /** For invariant checks. */
     public Epoch epoch() {
         return epoch;
     }
 
-    /** @param allPaused whether the live peers stand at the granted tick, or are to be granted it */
+    /** @param allPaused whether the live peers have paused at the granted tick; otherwise they still need that grant */
     private SavedState state(boolean allPaused) {
         StateWriter out = new StateWriter().count(granted).flag(allPaused);
         epoch.save(out);
@@ -106,14 +106,14 @@ public final class CoordinatorNode extends Coordinator {
         }
     }
 
-    /** Looks at where the live peers stand, and lets them go on if the run does. */
+    /** Evaluates the paused peers' mean model, and grants the next ticks unless the run ends. */
     private void look(Outbox out) {
         BitSet present = present();
         last = present;
         if (hub.continues(granted, counts(present, out), witnesses(), out)) {
             if (present.cardinality() == plan.n()) {
                 hub.checkpointPeriodically(
-                        granted, () -> state(true), out); // While a peer is away its state cannot be had.
+                        granted, () -> state(true), out); // An absent peer's state cannot be saved.
             }
             renew(out);
             hub.checkpointIfStrict(granted, () -> state(true), out);
@@ -141,7 +141,7 @@ public final class CoordinatorNode extends Coordinator {
         live.stream().forEach(i -> out.send(i, grant));
     }
 
-    /** Begins an epoch at the tick where all live peers stand, if others can take part than before. */
+    /** Begins a new epoch at the tick where the live peers have paused, if the membership has changed. */
     private void renew(Outbox out) {
         BitSet members = reachable;
         if (divided == Divided.STOP_MINORITY) {
@@ -217,7 +217,7 @@ public final class CoordinatorNode extends Coordinator {
         look(out);
     }
 
-    /** Those that are left need not wait for the lost; where nobody is left, a new epoch begins as soon as someone is there. */
+    /** Releases the live peers from waiting for lost ones. If no peer is live, a new epoch begins as soon as one is reachable. */
     @Override
     void goOn(Outbox out) {
         paused.andNot(lost);
@@ -245,7 +245,7 @@ public final class CoordinatorNode extends Coordinator {
     @Override
     void askAgain(Timer timer, Outbox out) {
         if (timer.number() == granted) {
-            if (timeout.isOver(out.nanos())) { // Whoever stands answers with its model.
+            if (timeout.isOver(out.nanos())) { // A paused peer replies with its model.
                 timeout.askAgain(out.nanos());
                 grant(out);
             }

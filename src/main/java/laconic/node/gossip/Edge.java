@@ -6,7 +6,7 @@ import laconic.node.Message;
 import laconic.node.Plan;
 import laconic.replica.Replica;
 
-/** One end of an edge of a gossip graph: what it holds of the neighbour's vector, and what the neighbour says of its own. */
+/** One peer's end of a gossip edge: holds the copy of the neighbour's vector, and the neighbour's reply during this peer's recovery. */
 abstract class Edge {
 
     final int neighbour;
@@ -14,7 +14,7 @@ abstract class Edge {
     final Replica theirs;
 
     final AdaptiveTimeout timeout;
-    /** The epoch that both ends are in, or in which the later of their processes began. */
+    /** The epoch of both ends. In asynchronous gossip, the epoch in which the newer of their processes began. */
     int epoch;
 
     /** Whether the neighbour is lost: nobody waits for it. */
@@ -34,29 +34,29 @@ abstract class Edge {
         return suspended;
     }
 
-    /** This end's own vector begins anew; the neighbour holds this version of it already, or needs the whole state. */
+    /** Restarts sending this peer's vector. If {@code held}, the neighbour has this version already; otherwise it needs the whole state. */
     abstract void begin(boolean held, long version);
 
-    /** Keeps what came too early. */
+    /** Stores a message that arrived too early, in place of any stored before. */
     final void keep(Message.Gossip message) {
         early = message;
     }
 
-    /** What was kept, once; null for nothing. */
+    /** Removes and returns the stored message; null if there is none. */
     final Message.Gossip kept() {
         Message.Gossip message = early;
         early = null;
         return message;
     }
 
-    /** What this end remembers of the neighbour's vector, for a neighbour that has lost it. */
+    /** Describes this end's copy to a neighbour that has lost its vector. */
     final Message.Recollection recollection(boolean blank, boolean whole) {
         long version = blank ? 0 : theirs.version();
         return new Message.Recollection(
                 epoch, version, theirs.digest(), whole ? theirs.now().clone() : new double[0]);
     }
 
-    /** What the neighbour remembers; null where it has not said. */
+    /** The neighbour's description of its copy of this peer's vector; null until it replies. */
     final Message.Recollection recalled() {
         return recollection;
     }
@@ -67,7 +67,6 @@ abstract class Edge {
         }
     }
 
-    /** What the neighbour remembered is of no use any more. */
     final void forgetRecalled() {
         recollection = null;
     }

@@ -16,10 +16,10 @@ import laconic.replica.Outlet;
 import laconic.replica.Replica;
 
 /**
- * One process of a peer: its vectors, its steps, and what it tells the coordinator. What it waits for, and when it takes the flows of
- * its edges, is the matter of {@link PeerNode} and {@link AsynchronousPeerNode}.
+ * Base class of gossip peers: holds a peer's vectors and edges, runs its training steps, and reports to the coordinator. {@link PeerNode}
+ * and {@link AsynchronousPeerNode} decide when to wait, and when to apply an edge's flow: the weighted difference of its two ends' vectors.
  *
- * @param <E> its ends of its edges
+ * @param <E> the type of this peer's edge ends
  */
 public abstract class Peer<E extends Edge> implements Node {
 
@@ -36,18 +36,18 @@ public abstract class Peer<E extends Edge> implements Node {
     final PeerCounts counts = new PeerCounts();
     private final PeerRecovery recall;
 
-    /** Whether it has no model yet, because an earlier process has lost it. */
+    /** Whether this process replaces a lost one and has not recovered the model yet. */
     boolean blank;
 
     /** Own steps so far. */
     long tick;
 
-    /** Why it cannot go on, or has left; null while it goes on. */
+    /** Why the peer has failed or left; null while it runs. */
     Message.Broken broken;
 
     private boolean retryArmed;
 
-    /** @param keepsAtLeast increments that it can repeat in any case */
+    /** @param keepsAtLeast the least number of increments to retain for resending */
     Peer(GossipMethod method, Plan plan, int peer, E[] edges, int keepsAtLeast, Gradients data, long process) {
         this.method = method;
         this.plan = plan;
@@ -87,19 +87,19 @@ public abstract class Peer<E extends Edge> implements Node {
         return null;
     }
 
-    /** A new process says that it is there, until the coordinator answers. */
+    /** Announces a new process to the coordinator. The retry timer repeats this until the coordinator replies. */
     final void join(Outbox out) {
         out.send(plan.hub(), new Message.Join(process));
         arm(out);
     }
 
-    /** Asks its neighbours for its own vector. */
+    /** Asks the neighbours for their copies of this peer's vector. */
     final void recall(Outbox out) {
         recall.ask(out);
         arm(out);
     }
 
-    /** Whether it has got its own vector back, or nobody holds one. */
+    /** Advances the recovery. Returns true once the vector is restored, or if no neighbour has a copy. */
     final boolean recalled(Outbox out) {
         blank = !recall.done(out);
         if (recall.contradiction() != null) {
@@ -108,7 +108,7 @@ public abstract class Peer<E extends Edge> implements Node {
         return !blank;
     }
 
-    /** A neighbour asks for what it has lost, or answers this peer's own question. */
+    /** Replies to a recovering neighbour's request, or accepts a reply for this peer's own recovery. */
     final void recollect(E edge, Message.Gossip gossip, Outbox out) throws DecodeException {
         if (gossip instanceof Message.Recall question) {
             Message.Recollection answer = edge.recollection(blank, question.whole());
@@ -119,7 +119,7 @@ public abstract class Peer<E extends Edge> implements Node {
         }
     }
 
-    /** One end of an edge may have taken a last flow that the other has not. */
+    /** Counts and reports a last flow that may have been applied at one end only. */
     final void abandon(E edge, double norm, Outbox out) {
         counts.abandoned();
         String what = "the last flow of the edge to peer " + edge.neighbour + ", of norm about " + norm
@@ -127,12 +127,7 @@ public abstract class Peer<E extends Edge> implements Node {
         incident(Report.Incident.Kind.FLOW_ABANDONED, what, out);
     }
 
-    /**
-     * Takes a step, or the rest of one.
-     *
-     * @param show told when the increment is written
-     * @return false where it waits for a gradient, or cannot go on
-     */
+    /** Runs or resumes a step, and calls back once the increment is written. False if a gradient is pending or the peer has stopped. */
     final boolean take(Runnable show, Outbox out) {
         try {
             return steps.take(tick, show, out);
@@ -148,7 +143,7 @@ public abstract class Peer<E extends Edge> implements Node {
                         e.outcome(),
                         Report.Incident.Kind.DECLINED,
                         e.getMessage(),
-                        out); // No other peer can stand in for it.
+                        out); // No other peer can replace this one.
             }
         }
         return false;
@@ -174,7 +169,7 @@ public abstract class Peer<E extends Edge> implements Node {
         return counts.status(tick, half.model(), out.wireBytes());
     }
 
-    /** A neighbour has a long step to take. */
+    /** Extends the edge's time-out while the neighbour is in a long step. */
     final void works(int from, Message.Working working, Outbox out) {
         E edge = edge(from);
         if (edge != null) {
@@ -182,7 +177,6 @@ public abstract class Peer<E extends Edge> implements Node {
         }
     }
 
-    /** Has itself woken up to see whether something is overdue. */
     final void arm(Outbox out) {
         if (!retryArmed) {
             retryArmed = true;
@@ -208,15 +202,15 @@ public abstract class Peer<E extends Edge> implements Node {
         }
     }
 
-    /** Tells the coordinator where it stands. */
+    /** Sends the peer's status to the coordinator. */
     abstract void report(Outbox out);
 
-    /** Takes the step that is due, or the rest of one that waited for a gradient. */
+    /** Runs the step that is due, or resumes one that waited for a gradient. */
     abstract void step(Outbox out);
 
-    /** Does what had to wait for a step, and what can be done now. */
+    /** Does the work that was deferred during a step, and any other work that is now possible. */
     abstract void goOn(Outbox out);
 
-    /** Asks for what is overdue. */
+    /** Repeats the requests whose replies are overdue. */
     abstract void askAgain(Outbox out);
 }

@@ -7,7 +7,7 @@ import laconic.node.Column;
 import laconic.node.Message;
 import laconic.node.Row;
 
-/** What one peer has sent so far, and what that was for. */
+/** One gossip peer's traffic counters: bits sent, retransmissions and abandoned flows. */
 final class PeerCounts {
 
     private long gossipBits;
@@ -32,7 +32,7 @@ final class PeerCounts {
         theoryBits = in.real();
     }
 
-    /** @param repair whether it was sent again, or in place of something lost */
+    /** @param repair whether the message is a retransmission, or replaces lost data */
     void sent(long bits, boolean repair) {
         gossipBits += bits;
         if (repair) {
@@ -46,12 +46,11 @@ final class PeerCounts {
         theoryBits += bits;
     }
 
-    /** One more flow may have been taken at one end only. */
+    /** Counts a flow that may have been applied at one end only. */
     void abandoned() {
         abandoned++;
     }
 
-    /** Those that a peer has told. */
     static PeerCounts of(Message.PeerStatus status) {
         PeerCounts counts = new PeerCounts();
         counts.gossipBits = status.gossipBits();
@@ -62,7 +61,6 @@ final class PeerCounts {
         return counts;
     }
 
-    /** Adds what a peer has told to the row of its run. */
     static void add(Message.PeerStatus status, Row row) {
         row.add(Column.GOSSIP_BITS, status.gossipBits())
                 .add(Column.RESYNC_BITS, status.repeatedBits())
@@ -72,7 +70,6 @@ final class PeerCounts {
                 .add(Column.ABANDONED_FLOWS, status.abandoned());
     }
 
-    /** All of it, after {@code tick} ticks. */
     Message.PeerStatus status(long tick, double[] model, long wireBytes) {
         return new Message.PeerStatus(
                 tick, model.clone(), gossipBits, repeatedBits, theoryBits, wireBytes, repairs, abandoned);

@@ -17,32 +17,31 @@ import laconic.node.Report;
 import laconic.topology.Mixing;
 
 /**
- * One peer of a {@link GossipMethod} in synchronous mode: a tick is over when the increments of that tick have come over
- * every edge of that tick. Each edge's flow is then taken once, in the order of neighbours, from both ends' states of that
- * same tick. Where the graph changes, an edge carries at its next tick all increments since its last one, or the newest alone where that
- * is the state. A gradient that is not
- * there yet makes a slow peer, which neighbours wait for as for any other. With a {@link SummedGossip} it keeps one sum of what its
- * neighbours show: no copy can be compared with its original, and a peer that has lost its model has lost it.
+ * A peer in synchronous gossip: in each tick it trains one step, exchanges increments with its neighbours, and averages with their vectors.
+ * It runs a {@link GossipMethod}. A tick ends when its increments have arrived over all its edges. Each edge's flow is then applied once,
+ * in the order of neighbours, from both ends' states at that tick. If the graph varies, an edge carries all increments since its last tick,
+ * or only the newest if that replaces the state. A pending gradient only makes the peer slow. With a {@link SummedGossip} it holds just one
+ * sum of its neighbours' vectors, so copies cannot be verified and a lost model cannot be recovered.
  *
- * <p>A neighbour that is lost is not waited for any more: its edge is suspended, which leaves the edge's weight with both
- * ends, until an {@link Epoch} gives new weights. A peer that was cut off keeps its model and exchanges whole vectors x̂. A new
- * process of a peer that died has no model: its neighbours' copies of x̂_i are its checkpoint.
+ * <p>The edge to a lost neighbour is suspended: nobody waits for it, and its weight stays with both ends until an {@link Epoch} sets new
+ * weights. After a partition a peer still has its model, and exchanges whole vectors x̂. A replacement process has no model: the
+ * neighbours' copies of x̂_i are its checkpoint.
  */
 public final class PeerNode extends Peer<TickingEdge> {
 
     private enum Phase {
-        /** A new process that no epoch has yet. */
+        /** A new process that is not in an epoch yet. */
         AWAY,
-        /** It asks its neighbours for its own vector. */
+        /** Recovering its vector from the neighbours. */
         RECALLING,
         /** Between two ticks. */
         READY,
-        /** It has stepped and waits for its neighbours. */
+        /** Has stepped, and waits for the neighbours' increments. */
         EXCHANGING
     }
 
     private final Mixing mixing;
-    /** Σ_j w_ij x̂_j, i among the j, where that stands for all copies of x̂_j; else null. */
+    /** Σ_j w_ij x̂_j including j = i, in place of the copies of x̂_j; null unless the method is a {@link SummedGossip}. */
     private final double[] sum;
 
     private Phase phase;
@@ -50,10 +49,8 @@ public final class PeerNode extends Peer<TickingEdge> {
     private long granted;
 
     /**
-     * A process of a peer.
-     *
      * @param mixing of the whole graph
-     * @param process {@link Epoch#FIRST}, or above it that of every earlier process: then this one has to join
+     * @param process {@link Epoch#FIRST}, or for a replacement, which must join, a number above those of all earlier processes
      */
     public PeerNode(GossipMethod method, Plan plan, Mixing mixing, int peer, Gradients data, long process) {
         super(method, plan, peer, TickingEdge.all(method, plan, mixing, peer), kept(method, mixing), data, process);
@@ -63,7 +60,7 @@ public final class PeerNode extends Peer<TickingEdge> {
         sum = method instanceof SummedGossip ? own.now().clone() : null;
     }
 
-    /** How many increments it keeps in any case: two may not have met since the last period but one, or for any time. */
+    /** The least number of increments to retain. An edge may be idle for up to two periods, or indefinitely if the graph has no period. */
     private static int kept(GossipMethod method, Mixing mixing) {
         if (mixing.period() < Mixing.ENDLESS) {
             return 2 * mixing.period();
@@ -71,7 +68,7 @@ public final class PeerNode extends Peer<TickingEdge> {
         return method.stream().fold().replaces() ? 1 : Integer.MAX_VALUE;
     }
 
-    /** The state of a peer that stands, when nothing of an earlier tick is under way. */
+    /** The peer must be paused between ticks, with no message of an earlier tick in flight. */
     @Override
     public SavedState save() {
         if (phase != Phase.READY) {
@@ -117,7 +114,7 @@ public final class PeerNode extends Peer<TickingEdge> {
         in.end();
     }
 
-    /** A peer with one sum of its neighbours had neither epochs nor edges in its state. */
+    /** Reads the state of a {@link SummedGossip} peer in formats before 3, which have neither epochs nor edges. */
     private void restoreSum(StateReader in) throws DecodeException {
         tick = in.count();
         granted = tick;
@@ -135,13 +132,13 @@ public final class PeerNode extends Peer<TickingEdge> {
         return phase == Phase.AWAY ? null : epoch;
     }
 
-    /** What it takes of a neighbour at this tick, for invariant checks: 0 where the edge is suspended. */
+    /** A neighbour's mixing weight at this tick, for invariant checks; 0 if the edge is suspended. */
     public double weight(int neighbour) {
         TickingEdge edge = edge(neighbour);
         return edge == null ? 0 : edge.weightInForce(tick);
     }
 
-    /** Whether it does not wait for a neighbour any more, for invariant checks. */
+    /** Whether the edge to a neighbour is suspended, for invariant checks. */
     public boolean suspends(int neighbour) {
         return edge(neighbour).suspended();
     }
@@ -172,14 +169,14 @@ public final class PeerNode extends Peer<TickingEdge> {
     private void grant(Message.Grant grant, Outbox out) {
         Epoch next = grant.epoch();
         if (next.processes()[peer] != process || next.number() < epoch.number()) {
-            return; // It is for an earlier process, or late.
+            return; // The grant is for an earlier process, or outdated.
         }
         if (broken != null) {
             out.send(plan.hub(), broken);
             return;
         }
         if (steps.waits()) {
-            return; // A step that has begun is taken first; the coordinator says it again.
+            return; // The open step finishes first; the coordinator repeats the grant.
         }
         granted = Math.max(granted, grant.tick());
         if (next.number() > epoch.number()) {
@@ -202,7 +199,7 @@ public final class PeerNode extends Peer<TickingEdge> {
         }
     }
 
-    /** What neighbours say of a later epoch is kept until this peer is in it. */
+    /** Defers a message of a later epoch until this peer enters that epoch. */
     private void gossip(TickingEdge edge, Message.Gossip gossip, Outbox out) {
         if (gossip.epoch() > epoch.number() || phase == Phase.AWAY) {
             edge.keep(gossip);
@@ -225,7 +222,7 @@ public final class PeerNode extends Peer<TickingEdge> {
                 edge.timeout.answeredInTime(out.nanos());
             }
             if (asks && !edge.timeout.isFresh(out.nanos())) {
-                send(edge, true, out); // Repeats that answer repeats would multiply.
+                send(edge, true, out); // Otherwise retries that answer retries would multiply.
             }
         } else {
             recollect(edge, gossip, out);
@@ -301,7 +298,7 @@ public final class PeerNode extends Peer<TickingEdge> {
         sendAll(false, out);
     }
 
-    /** How many neighbours get an increment sooner or later: what replaces it may come first. */
+    /** The number of neighbours that eventually receive this increment. One that replaces the state goes only over this tick's edges. */
     private int receivers() {
         return own.stream().fold().replaces()
                 ? (int) Arrays.stream(edges)

@@ -8,9 +8,8 @@ import laconic.replica.CatchUp;
 import laconic.replica.Outlet;
 
 /**
- * How a new process of a peer gets back what the peer showed: its neighbours' copies of x̂_i are its checkpoint. It asks all of
- * them for version and digest, then the one with the newest copy for the vector; if nobody holds one, it begins as the method
- * does.
+ * Recovers a restarted gossip peer's vector x̂_i from its neighbours' copies. It asks all neighbours for version and digest, then fetches
+ * the newest copy. If no neighbour has a copy, the peer begins from the method's initial state.
  */
 final class PeerRecovery {
 
@@ -27,7 +26,7 @@ final class PeerRecovery {
         this.half = half;
     }
 
-    /** Asks those that have not answered. */
+    /** Asks the neighbours that have not replied. */
     void ask(Outbox out) {
         if (asked != null && (asked.epoch != asking || asked.timeout.isOver(out.nanos()))) {
             asked = null;
@@ -39,7 +38,6 @@ final class PeerRecovery {
         }
     }
 
-    /** An answer. */
     void take(Edge edge, Message.Recollection recollection) throws DecodeException {
         if (recollection.state().length > 0) {
             own.check(recollection.state());
@@ -47,12 +45,12 @@ final class PeerRecovery {
         edge.recalled(recollection);
     }
 
-    /** What neighbours say that cannot be; null if nothing. */
+    /** Describes an inconsistency in the neighbours' replies; null if there is none. */
     String contradiction() {
         return contradiction;
     }
 
-    /** Takes the newest copy that a neighbour holds; true if it has one, or there is none. */
+    /** Requests or restores the newest copy. Returns true once it is restored, or if no neighbour has a copy. */
     boolean done(Outbox out) {
         Edge best = null;
         for (Edge edge : edges) {

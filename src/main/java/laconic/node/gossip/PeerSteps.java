@@ -14,8 +14,8 @@ import laconic.replica.Outlet;
 import laconic.replica.Writer;
 
 /**
- * What one peer holds of its own, and its steps, each in two parts: the increment, and what that does not depend on. Either may wait
- * for a gradient; the increment is shown once.
+ * Runs one gossip peer's training steps and holds the peer's own vectors. A step has two parts: writing the increment, and the work that
+ * the increment does not depend on. Either part may wait for a gradient, but the increment is written only once.
  */
 final class PeerSteps implements GossipMethod.PeerEnds {
 
@@ -27,7 +27,7 @@ final class PeerSteps implements GossipMethod.PeerEnds {
     private final List<double[]> vectors = new ArrayList<>();
     private boolean shown;
 
-    /** @param keepsAtLeast increments of x̂_i that it can repeat in any case, ≥ 1 */
+    /** @param keepsAtLeast the least number of increments of x̂_i to retain for resending, ≥ 1 */
     PeerSteps(GossipMethod method, Plan plan, int peer, int keepsAtLeast, Gradients data) {
         own = new Outlet(method.stream(), peer, plan.n(), plan.randomness(), plan.wire(), keepsAtLeast);
         half = method.peer(peer, this);
@@ -35,10 +35,10 @@ final class PeerSteps implements GossipMethod.PeerEnds {
     }
 
     /**
-     * Takes the step of a tick, or the rest of it.
+     * Runs or resumes the step of a tick.
      *
-     * @param show told when the increment is written
-     * @return false if a gradient is not there yet: then the peer {@link #waits} for news, and calls this again
+     * @param show called once the increment is written
+     * @return false if a gradient is pending: the peer {@link #waits} for it, and then calls this again
      */
     boolean take(long tick, Runnable show, Outbox out) {
         if (!shown) {
@@ -61,7 +61,7 @@ final class PeerSteps implements GossipMethod.PeerEnds {
         return true;
     }
 
-    /** Takes the next gradient where it does not depend on the flows of this tick. */
+    /** Computes the next gradient early, if it does not depend on the flows of this tick. */
     void prepare(long tick) {
         gradients.prepare(tick, oracle -> half.prepare(tick, oracle));
     }
@@ -71,7 +71,7 @@ final class PeerSteps implements GossipMethod.PeerEnds {
         return gradients.waits();
     }
 
-    /** Writes what it holds, but for the state of its gradients. */
+    /** Writes the peer's vectors, without the state of the gradient source. */
     void save(StateWriter out) {
         own.save(out);
         vectors.forEach(out::vector);

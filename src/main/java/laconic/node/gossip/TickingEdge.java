@@ -18,14 +18,10 @@ import laconic.replica.Increment;
 import laconic.replica.Outlet;
 import laconic.topology.Mixing;
 
-/** One end of an edge whose increments go with the ticks of a global round, and what went over it. */
+/** One peer's end of an edge in synchronous gossip: sends, acknowledges and buffers the increments exchanged with one neighbour. */
 final class TickingEdge extends Edge {
 
-    /**
-     * An increment, or a whole state in place of all before it.
-     *
-     * @param from the version that the increment is for
-     */
+    /** A received increment for version {@code from}, or a whole state that replaces all earlier increments. */
     private record Arrival(long from, Increment increment, Payload payload, CatchUp.Snapshot state, long digest) {}
 
     private static final long NO_DIGEST = 0;
@@ -33,10 +29,10 @@ final class TickingEdge extends Edge {
 
     private final int peer;
     private final ArrayDeque<Arrival> arrived = new ArrayDeque<>();
-    /** Increments that replace all before them, of ticks at which the two meet, until the neighbour has them. */
+    /** Unacknowledged increments that replace the whole state, of the ticks at which this edge is active. */
     private final ArrayDeque<CatchUp.Replay> replacing = new ArrayDeque<>();
 
-    /** Of one period; null where there is none. */
+    /** The edge's weight at each tick of a period; null if the graph has no period. */
     private double[] weights;
 
     private Mixing mixing;
@@ -64,7 +60,7 @@ final class TickingEdge extends Edge {
         return edges;
     }
 
-    /** The state of an end over which all that was sent has come. */
+    /** Writes the state. No message may be in flight on this edge. */
     void save(StateWriter out) {
         theirs.save(out);
         out.count(begins).number(received).number(sent).flag(used);
@@ -74,7 +70,7 @@ final class TickingEdge extends Edge {
         return mixing.period() > 1;
     }
 
-    /** The version after which this end may have to show increments again. */
+    /** The version after which this end may have to resend increments. */
     long needed(long version) {
         boolean held = acknowledged != NOTHING;
         return suspended || !held && opening == null
@@ -83,10 +79,8 @@ final class TickingEdge extends Edge {
     }
 
     /**
-     * Takes over what {@link #save} wrote. Increments of ticks at which the two do not meet may have come, or may be lost: they go again
-     * when they are needed.
-     *
-     * @param tick at which all stand
+     * Reads what {@link #save} wrote while all peers were paused at {@code tick}. Increments of ticks at which the edge is inactive may be
+     * lost, so they are resent when needed.
      */
     void load(StateReader in, long tick) throws DecodeException {
         theirs.load(in);
@@ -97,7 +91,7 @@ final class TickingEdge extends Edge {
         used = in.flag();
     }
 
-    /** All that was sent has come, in both directions, and the neighbour's vector itself is not held here. */
+    /** Marks all increments up to a tick as delivered in both directions. Only for an end that holds no copy of the neighbour's vector. */
     void pauseAt(long tick) {
         theirs.renumber(tick);
         received = tick;
@@ -105,7 +99,7 @@ final class TickingEdge extends Edge {
         acknowledged = tick;
     }
 
-    /** The version that both ends have seen where all stand at a tick: that of the last one at which they met. */
+    /** The version that both ends have received when all peers pause at a tick: that of the edge's last active tick. */
     private long shownBy(long tick) {
         long version = tick;
         while (version > begins && weight(version - 1) == 0) {
@@ -114,7 +108,7 @@ final class TickingEdge extends Edge {
         return version;
     }
 
-    /** Takes the weights of an epoch. An end that begins anew has nothing of what went over the edge before. */
+    /** Adopts an epoch's weights. If either peer returns in this epoch, the edge forgets its earlier traffic. */
     void enter(Epoch epoch, Mixing mixing) {
         this.epoch = epoch.number();
         this.mixing = mixing;
@@ -142,7 +136,7 @@ final class TickingEdge extends Edge {
         sent = acknowledged;
     }
 
-    /** γ-scaled w_ij of a tick, 0 where the two do not meet. */
+    /** γ-scaled w_ij of a tick; 0 if the edge is inactive then. */
     double weight(long tick) {
         if (weights == null) {
             return scale * mixing.weight(tick, peer, neighbour);
@@ -150,7 +144,7 @@ final class TickingEdge extends Edge {
         return weights.length == 1 ? weights[0] : weights[(int) (tick % weights.length)];
     }
 
-    /** The weight as it counts now: a suspended edge's is back at both ends' own. */
+    /** The effective weight: 0 for a suspended edge, whose weight returns to both ends' self-weights. */
     double weightInForce(long tick) {
         return suspended ? 0 : weight(tick);
     }
@@ -160,15 +154,14 @@ final class TickingEdge extends Edge {
         return received <= tick && !suspended && weight(tick) > 0;
     }
 
-    /** Whether the flow of a tick is taken: what came before the edge was suspended still counts. */
+    /** Whether the flow of a tick is applied. Increments that arrived before a suspension still count. */
     boolean flows(long tick) {
         return received > tick && weight(tick) > 0;
     }
 
     /**
-     * The neighbour is lost. What has come is still folded, for a neighbour's copies are its checkpoint.
-     *
-     * @return whether one of the two may have taken, or take, a last flow that the other does not
+     * Marks the neighbour as lost, and returns whether the last flow may be applied at one end only. Received increments are still applied
+     * to the copy, because neighbours' copies are a peer's checkpoint.
      */
     boolean suspend() {
         boolean doubtful = used && !suspended;
@@ -176,14 +169,14 @@ final class TickingEdge extends Edge {
         return doubtful;
     }
 
-    /** How large that flow is at most: ‖w_ij (x̂_j − x̂_i)‖. */
+    /** A bound on the norm of a flow that only one end applied: ‖w_ij (x̂_j − x̂_i)‖. */
     double doubt(long tick, double[] mine) {
         return weight(tick) * Math.sqrt(Vectors.squaredDistance(mine, theirs.now()));
     }
 
     /**
-     * The whole state, for a neighbour that has nothing; null where it has something. It is the state at the edge's first tick,
-     * also when it is sent again later: both ends take each flow from the same pair of versions.
+     * The whole state, for a neighbour without a copy; otherwise null. A retry also sends the state of the edge's first tick, so that both
+     * ends compute each flow from the same pair of versions.
      */
     Message.Exchange opening(Outlet own, boolean again) {
         if ((again ? acknowledged : sent) != NOTHING) {
@@ -197,7 +190,7 @@ final class TickingEdge extends Edge {
         return opening;
     }
 
-    /** What the neighbour was not sent yet, or has not acknowledged, and needs. */
+    /** The messages that the neighbour needs: unsent increments or, in a retry, all unacknowledged ones. */
     List<Message.Exchange> send(Outlet own, boolean again, long nanos) {
         long from = again && acknowledged != NOTHING ? acknowledged : sent;
         used = true;
@@ -224,17 +217,13 @@ final class TickingEdge extends Edge {
                 needed.add(new Message.Exchange(epoch, one, received, digest));
             }
         }
-        if (needed.isEmpty()) { // The neighbour learns what has come, and asks for what has not.
+        if (needed.isEmpty()) { // A bare acknowledgement, which also requests what is missing.
             needed.add(new Message.Exchange(epoch, new CatchUp.Replay(from, List.of()), received, own.digest()));
         }
         return needed;
     }
 
-    /**
-     * Takes what is new.
-     *
-     * @return whether nothing is, and the neighbour lacks something: it asks for it
-     */
+    /** Buffers new increments. Returns true for a duplicate whose sender lacks increments, which amounts to a request to resend. */
     boolean take(Message.Exchange exchange) throws DecodeException {
         acknowledged = Math.max(acknowledged, exchange.acknowledged());
         if (acknowledged != NOTHING) {
@@ -256,7 +245,7 @@ final class TickingEdge extends Edge {
 
     private void take(CatchUp.Replay replay, long digest) throws DecodeException {
         if (received == NOTHING && (replay.from() == begins || isSkipped(begins, replay.from()))) {
-            theirs.renumber(begins); // The neighbour has found that this end holds its vector.
+            theirs.renumber(begins); // The neighbour has found that this end has a copy of its vector.
             received = begins;
         }
         if (received != NOTHING && isSkipped(received, replay.from())) {
@@ -272,7 +261,7 @@ final class TickingEdge extends Edge {
         }
     }
 
-    /** Whether nobody needs the increments from one version to another: they are of ticks at which the two do not meet. */
+    /** Whether the increments between two versions can be skipped: each replaces the state, and the edge is inactive at their ticks. */
     private boolean isSkipped(long from, long to) {
         boolean skipped = theirs.stream().fold().replaces() && from < to && to - from < mixing.period();
         for (long tick = from; skipped && tick < to; tick++) {
@@ -281,7 +270,7 @@ final class TickingEdge extends Edge {
         return skipped;
     }
 
-    /** Brings the copy to the version of a tick; false where it differs from the original. */
+    /** Advances the copy through a tick. Returns false if its digest differs from the original's. */
     boolean fold(long tick) {
         boolean equal = true;
         while (theirs.version() <= tick) {

@@ -15,12 +15,12 @@ import laconic.replica.Replica;
 import laconic.replica.Stream;
 
 /**
- * A worker's checkpoints of the model, for a run in slices that loses all workers at once. They are written at multiples of an interval, so
- * the workers mostly have the same one, and no model has to travel. The interval doubles while they take too long.
+ * Stores a worker's model checkpoints, from which a run with a sharded server recovers after losing all workers. Written at multiples of an
+ * interval, they mostly match across workers, so no model is transferred. The interval doubles while writing is too slow.
  */
 final class ModelCheckpoints {
 
-    /** Writing takes at most one part in so many of the time. A training loop's own state takes about as long again. */
+    /** Writing may take at most 1/COST of the time. Saving a training loop's own state takes about as long again. */
     private static final int COST = 40;
 
     private final SliceSetup setup;
@@ -40,7 +40,7 @@ final class ModelCheckpoints {
         interval = setup.checkpointEvery();
     }
 
-    /** Gives the slices' workers the checkpoint of an earlier process, if there is one. */
+    /** Loads an earlier process's checkpoint into the slice workers, if there is one. */
     void read(List<SliceWorker> slices, Outbox out) {
         writtenAt = out.nanos();
         try {
@@ -63,7 +63,7 @@ final class ModelCheckpoints {
         }
     }
 
-    /** Before the gradient of a round. Returns whether it has written a checkpoint. */
+    /** Called before a round's gradient. Returns whether a checkpoint was written. */
     boolean writeIfDue(long next, List<SliceWorker> slices, Outbox out) {
         boolean due = disk != WorkerDisk.NONE && next > 0 && (next / interval != round / interval || next < round);
         round = next;
@@ -80,7 +80,7 @@ final class ModelCheckpoints {
             return false;
         }
         long took = out.nanos() - began;
-        // One write may be slow by chance. So up to a tenth of a second counts only if the last one was a moment ago.
+        // A single write may be slow by accident, so one of up to 0.1 s counts only if the last was less than 1 s ago.
         boolean costly = COST * took > began - writtenAt && (took > 100_000_000L || began - writtenAt < 1_000_000_000L);
         interval *= costly ? 2 : 1;
         writtenAt = out.nanos();

@@ -15,8 +15,8 @@ import laconic.node.DeclinedException;
 import laconic.node.Gradients;
 
 /**
- * One worker's gradient for all slices. It is computed when every slice has its part of the model in the same round, and each slice reads
- * its part. A slice's step asks for one gradient a round, and a round gets one gradient at most.
+ * Computes a worker's gradient once a round, and gives each slice of the model its part. The computation starts when all slices have their
+ * part of the model for the same round. Each slice's step requests one gradient a round.
  */
 final class SharedGradient {
 
@@ -25,7 +25,7 @@ final class SharedGradient {
     private final Gradients source;
     private final Slices slices;
     private final LongConsumer beforeGradient;
-    /** Each slice's part of the point; null until it has asked. */
+    /** Each slice's part of the model; null until the slice requests a gradient. */
     private final Ranges[] point;
     /** The round of each slice's step. */
     private final long[] rounds;
@@ -41,7 +41,7 @@ final class SharedGradient {
 
     private boolean restoring;
 
-    /** @param beforeGradient told the round, while all replicas have its model */
+    /** @param beforeGradient called with the round, while all replicas hold that round's model */
     SharedGradient(Gradients source, Slices slices, LongConsumer beforeGradient) {
         this.source = source;
         this.slices = slices;
@@ -56,21 +56,17 @@ final class SharedGradient {
         return gradient != null || refusal != null;
     }
 
-    /** Whether the source has been asked, and has not answered. */
+    /** Whether the gradient has been requested and is still pending. */
     boolean isLate() {
         return open && round != NONE && !isThere();
     }
 
-    /**
-     * Whether the gradient that a slice waits for will not come.
-     *
-     * @param newest the round of the slice that is furthest
-     */
+    /** Whether the gradient that a slice waits for will never arrive. {@code newest} is the highest round of any slice. */
     boolean isMissed(int slice, long newest) {
         return rounds[slice] == round ? !open : rounds[slice] < newest;
     }
 
-    /** Asks the source, for the first time or again. */
+    /** Requests the gradient from the source, or polls for it again. */
     void take() {
         try {
             gradient = source.gradient(Ranges.joined(List.of(point)));
@@ -90,13 +86,13 @@ final class SharedGradient {
         }
     }
 
-    /** Between the two calls the workers are restored. Else a worker that resets itself leaves the source alone, which is all slices'. */
+    /** Brackets the restoring of the slice workers. At other times a worker that resets itself must not reset the shared source. */
     void restoring(boolean whether) {
         restoring = whether;
         open = true;
     }
 
-    /** The gradients of one slice's worker. The first slice keeps the source's state. */
+    /** The gradient source for one slice's worker. Slice 0 saves and loads the shared source's state. */
     Gradients of(int slice) {
         int offset = slices.bounds()[slice];
         return new Gradients() {
@@ -127,7 +123,7 @@ final class SharedGradient {
                 return all == null ? null : (from, into) -> all.read(offset + from, into);
             }
 
-            /** The source hears it from the first slice, before any part of the point changes. */
+            /** The first slice to settle notifies the source, before any part of the model changes. */
             @Override
             public void settle(boolean counted) {
                 point[slice] = null;

@@ -17,18 +17,17 @@ import laconic.node.Report;
 import laconic.node.SliceMessage;
 
 /**
- * The hub's record of who serves which slice. Whenever workers come or go, it sends all of them a new {@link SliceMessage.Assignment} and
- * collects what they hold. A slice that nobody serves then goes to the worker with the newest replica of it.
+ * Decides for the hub which worker serves which slice of the model. When workers join or are lost, it sends all a new
+ * {@link SliceMessage.Assignment} and collects their status. A slice without a server then goes to the worker with its newest replica.
  */
 final class SliceAssigner {
 
-    /** What the hub does with an assignment. */
+    /** The hub's callbacks for changes of the assignment. */
     interface Listener {
 
-        /** Stores the hub's state, before anybody hears of a new assignment. */
+        /** Stores the hub's state before a new assignment is sent. */
         void keep(Outbox out);
 
-        /** A slice gets another server. */
         void moves(int slice);
 
         /** All workers have answered, and every slice has its server. */
@@ -50,7 +49,7 @@ final class SliceAssigner {
     private boolean polling;
     /** A round that all slices have reached. */
     private long known;
-    /** Whether the slices stand still at that round, so that they can return to their first hosts. */
+    /** Whether the slices are paused at that round, so that they can return to their first hosts. */
     private boolean balancing;
 
     SliceAssigner(SliceSetup setup, Listener listener) {
@@ -80,7 +79,7 @@ final class SliceAssigner {
         return assignment;
     }
 
-    /** Not to be changed. */
+    /** The caller must not modify the set. */
     BitSet reachable() {
         return reachable;
     }
@@ -96,12 +95,12 @@ final class SliceAssigner {
         return IntStream.range(0, n).filter(i -> lostSince[i] >= 0).collect(BitSet::new, BitSet::set, BitSet::or);
     }
 
-    /** Whether answers are missing. */
+    /** Whether some workers have not answered the current assignment. */
     boolean isPolling() {
         return polling;
     }
 
-    /** The hub before this one may have died in the midst of a change. */
+    /** Polls the workers, because the previous hub may have died during a reassignment. */
     void onStart(Outbox out) {
         if (assignment.number() > 0) {
             poll(out);
@@ -116,7 +115,7 @@ final class SliceAssigner {
         }
     }
 
-    /** A process has replaced a lost one. */
+    /** Registers a process that replaces a lost one. */
     void joins(int worker, long process, Outbox out) {
         if (process > processes[worker]) {
             processes[worker] = process;
@@ -124,7 +123,7 @@ final class SliceAssigner {
         }
     }
 
-    /** All slices stand still after so many rounds. Returns whether they are to wait until {@link Listener#settled}. */
+    /** Called when all slices have paused after this round. Returns whether they must wait for {@link Listener#settled}. */
     boolean balances(long round, Outbox out) {
         known = round;
         balancing = IntStream.range(0, setup.slices().count())
@@ -156,7 +155,7 @@ final class SliceAssigner {
         retry(out);
     }
 
-    /** Sends the assignment to those who have not answered. */
+    /** Sends the assignment to the workers that have not answered. */
     void retry(Outbox out) {
         reachable.stream().filter(i -> polling && !answers.containsKey(i)).forEach(i -> out.send(i, assignment));
     }
@@ -186,7 +185,7 @@ final class SliceAssigner {
                 .filter(s -> !isServed(s))
                 .toArray();
         if (answers.size() < n && !Arrays.stream(lost).allMatch(this::canContinue)) {
-            return; // Those who are away may have a newer model.
+            return; // An unreachable worker may have a newer model.
         }
         List<SliceMessage.Host> hosts = new ArrayList<>(assignment.hosts());
         if (lost.length > 0) {
@@ -208,7 +207,7 @@ final class SliceAssigner {
         return reachable.get(host) && holding(host, slice).serverRound() != NONE;
     }
 
-    /** Whether a quorum is there, and one of them has followed the slice to the end. With sampling nobody need have. */
+    /** Whether a quorum has answered, and one of its workers has an up-to-date replica of the slice. With sampling any live one will do. */
     private boolean canContinue(int slice) {
         long least = setup.participation().sampling().probability() == 1 ? known - 1 : 0;
         return answers.size() >= setup.participation().quorumOf(n)
@@ -253,7 +252,7 @@ final class SliceAssigner {
     }
 
     private void returnToFirstHosts(List<SliceMessage.Host> hosts, Outbox out) {
-        // Where the hub gets the model, the workers get it only with the next round.
+        // If the hub receives the model, the workers receive it only with the next round.
         long least = setup.sendsModel() ? known - 1 : known;
         for (int s = 0; s < hosts.size(); s++) {
             int first = setup.slices().host(s);

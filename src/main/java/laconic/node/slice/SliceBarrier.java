@@ -8,8 +8,8 @@ import laconic.node.server.Round;
 import laconic.node.server.RoundPolicy;
 
 /**
- * The {@link Barrier} of one slice. Each slice closes its rounds alone, but a worker's gradient needs all slices in one round. So a slice
- * must not stay in a round that another one has closed.
+ * Decides when the server of one model slice closes a round, and keeps that slice in step with the others. Each slice has its own
+ * {@link Barrier}, but a worker's gradient needs all slices in the same round. So a slice must not stay in a round that another has closed.
  */
 record SliceBarrier(Barrier barrier, SliceServer server) implements RoundPolicy {
 
@@ -40,7 +40,7 @@ record SliceBarrier(Barrier barrier, SliceServer server) implements RoundPolicy 
             return overtaken ? Verdict.CLOSE : Verdict.WAIT;
         }
         Verdict verdict = barrier.verdict(round, late);
-        // Workers that skip a round do not count, and yet nothing is wrong with them.
+        // A worker that skips a round does not count, but has not failed.
         boolean skipped = verdict == Verdict.HOPELESS && !server.hasFailure(round.number());
         boolean needsNoQuorum = overtaken && (late || !round.waiting().intersects(round.reachable()));
         return skipped || needsNoQuorum ? Verdict.CLOSE : verdict;

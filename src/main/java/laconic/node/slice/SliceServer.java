@@ -19,8 +19,8 @@ import laconic.node.server.RoundPolicy;
 import laconic.node.server.ServerNode;
 
 /**
- * The server of one slice: its {@link ServerNode}, and that node's outbox. When an evaluation is due, or the run ends, it sends the hub its
- * part of the model and waits.
+ * Runs the {@link ServerNode} for one slice of the model inside a worker, and acts as that node's outbox. When an evaluation is due or the
+ * run ends, it sends the hub its part of the model and waits.
  */
 final class SliceServer extends ForwardingOutbox {
 
@@ -31,14 +31,13 @@ final class SliceServer extends ForwardingOutbox {
     private final ServerNode node;
     private final AdaptiveTimeout timeout;
 
-    /** What the hub has not answered yet; it is sent again until then. */
+    /** The part that is resent until the hub answers; null if there is none. */
     private Message.Part told;
 
-    /** Whether that is for an evaluation. */
     private boolean evaluates;
 
     private boolean halted;
-    /** The newest round in which a worker has said why it has no gradient. */
+    /** The newest round in which a worker has reported a failure instead of a gradient. */
     private long failure = Message.Downlink.NONE;
 
     SliceServer(SlicedNode owner, SliceSetup setup, int slice, int term) {
@@ -69,7 +68,7 @@ final class SliceServer extends ForwardingOutbox {
         return owner.out();
     }
 
-    /** Whether the run ends: it only closes rounds that another slice has closed. */
+    /** Whether the run is ending. This server then closes only rounds that another slice has closed. */
     boolean isHalted() {
         return halted;
     }
@@ -94,7 +93,7 @@ final class SliceServer extends ForwardingOutbox {
         }
     }
 
-    /** The hub lets the slice go on after this round. If that is another round than the last one, the hub has missed a message. */
+    /** Continues after the round that the hub releases. If that is not the pending round, the hub has missed the part, so it is resent. */
     private void released(Message.EvaluationResult result) {
         if (told != null && told.round() == result.round()) {
             told = null;
@@ -106,14 +105,14 @@ final class SliceServer extends ForwardingOutbox {
         }
     }
 
-    /** Some slice has moved, so the hub collects the parts anew. */
+    /** Called when a slice has moved, because the hub then collects all parts again. */
     void resume() {
         halted = false;
         told = evaluates ? told : null;
         repeat();
     }
 
-    /** Closes the rounds that are over elsewhere, as far as no answer is to come. */
+    /** Closes the rounds that other slices have closed, unless an uplink is still expected. */
     void proceed() {
         long before = Long.MIN_VALUE;
         while (isOvertaken() && node.nextRound() > before) {
@@ -146,12 +145,10 @@ final class SliceServer extends ForwardingOutbox {
         }
     }
 
-    /** Whether the hub's answer is missing. */
     boolean awaitsHub() {
         return told != null;
     }
 
-    /** Sends the hub again what it has not answered in time. */
     void retry() {
         if (told != null && timeout.isOver(nanos())) {
             timeout.askAgain(nanos());
@@ -174,7 +171,7 @@ final class SliceServer extends ForwardingOutbox {
         owner.wakeServer(slice, nanos, timer);
     }
 
-    /** Rows, rounds and lost workers are the hub's to report: it sees all slices. */
+    /** Drops reports of rows, rounds and lost workers. The hub reports those, because it sees all slices. */
     @Override
     public void report(Report report) {
         owner.observer().reports(slice, term, node, report);

@@ -5,13 +5,13 @@ import laconic.node.Plan;
 import laconic.node.server.Participation;
 
 /**
- * What all nodes of a run in slices agree on.
+ * The settings that all nodes share in a run whose server is sharded into slices.
  *
- * @param plans one for each slice, with its own random choices
- * @param participation the same for all slices, so that they ask the same workers
+ * @param plans one for each slice, with its own random numbers
+ * @param participation the same for all slices, so that they sample the same workers
  * @param rounds the last round
- * @param checkpointEvery rounds between a worker's checkpoints, at least
- * @param sendsModel whether the hub gets the model for each evaluation; else the workers hold it
+ * @param checkpointEvery the least number of rounds between a worker's checkpoints
+ * @param sendsModel whether the hub receives the model for each evaluation; otherwise the workers hold it
  */
 public record SliceSetup(
         Slices slices,

@@ -15,14 +15,14 @@ import laconic.node.server.WorkerStreams;
 import laconic.replica.Replica;
 import laconic.replica.Stream;
 
-/** A worker's part in one slice: its {@link WorkerNode}, that node's outbox, and the newest replicas that it has had. */
+/** Runs the {@link WorkerNode} for one slice of the model, acts as that node's outbox, and retains its newest replicas. */
 final class SliceWorker extends ForwardingOutbox {
 
     private final SlicedNode owner;
     private final int slice;
     private final WorkerNode node;
 
-    /** While the node joins again they stay, in case no other worker has the slice. Null for the start. */
+    /** Retained while the node rejoins, in case no other worker has the slice. Null for the initial state. */
     private List<Replica> replicas;
 
     private long replicaRound = Message.Downlink.NONE;
@@ -48,7 +48,7 @@ final class SliceWorker extends ForwardingOutbox {
         return owner.out();
     }
 
-    /** The newest replicas that it has had, in the order of the streams. */
+    /** The newest replicas, in the order of the streams. */
     List<Replica> replicas() {
         return replicas == null ? node.replicas() : replicas;
     }
@@ -70,7 +70,6 @@ final class SliceWorker extends ForwardingOutbox {
         }
     }
 
-    /** The slice has a new server. */
     void changeServer() {
         node.changeServer(replicas());
         replicas = node.replicas();
@@ -81,7 +80,7 @@ final class SliceWorker extends ForwardingOutbox {
         node.replicas().stream().filter(SliceWorker::isOfModel).forEach(replica -> replica.save(out));
     }
 
-    /** Reads what {@link #saveModel} wrote into replicas of their own. */
+    /** Reads what {@link #saveModel} wrote into the fresh replicas of {@code empty}. */
     static List<Replica> loadModel(StateReader in, WorkerStreams empty) throws DecodeException {
         for (Replica replica : empty.ends()) {
             if (isOfModel(replica)) {
@@ -91,7 +90,6 @@ final class SliceWorker extends ForwardingOutbox {
         return empty.ends();
     }
 
-    /** It has found a checkpoint. */
     void hasCheckpoint(List<Replica> loaded, long round) {
         replicas = loaded;
         replicaRound = round;
@@ -101,7 +99,7 @@ final class SliceWorker extends ForwardingOutbox {
         return replica.stream().way() == Stream.Way.DOWN;
     }
 
-    /** Continues a step that waits, if the gradient is there. Skips it if the gradient will not come. */
+    /** Continues a waiting step if the gradient has arrived, or skips the step if the gradient never will. */
     void proceed(SharedGradient gradient) {
         if (node.waits() && gradient.isThere()) {
             node.onTimer(callback, this);
@@ -116,7 +114,7 @@ final class SliceWorker extends ForwardingOutbox {
             left = true;
             owner.ends(why);
         } else if (!left
-                || !(message instanceof Message.Uplink)) { // The hub ends the run, and until then no slice is to go on.
+                || !(message instanceof Message.Uplink)) { // No slice may advance until the hub ends the run.
             owner.toServer(slice, message);
         }
     }

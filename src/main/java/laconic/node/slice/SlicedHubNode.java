@@ -26,8 +26,8 @@ import laconic.node.SliceMessage;
 import laconic.node.Timer;
 
 /**
- * The hub of a run whose server is cut in {@link Slices}. When an evaluation is due, it collects the parts of the model, evaluates it, and
- * lets the slices continue. Its {@link SliceAssigner} replaces the servers of lost workers.
+ * The central node of a run whose server is sharded into {@link Slices}: collects and evaluates the model, then lets the slices continue.
+ * Its {@link SliceAssigner} replaces the servers of lost workers.
  */
 public final class SlicedHubNode implements Node {
 
@@ -37,7 +37,7 @@ public final class SlicedHubNode implements Node {
     private static final List<Column> SUMS =
             List.of(Column.UP_BITS, Column.DOWN_BITS, Column.RESYNC_BITS, Column.THEORY_BITS, Column.RESYNCS);
 
-    /** The answer to a slice's server. It contains no loss: a slice has none. */
+    /** The placeholder result that releases a slice's server. A slice has no loss. */
     private static final Evaluator.Evaluation SEEN = new Evaluator.Evaluation(0, 0, Double.NaN);
 
     private static final Timer RETRY = new Timer(Timer.Cause.RETRY, 0);
@@ -48,19 +48,19 @@ public final class SlicedHubNode implements Node {
     private final SliceAssigner assigner;
     /** Empty where the workers hold the model. */
     private final double[] x;
-    /** Those of the last evaluation. */
+    /** The parts of the last evaluation. */
     private List<Message.Part> evaluated = List.of();
-    /** Those that have come since the slices continued; null for others. */
+    /** For each slice, the part received since the slices last continued, or null. */
     private final Message.Part[] parts;
     /** For each slice the {@link #SUMS} that its server has sent last, and after them the total of all lost servers. */
     private final double[][] sums;
     /** The last round after which the slices continued. */
     private long released = NONE;
 
-    /** Whether they have not heard of that yet, because slices may move first. */
+    /** Whether the release is held back, because slices may move first. */
     private boolean holding;
 
-    /** Why the run ends; null while it goes on. */
+    /** Why the run ends; null while it continues. */
     private Message.Broken ending;
 
     private boolean restored;
@@ -103,7 +103,7 @@ public final class SlicedHubNode implements Node {
         if (x.length > 0) {
             in.vector(x);
         } else {
-            in.vector(); // An earlier release has stored the model.
+            in.vector(); // Earlier releases stored the model here.
         }
         if (!in.isBefore(4)) {
             assigner.load(in);
@@ -125,7 +125,7 @@ public final class SlicedHubNode implements Node {
         return assigner.lost();
     }
 
-    /** Repeats the last answer of the hub before this one; a slice that waits for a later answer asks again. */
+    /** Repeats the previous hub's last release. A slice that waits for a later one resends its part. */
     @Override
     public void onStart(Outbox out) {
         if (restored && released != NONE) {
@@ -175,7 +175,7 @@ public final class SlicedHubNode implements Node {
         }
     }
 
-    /** Has all slices stop at the round of the one that is furthest. */
+    /** Stops all slices at the highest round that any of them has reported. */
     private void halt(Outbox out) {
         long furthest = Arrays.stream(parts)
                 .filter(Objects::nonNull)
@@ -215,14 +215,14 @@ public final class SlicedHubNode implements Node {
         }
     }
 
-    /** The parts so far are no model any more. A worker that has left says so again. */
+    /** Discards the collected parts, which no longer form one model. A worker that has left reports that again. */
     private void abandon() {
         hub.abandon();
         ending = null;
         Arrays.fill(parts, null);
     }
 
-    /** All slices have closed this many rounds, and wait. */
+    /** Called when all slices have closed this many rounds and wait. */
     private void pauseAtBarrier(long round, Outbox out) {
         paused = round;
         evaluated = x.length > 0 ? List.of() : List.of(parts);

@@ -27,15 +27,15 @@ import laconic.node.server.WorkerNode;
 import laconic.replica.Replica;
 
 /**
- * A worker of a run whose server is cut in {@link Slices}. It has a {@link SliceWorker} for each slice, and the {@link SliceServer}s that the
- * hub assigns to it. The slices' workers share one gradient.
+ * A worker node that also serves parts of the model, in a run whose server is sharded into {@link Slices}. It has a {@link SliceWorker} for
+ * each slice, and the {@link SliceServer}s that the hub assigns to it. The slice workers share one gradient.
  */
 public final class SlicedNode implements Node {
 
-    /** Sees the servers of slices, for invariant checks. */
+    /** Observes the slice servers, for invariant checks. */
     public interface Observer {
 
-        /** A server replaces a lost one, and is about to open a round. */
+        /** Called when a server replaces a lost one, before it opens a round. */
         default void takesOver(int slice, int term, List<Replica> replicas) {}
 
         default void reports(int slice, int term, ServerNode server, Report report) {}
@@ -60,17 +60,17 @@ public final class SlicedNode implements Node {
     private SliceMessage.Assignment assignment;
     /** False while a new process waits for the hub's first assignment. */
     private boolean assigned;
-    /** The newest round that other nodes have named. */
+    /** The newest round that other nodes have announced. */
     private long heard = Message.Downlink.NONE;
 
     private long newestAtRetry = Message.Downlink.NONE;
-    /** Why this worker cannot go on; null while it does. */
+    /** Why this node has left or failed; null while it runs. */
     private Message.Broken broken;
 
     private Observer observer = new Observer() {};
     private Outbox out;
     private boolean armed;
-    /** Whether the host is to wake this node when there is news of the gradient. */
+    /** Whether the host will wake this node when the gradient's future completes. */
     private boolean waits;
 
     /**
@@ -107,12 +107,12 @@ public final class SlicedNode implements Node {
         observer = by;
     }
 
-    /** Where it takes a slice's server to be, for invariant checks. */
+    /** The location of a slice's server in this node's assignment, for invariant checks. */
     public SliceMessage.Host host(int slice) {
         return assignment.hosts().get(slice);
     }
 
-    /** A slice's worker, for invariant checks; null while it has not had a downlink of the slice's present server. */
+    /** A slice's worker, for invariant checks; null until it has received a downlink from the slice's current server. */
     public WorkerNode worker(int slice) {
         WorkerNode node = workers.get(slice).node();
         return node.caughtUp() == Message.Downlink.NONE ? null : node;
@@ -216,7 +216,7 @@ public final class SlicedNode implements Node {
         }
     }
 
-    /** A new process takes no assignment that was made without knowing of it: that may mean the process before it. */
+    /** A new process ignores assignments that do not name it, because they may be meant for its predecessor. */
     private void take(SliceMessage.Assignment next) {
         if (!assigned && next.processes().get(self) == process) {
             assigned = true;
@@ -271,7 +271,7 @@ public final class SlicedNode implements Node {
         start(server);
     }
 
-    /** The round of the slice that is furthest, as far as this node knows. */
+    /** The highest round of any slice, as far as this node knows. */
     long newestRound() {
         long newest = heard;
         for (SliceWorker each : workers) {
@@ -306,12 +306,12 @@ public final class SlicedNode implements Node {
         });
     }
 
-    /** A timer belongs to a slice's worker, to its server, or with this number to the node itself. */
+    /** The owner number of this node's own timers. Lower numbers belong to the slices' workers, then to their servers. */
     private int own() {
         return 2 * slices.count();
     }
 
-    /** The host's timer, whose number also holds whose it is, and the cause. */
+    /** Wraps a timer for the host: the new number encodes the owner, the cause and the original number. */
     private Timer timer(int whose, Timer timer) {
         long asked = timer.number() * CAUSES.length + timer.cause().ordinal();
         return new Timer(Timer.Cause.STEP, asked * (own() + 1L) + whose);
@@ -325,7 +325,7 @@ public final class SlicedNode implements Node {
         out.wakeAfter(nanos, timer(slices.count() + slice, timer));
     }
 
-    /** Sends again what the hub has not answered. If no round has begun since the last time, a slice may be behind without knowing it. */
+    /** Resends what the hub has not answered. If no round has begun since the last retry, announces the newest round: a slice may lag. */
     private void retry() {
         armed = false;
         if (!assigned || broken != null) {
@@ -351,13 +351,13 @@ public final class SlicedNode implements Node {
         return !servers.isEmpty() && (assignment.number() > 0 || !setup.waitsForAll());
     }
 
-    /** Handles an event, and all that follows from it in this node. */
+    /** Handles an event and all local messages that result from it. */
     private void on(Outbox host, Runnable event) {
         out = host;
         local.add(event);
         while (!local.isEmpty()) {
             local.remove().run();
-            // All workers get the gradient before one of them can hear of the next round.
+            // All slice workers get the gradient before any of them can receive the next round.
             workers.forEach(each -> each.proceed(gradient));
             servers.values().forEach(SliceServer::proceed);
         }
@@ -379,7 +379,7 @@ public final class SlicedNode implements Node {
         send(host(slice).worker(), slice, message);
     }
 
-    /** Sends a message of a slice to a worker, or to the server there. */
+    /** Sends a slice's message to the slice worker or slice server at node {@code to}. */
     void send(int to, int slice, Message message) {
         Message addressed = Slices.addressed(slice, host(slice).term(), message);
         if (to == self) {
@@ -389,7 +389,7 @@ public final class SlicedNode implements Node {
         }
     }
 
-    /** This worker has left, or a server here cannot go on. Either ends the run, so the hub hears it until then. */
+    /** Reports that this worker has left or a local server has failed. The message is repeated until the hub ends the run. */
     void ends(Message.Broken why) {
         if (broken == null) {
             broken = why;

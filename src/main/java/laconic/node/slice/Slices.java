@@ -14,22 +14,21 @@ import laconic.node.Message;
 import laconic.node.SliceMessage;
 
 /**
- * The ranges of coordinates that have a server each. The first server of slice s is at the worker {@link #host}.
+ * Partitions the model's coordinates into slices, each with its own server on a worker. Slice s starts at the worker {@link #host}.
  *
- * @param methods of the slices, each for its own coordinates
- * @param bounds slice s has the coordinates from bounds[s] to bounds[s + 1]
- * @param n workers, at least as many as slices
+ * @param methods one for each slice, over that slice's coordinates
+ * @param bounds slice s has the coordinates from bounds[s] to bounds[s + 1], exclusive
+ * @param n the number of workers, at least the number of slices
  */
 public record Slices(List<ServerMethod> methods, int[] bounds, int n) {
 
-    /** Cuts a vector in slices of nearly equal size. */
+    /** The bounds of slices of nearly equal size. */
     public static int[] bounds(int dimension, int slices) {
         int[] bounds = new int[slices + 1];
         Arrays.setAll(bounds, s -> (int) ((long) s * dimension / slices));
         return bounds;
     }
 
-    /** How many there are. */
     public int count() {
         return methods.size();
     }
@@ -43,7 +42,6 @@ public record Slices(List<ServerMethod> methods, int[] bounds, int n) {
         return (int) ((long) slice * n / count());
     }
 
-    /** Before any worker is lost. */
     SliceMessage.Assignment firstAssignment() {
         BitSet all = new BitSet();
         all.set(0, n);
@@ -76,7 +74,7 @@ public record Slices(List<ServerMethod> methods, int[] bounds, int n) {
         return new SliceMessage.Assignment(number, round, reachable, Collections.nCopies(n, -1L), hosts);
     }
 
-    /** A message to or from a slice's server, as it travels. */
+    /** Wraps a message to or from a slice's server with slice and term. Messages of the first server, term 0, are sent unwrapped. */
     static Message addressed(int slice, int term, Message message) {
         return term == 0 ? message : new SliceMessage.Addressed(slice, term, message);
     }

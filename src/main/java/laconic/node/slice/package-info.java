@@ -1,2 +1,2 @@
-/** A server that is cut into slices, each on a worker. Begin with {@link laconic.node.slice.SlicedNode}. */
+/** A server sharded into slices of the model, each served by a worker. Begin with {@link laconic.node.slice.SlicedNode}. */
 package laconic.node.slice;
