@@ -18,31 +18,26 @@ import laconic.cluster.protocol.Commands;
 import laconic.cluster.protocol.ContactActor;
 import laconic.cluster.protocol.Control;
 
-/** A client that asks members of a cluster, and waits for their answers on the calling thread. */
+/** A cluster client that sends requests to members, and blocks the calling thread until their replies arrive. */
 final class BlockingClient implements AutoCloseable {
 
-    /**
-     * What a member has said.
-     *
-     * @param nanos when it came, by {@link System#nanoTime}
-     */
+    /** A member's reply, and its arrival time by {@link System#nanoTime}. */
     record Reply(Object answer, long nanos) {}
 
-    /** An actor that was watched has ended, or its member is gone. */
+    /** A watched actor has stopped, or its member is gone. */
     record Lost(ActorRef<?> actor) {}
 
     private record Watch(ActorRef<?> actor) {}
 
-    /** What to say where nobody could host a run. */
     static final String NO_HOST = "the cluster has no member that hosts workers or peers";
 
     private static final Duration ASK_EVERY = Duration.ofSeconds(1);
     private static final Duration SILENCE = Duration.ofSeconds(30);
-    /** After so long a waiting person is told what is missing. */
+    /** After this time the user is notified of what is missing. */
     private static final Duration SOON = Duration.ofSeconds(5);
 
     private final BlockingQueue<Reply> told = new LinkedBlockingQueue<>();
-    /** Who is there is asked while other answers may be under way. */
+    /** A separate queue, because members are looked up while other replies may be in flight. */
     private final BlockingQueue<Reply> found = new LinkedBlockingQueue<>();
 
     private final CompletableFuture<ActorRef<Object>> self = new CompletableFuture<>();
@@ -50,17 +45,17 @@ final class BlockingClient implements AutoCloseable {
     private List<ActorRef<Commands.Contact>> contacts;
     private ClientSystem system;
 
-    /** Without an actor yet. */
+    /** Creates a client whose actor is not started yet. */
     BlockingClient(Consumer<String> notices) {
         this.notices = notices;
     }
 
     /**
-     * Enters a cluster.
+     * Connects to a cluster.
      *
      * @param hostPort any member, as host:port
-     * @param notices told sentences for a waiting person
-     * @throws ClusterException if there is nobody in time
+     * @param notices receives status messages for the waiting user
+     * @throws ClusterException if no member is reachable in time
      */
     static BlockingClient open(String hostPort, ClusterSubmission.Client client, Consumer<String> notices)
             throws ClusterException, InterruptedException {
@@ -69,7 +64,7 @@ final class BlockingClient implements AutoCloseable {
         return inquiry;
     }
 
-    /** @param members of which one at least should answer */
+    /** @param members contacts, of which at least one should reply */
     Behavior<Object> actor(List<ActorRef<Commands.Contact>> members) {
         return Behaviors.setup(context -> {
             contacts = members;
@@ -97,25 +92,25 @@ final class BlockingClient implements AutoCloseable {
         told.add(new Reply(failure, 0));
     }
 
-    /** Where answers go. */
+    /** The reply address for requests. */
     <T> ActorRef<T> self() throws ClusterException, InterruptedException {
         return ClientSystem.await(self).narrow();
     }
 
-    /** Whether the user has named this very member. */
+    /** Whether an actor is on the member that the user named. */
     boolean isNamed(ActorRef<?> one) {
         return contacts.stream().anyMatch(contact -> Addresses.name(contact).equals(Addresses.name(one)));
     }
 
-    /** From now on {@link #next} says when this actor is {@link Lost}. */
+    /** Makes {@link #next} return {@link Lost} when this actor stops. */
     void watch(ActorRef<?> actor) throws ClusterException, InterruptedException {
         self().tell(new Watch(actor));
     }
 
     /**
-     * What comes next; null where nothing does in time.
+     * The next reply; null on time-out.
      *
-     * @throws ClusterException if this client was cut off
+     * @throws ClusterException if this client was disconnected
      */
     Reply next(Duration atMost) throws ClusterException, InterruptedException {
         return next(told, atMost);
@@ -130,17 +125,17 @@ final class BlockingClient implements AutoCloseable {
     }
 
     /**
-     * Asks who is there until somebody is.
+     * Polls the cluster for its members until a wanted one appears.
      *
-     * @param whom who is meant of those that a member knows
-     * @param atMost how long somebody may be missing
-     * @param nobody what to say then
-     * @throws ClusterException likewise; and if no member answers
+     * @param whom selects the wanted members from a reply
+     * @param atMost how long to wait for one
+     * @param nobody the error message if none appears
+     * @throws ClusterException if none appears in time, or no member replies
      */
     <T> List<T> find(Function<Control.Found, List<T>> whom, Duration atMost, String nobody)
             throws ClusterException, InterruptedException {
         Control.Find question = new Control.Find(self());
-        found.removeIf(each -> each.answer instanceof Control.Found); // of earlier questions
+        found.removeIf(each -> each.answer instanceof Control.Found); // replies to earlier requests
         boolean answered = false;
         boolean said = atMost.compareTo(SOON) <= 0;
         long began = System.nanoTime();

@@ -24,10 +24,10 @@ import laconic.cluster.protocol.ContactActor;
 import laconic.cluster.tls.PortProbe;
 import laconic.cluster.wire.ActorSystems;
 
-/** This process as a client of a cluster: it has one actor, which speaks to members. */
+/** Starts and stops the Akka actor system of a cluster client. The system has one actor, which communicates with members. */
 public final class ClientSystem implements AutoCloseable {
 
-    /** The name of its actor, to which members that are called by another name than their own send who they are. */
+    /** The actor's name. A member that is addressed by an alias sends its real name to this actor. */
     public static final String ACTOR = "client";
 
     private static final int CLOSE_SECONDS = 10;
@@ -41,13 +41,13 @@ public final class ClientSystem implements AutoCloseable {
     }
 
     /**
-     * Starts the actor.
+     * Starts the system and its actor.
      *
      * @param hostPort any member, as host:port
-     * @param notices told sentences for a waiting person
-     * @param actor made with that member's contact, under each name that it may go by
-     * @param failed told what the actor threw, or that this client was cut off
-     * @throws ClusterException if there is nobody in time
+     * @param notices receives status messages for the waiting user
+     * @param actor creates the actor from that member's contacts, one for each name that the member may have
+     * @param failed receives the actor's exception, or the reason why this client was disconnected
+     * @throws ClusterException if the member is not reachable in time
      */
     static ClientSystem open(
             String hostPort,
@@ -63,7 +63,7 @@ public final class ClientSystem implements AutoCloseable {
         if (mistake != null) {
             throw new ClusterException(ClusterException.BAD_INPUT, mistake);
         }
-        // A member answers to the one name that it goes by only, which may be the number of its host.
+        // A member replies only under its canonical name, which may be its IP address.
         List<String> addresses = Stream.of(
                         contact.getHostString(), contact.getAddress().getHostAddress())
                 .distinct()
@@ -76,7 +76,7 @@ public final class ClientSystem implements AutoCloseable {
         return new ClientSystem(system);
     }
 
-    /** What is to come, or what went wrong instead. */
+    /** Waits for a future, and unwraps its failure. */
     static <T> T await(CompletableFuture<T> end) throws ClusterException, InterruptedException {
         try {
             return end.get();
@@ -85,7 +85,7 @@ public final class ClientSystem implements AutoCloseable {
         }
     }
 
-    /** All of Akka has stopped when this returns; or it does not stop, and is left alone. */
+    /** Stops Akka, and waits at most {@value #CLOSE_SECONDS} seconds for that. */
     @Override
     public void close() {
         system.terminate();
@@ -96,7 +96,7 @@ public final class ClientSystem implements AutoCloseable {
                 .join();
     }
 
-    /** Where a member is; unresolved if nobody knows its name. The option is the one that says it. */
+    /** Parses host:port; the result is unresolved for an unknown host. {@code option} names the command-line option in errors. */
     public static InetSocketAddress contact(String option, String hostPort) throws ClusterException {
         if (!hostPort.matches("[^:/@\\s]+:[0-9]{1,5}")) {
             throw new ClusterException(
@@ -111,7 +111,7 @@ public final class ClientSystem implements AutoCloseable {
         return new InetSocketAddress(hostPort.substring(0, colon), port);
     }
 
-    /** A member that was started a moment ago does not listen yet. */
+    /** Waits until the member listens, since it may have just started. */
     private static void await(InetSocketAddress contact, String hostPort, Consumer<String> notices)
             throws ClusterException, InterruptedException {
         long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(LISTEN_SECONDS);
@@ -132,7 +132,7 @@ public final class ClientSystem implements AutoCloseable {
         }
     }
 
-    /** This machine's address on the way to the contact. Connecting a datagram socket sends nothing. */
+    /** This machine's address on the route to the contact. Connecting a datagram socket sends nothing. */
     public static String localHost(InetSocketAddress contact) throws ClusterException {
         if (contact.isUnresolved()) {
             throw new ClusterException(ClusterException.BAD_INPUT, "there is no host " + contact.getHostString());
@@ -145,7 +145,7 @@ public final class ClientSystem implements AutoCloseable {
         }
     }
 
-    /** An actor that throws fails what it is to complete. */
+    /** Spawns the actor, and passes its exception or a quarantine to {@code fails}. */
     private static Behavior<Void> guardian(
             List<String> addresses,
             Function<List<ActorRef<Commands.Contact>>, Behavior<?>> actor,
@@ -175,7 +175,7 @@ public final class ClientSystem implements AutoCloseable {
         });
     }
 
-    /** What went wrong, as this process says it; what nobody expects is thrown as it is. */
+    /** Always throws: unchecked exceptions unchanged, and all others as a {@link ClusterException}. */
     static ClusterException asThrown(Throwable e) throws ClusterException {
         if (e instanceof Error error) {
             throw error;

@@ -14,21 +14,21 @@ import laconic.cluster.protocol.ContactActor;
 import laconic.cluster.protocol.Control;
 import laconic.cluster.protocol.Run;
 
-/** The runs of a cluster, seen from a client. */
+/** Lists and cancels a cluster's runs from a client process. */
 public final class ClusterRuns {
 
     private static final Duration ASK_EVERY = Duration.ofSeconds(1);
     private static final Duration ANSWER = Duration.ofSeconds(15);
-    /** Members know by then of a server that has joined. */
+    /** Within this time, all members know of a server that has joined. */
     private static final Duration NO_SERVER = Duration.ofSeconds(5);
 
     private ClusterRuns() {}
 
     /**
-     * All of them, in the order of their submission.
+     * Lists all runs in the order of submission.
      *
      * @param hostPort any member, as host:port
-     * @param notices told sentences for a waiting person
+     * @param notices receives status messages for the waiting user
      * @throws ClusterException if there is no cluster, or it has no server
      */
     public static List<Run> list(String hostPort, ClusterSubmission.Client client, Consumer<String> notices)
@@ -36,12 +36,7 @@ public final class ClusterRuns {
         return ask(hostPort, client, null, notices);
     }
 
-    /**
-     * Ends a run; what it has reported stays. All of them are returned.
-     *
-     * @param session the run's number
-     * @throws ClusterException likewise
-     */
+    /** Cancels the run with the number {@code session}; its reports remain. Returns and throws as {@link #list} does. */
     public static List<Run> cancel(String hostPort, ClusterSubmission.Client client, long session)
             throws ClusterException, InterruptedException {
         return ask(hostPort, client, session, notice -> {});
@@ -65,7 +60,7 @@ public final class ClusterRuns {
                 while (!answers.keySet().containsAll(servers)) {
                     BlockingClient.Reply told = connection.next(ASK_EVERY);
                     if (told == null) {
-                        break; // It, or the question, may be lost; or that server is gone.
+                        break; // The request or the reply may be lost, or that server is gone.
                     }
                     Control.Runs runs = (Control.Runs) told.answer();
                     answers.put(runs.server(), runs.runs());

@@ -31,10 +31,10 @@ import laconic.node.Message;
 import laconic.node.Report;
 import laconic.store.OpenFile;
 
-/** A run on a cluster, seen from the process that submits it: it brings the experiment and takes the reports, and is no member. */
+/** Submits an experiment to a cluster, or resumes a run, and receives the run's reports. The calling process is a client, not a member. */
 public final class ClusterSubmission implements AutoCloseable {
 
-    /** What is lost on the way is asked again. */
+    /** The retry interval, since a request or its reply may be lost. */
     private static final Duration ASK_EVERY = Duration.ofSeconds(5);
 
     private static final Duration FOUND_WITHIN = Duration.ofSeconds(60);
@@ -43,11 +43,11 @@ public final class ClusterSubmission implements AutoCloseable {
     private final BlockingClient connection;
     private final Consumer<String> notices;
     private final PauseDetector standstill = new PauseDetector(System.nanoTime());
-    /** Pieces of reports that came before {@link #started}: no more than fit a lane's window without credit. */
+    /** Pieces of reports that arrived before {@link #started}: at most one flow-control window. */
     private final Deque<TransportMessage.Piece> early = new ArrayDeque<>();
 
     private final Segments segments = new Segments(Runtime.getRuntime().maxMemory() / 2);
-    /** The chunks so far of a model file. */
+    /** The chunks of a model file received so far. */
     private Chunks.Spool file;
 
     private ActorRef<Commands.Server> server;
@@ -59,11 +59,11 @@ public final class ClusterSubmission implements AutoCloseable {
     }
 
     /**
-     * Who submits.
+     * The client's connection settings.
      *
-     * @param tls the directory of the client's certificate, null without TLS. It names this machine's address on the way to the
+     * @param tls the client's certificate directory; null without TLS. The certificate names this machine's address on the route to the
      *     cluster, or its name in the domain
-     * @param hostDomain where there is one, this machine is reached as 10-0-0-7.DOMAIN instead of 10.0.0.7; null for none
+     * @param hostDomain if set, this machine is reached as 10-0-0-7.DOMAIN instead of 10.0.0.7; null for none
      */
     public record Client(Path tls, String hostDomain) {
 
@@ -78,16 +78,14 @@ public final class ClusterSubmission implements AutoCloseable {
     }
 
     /**
-     * Brings an experiment to a cluster, whose server has it when this returns. Where that server keeps runs, it goes on whatever
-     * becomes of this client.
+     * Submits an experiment, and returns once a server has it. If that server stores runs, an untied run continues without this client.
      *
      * @param hostPort any member, as host:port
-     * @param client who submits
-     * @param members on how many members that host nodes; 0: on all that are free, one at least
+     * @param members how many members host the nodes; 0 for all free ones, at least one
      * @param experiment the resolved text
-     * @param tied whether the run is to end with this client
-     * @param notices told sentences for a waiting person
-     * @throws ClusterException if there is no cluster, it refuses the experiment, or it is lost
+     * @param tied whether the run ends with this client
+     * @param notices receives status messages for the waiting user
+     * @throws ClusterException if there is no cluster, or it rejects the experiment, or the connection is lost
      */
     public static ClusterSubmission submit(
             String hostPort, Client client, int members, String experiment, boolean tied, Consumer<String> notices)
@@ -114,14 +112,14 @@ public final class ClusterSubmission implements AutoCloseable {
                 notices);
     }
 
-    /** A completed experiment, and the member that has started its script, as host:port. */
+    /** A completed experiment text, and the member that started its script, as host:port. */
     public record Resolved(String text, String member) {}
 
     /**
-     * Has a member complete an experiment with what only a machine that runs its script can say of the model.
+     * Asks a member to complete an experiment with facts about the model that only running the script reveals.
      *
      * @param wanted that member, as host:port; empty for any
-     * @throws ClusterException if there is no cluster, or the member cannot
+     * @throws ClusterException if there is no cluster, or the member declines
      */
     public static Resolved resolve(
             String hostPort, Client client, String experiment, String wanted, Consumer<String> notices)
@@ -141,7 +139,7 @@ public final class ClusterSubmission implements AutoCloseable {
                     member = Collections.min(hosts, Comparator.comparing(Addresses::name));
                 }
                 member.tell(
-                        new Control.Resolve(experiment, connection.self())); // one that is at it leaves it unanswered
+                        new Control.Resolve(experiment, connection.self())); // a member ignores a retry while it works
                 told = connection.next(ASK_EVERY);
             }
             Control.Resolved resolved = (Control.Resolved) told.answer();
@@ -155,11 +153,11 @@ public final class ClusterSubmission implements AutoCloseable {
     }
 
     /**
-     * Follows a run that is there, which goes on where it was interrupted.
+     * Reconnects to an existing run. An interrupted run resumes.
      *
-     * @param session the run's number, from its {@link #session}
-     * @param round the newest whose evaluation is at hand; -1 for none
-     * @throws ClusterException likewise; and if the server does not have the run
+     * @param session the run's number, from {@link #session}
+     * @param round the newest round whose evaluation the client has; -1 for none
+     * @throws ClusterException as {@link #submit} does, and if no server has the run
      */
     public static ClusterSubmission resume(
             String hostPort, Client client, long session, long round, Consumer<String> notices)
@@ -188,9 +186,9 @@ public final class ClusterSubmission implements AutoCloseable {
     }
 
     /**
-     * The run when a server has it: in a cluster of several the one that the user has named.
+     * Sends the request to a server, and returns once it is accepted. Of several servers, the one that the user named is asked first.
      *
-     * @param anywhere whether any server may have what is asked for
+     * @param anywhere whether to try the next server after a rejection
      */
     static ClusterSubmission begun(
             BlockingClient connection,
@@ -222,7 +220,7 @@ public final class ClusterSubmission implements AutoCloseable {
                 if (System.nanoTime() - until > 0) {
                     throw run.lost();
                 }
-                servers.clear(); // It may have been gone already: its successor is asked.
+                servers.clear(); // The server may have been gone already: look up its successor.
             }
         }
         return run;
@@ -240,7 +238,7 @@ public final class ClusterSubmission implements AutoCloseable {
         return answer;
     }
 
-    /** What the server or the run has said; null where nothing has come lately that is not seen to. */
+    /** The next message from the server or the run; null on time-out, or if the message was handled here. */
     private Object next() throws ClusterException, InterruptedException {
         standstill.look(System.nanoTime());
         BlockingClient.Reply told = connection.next(LOOK_EVERY);
@@ -277,23 +275,23 @@ public final class ClusterSubmission implements AutoCloseable {
         return started.experiment();
     }
 
-    /** Whether the run goes on without this client, and outlives its server. */
+    /** Whether the run continues without this client, and survives its server. */
     public boolean kept() {
         return started.kept();
     }
 
-    /** Reports are of what came after this round; -1 from the beginning. */
+    /** The round after which the reports start; -1 if they start at the beginning. */
     public long round() {
         return started.round();
     }
 
     /**
-     * Waits for the run's end.
+     * Receives reports until the run ends.
      *
-     * @param reports told the run's reports in order: evaluations, incidents, some closed rounds, and {@link Report.Finished}
-     *     last (with an empty model where the run {@link Report.Outcome#FAILED})
-     * @throws ClusterException if the cluster is lost, or refuses the experiment
-     * @throws RuntimeException what {@code reports} threw, as it is
+     * @param reports receives them in order: evaluations, incidents, some closed rounds, and {@link Report.Finished} last (with an empty
+     *     model if the run {@link Report.Outcome#FAILED})
+     * @throws ClusterException if the connection is lost, or the cluster rejects the experiment
+     * @throws RuntimeException from {@code reports}, unchanged
      */
     public void follow(Consumer<Report> reports) throws ClusterException, InterruptedException {
         FrameCodec codec = new FrameCodec(started.session(), 0);
@@ -342,7 +340,7 @@ public final class ClusterSubmission implements AutoCloseable {
         }
     }
 
-    /** A run that is not kept, and has not ended, is interrupted. */
+    /** Disconnects. This interrupts an unfinished run that is not persistent. */
     @Override
     public void close() {
         connection.close();

@@ -13,19 +13,18 @@ import laconic.cluster.protocol.Commands;
 import laconic.cluster.protocol.Control;
 
 /**
- * What the way between this machine and the members of a cluster gives, as messages of a run would find it: measured between
- * actors, with TLS where the cluster has it.
+ * Measures bandwidth and latency between this machine and a cluster's members. It uses actor messages, with TLS if the cluster has it.
  *
- * @param up bits per second from a member to this machine, &gt; 0; of the slowest member, as in {@code down}
- * @param down bits per second from this machine to a member, &gt; 0
- * @param latency one way, half of the median round trip; of the farthest member
+ * @param up bits per second from the slowest member to this machine, &gt; 0
+ * @param down bits per second from this machine to the slowest member, &gt; 0
+ * @param latency one way to the farthest member: half of the median round trip
  * @param members how many were measured, &ge; 1
  */
 public record LinkProbe(double up, double down, Duration latency, int members) {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final long EXCHANGE_NANOS_MAX = 5_000_000_000L;
-    /** Large messages under way at a time. */
+    /** Large messages in flight at a time. */
     private static final int WINDOW = 8;
 
     /**
@@ -43,7 +42,7 @@ public record LinkProbe(double up, double down, Duration latency, int members) {
             double down = Double.POSITIVE_INFINITY;
             long latency = 0;
             for (ActorRef<Commands.Member> member : hosts) {
-                // The first messages go over a connection that is being made, through code that is not compiled yet.
+                // Warm-up: the first messages pay for connection setup and JIT compilation.
                 exchange(connection, member, 32, 1, Control.ECHO_MAX, Control.ECHO_MAX);
                 List<Long> trips = exchange(connection, member, 50, 1, 0, 0).trips;
                 Collections.sort(trips);
@@ -61,25 +60,20 @@ public record LinkProbe(double up, double down, Duration latency, int members) {
         }
     }
 
-    /**
-     * Messages that were answered.
-     *
-     * @param trips how long each took there and back
-     * @param nanos from the first question to the last answer
-     */
+    /** Each message's round-trip time, and the time from the first request to the last reply, in nanoseconds. */
     private record Exchange(List<Long> trips, long nanos) {
 
-        /** Bits per second of the largest messages. */
+        /** Bits per second, for messages of the largest size. */
         double rate() {
             return 8.0 * Control.ECHO_MAX * trips.size() / (nanos / 1e9);
         }
     }
 
     /**
-     * Exchanges messages with a member, fewer where that takes long.
+     * Exchanges echo messages with a member, and stops early at the time limit.
      *
-     * @param window how many are under way at a time
-     * @param load bytes on the way there, and {@code answer} on the way back
+     * @param window how many messages are in flight at a time
+     * @param load bytes per request; {@code answer} is the bytes per reply
      */
     private static Exchange exchange(
             BlockingClient connection, ActorRef<Commands.Member> member, int messages, int window, int load, int answer)

@@ -1,12 +1,12 @@
 package laconic.cluster.client;
 
-/** Notices that this process stood still, or hardly ran: its clock was looked at much later than it should have been. */
+/** Detects that this process was suspended or starved of CPU, from a long gap between two periodic readings of the clock. */
 final class PauseDetector {
 
-    /** Looks are a second apart. */
+    /** A longer gap is a pause. Readings are normally a second apart. */
     private static final long LATE = 5_000_000_000L;
 
-    /** So long after it a standstill may be why somebody else is silent. */
+    /** For this long afterwards, a pause may explain a lost connection. */
     private static final long RECENT = 15_000_000_000L;
 
     private long lookedAt;
@@ -17,7 +17,7 @@ final class PauseDetector {
         lookedAt = nanoTime;
     }
 
-    /** Looks at the clock; the seconds of a standstill that has just ended, or 0. */
+    /** Records a clock reading. Returns the length of a recent pause in seconds, or 0. */
     long look(long nanoTime) {
         if (nanoTime - lookedAt > LATE) {
             nanos = nanoTime - lookedAt;

@@ -1,2 +1,2 @@
-/** Submits runs to a cluster and follows them, without being a member. Begin with {@link laconic.cluster.client.ClusterSubmission}. */
+/** Submits runs to a cluster and follows them, without joining it. Begin with {@link laconic.cluster.client.ClusterSubmission}. */
 package laconic.cluster.client;

@@ -10,12 +10,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import scala.Option;
 
-/** Akka's unbounded mailbox, whose depth can be asked for; that of the nodes' actors. */
+/** An unbounded Akka mailbox for the nodes' actors, whose queue length can be read for metrics. */
 public final class CountedMailbox implements MailboxType, ProducesMessageQueue<CountedMailbox.Queue> {
 
     private static final Set<Queue> QUEUES = ConcurrentHashMap.newKeySet();
 
-    /** One actor's queue. */
     public static final class Queue extends UnboundedMailbox.MessageQueue {
 
         private static final long serialVersionUID = 1;
@@ -43,7 +42,7 @@ public final class CountedMailbox implements MailboxType, ProducesMessageQueue<C
         }
     }
 
-    /** As Akka makes it, by name. */
+    /** Akka calls this constructor by reflection. */
     public CountedMailbox(ActorSystem.Settings settings, Config config) {
         // It has no settings.
     }
@@ -55,7 +54,7 @@ public final class CountedMailbox implements MailboxType, ProducesMessageQueue<C
         return queue;
     }
 
-    /** Messages in the fullest of a system's queues; counting looks at every message. */
+    /** The length of a system's longest queue. Counting takes time linear in the number of messages. */
     public static int deepest(ActorSystem system) {
         return QUEUES.stream()
                 .filter(queue -> queue.system == system)

@@ -36,25 +36,24 @@ import laconic.node.Row;
 import laconic.store.Checkpoint;
 import laconic.store.CheckpointException;
 
-/** A run in one JVM: a typed actor per node, messages by reference, no network. */
+/** Executes a training run inside one JVM, with one Akka actor per node. Messages pass by reference, without a network. */
 public final class EmbeddedRun {
 
     private EmbeddedRun() {}
 
     /**
-     * Runs nodes 0 … n as actors until the hub reports {@link Report.Finished}. All of Akka has stopped when this returns
-     * or throws.
+     * Runs nodes 0 … n as actors until the hub reports {@link Report.Finished}. All of Akka has stopped when this returns or throws.
      *
      * @param n workers or peers; node n is the hub
-     * @param processes starts every node once, on the calling thread; the nodes are then stepped by several threads, each by
-     *     one at a time, so they must not share anything that changes
-     * @param reports told everything that nodes report, in order, one at a time, {@link Report.Finished} last
-     * @param past the rows of a run that goes on
-     * @param checkpoint where the state is kept that the hub wants kept, and from whose newest cut the run goes on; null for none
-     * @param injectedFaults the faults that the experiment asks for; a process that dies is an actor that stops, and a new one comes
-     * @throws CheckpointException if the cut cannot be used
-     * @throws IOException if the disk failed; what was kept before is still there
-     * @throws RuntimeException what a node or {@code reports} threw, as it is; errors likewise
+     * @param processes starts every node once, on the calling thread. Nodes then run concurrently, each on one thread at a time, so they
+     *     must share no mutable state
+     * @param reports receives all reports in order, one at a time, {@link Report.Finished} last
+     * @param past the earlier rows of a resumed run
+     * @param checkpoint stores snapshots when the hub requests them; the run resumes from its newest one. Null for none
+     * @param injectedFaults the experiment's faults; a crash stops a node's actor, and a restart spawns a new one
+     * @throws CheckpointException if the snapshot cannot be used
+     * @throws IOException if the disk failed; earlier snapshots remain
+     * @throws RuntimeException from a node or {@code reports}, unchanged; errors likewise
      */
     public static void run(
             int n,
@@ -93,7 +92,7 @@ public final class EmbeddedRun {
                         (done, e) -> end.completeExceptionally(new IllegalStateException("Akka stopped the run")));
         try {
             end.get();
-            if (injectedFaults.faults().crashes().isEmpty()) { // else a node may be away, or on its way back
+            if (injectedFaults.faults().crashes().isEmpty()) { // otherwise a node may be down or restarting
                 keeping.keepEnd();
             }
         } catch (ExecutionException e) {
@@ -107,7 +106,7 @@ public final class EmbeddedRun {
         }
     }
 
-    /** The same of a run that begins. */
+    /** The same for a new run. */
     public static void run(
             int n,
             NodeFactory processes,
@@ -127,7 +126,7 @@ public final class EmbeddedRun {
         }
     }
 
-    /** Gives the nodes the states of a cut; its moment, 0 where there is none. */
+    /** Restores the nodes from a snapshot. Returns the snapshot's time in the run; 0 without one. */
     private static long restore(List<Node> nodes, Optional<GlobalSnapshot> cut) throws CheckpointException {
         for (int i = 0; cut.isPresent() && i < nodes.size(); i++) {
             try {
@@ -141,8 +140,8 @@ public final class EmbeddedRun {
     }
 
     /**
-     * Keeps cuts. When the hub has its state kept, every other node gets word before anything that the hub sends afterwards, so
-     * that the states together are of one moment.
+     * Takes global snapshots. When the hub persists its state, every other node receives a save request before any later message from the
+     * hub, so the states are consistent.
      */
     private static final class Keeping implements NodeActor.StateStore {
 
@@ -183,7 +182,7 @@ public final class EmbeddedRun {
                     report instanceof Report.Finished end && end.outcome() == Report.Outcome.STOPPED && !end.deserted();
         }
 
-        /** Keeps where the nodes stand when the hub has ended the run, whose last row is of that moment. */
+        /** Takes a final snapshot after the hub has stopped the run. The last row is of the same moment. */
         void keepEnd() throws InterruptedException, ExecutionException {
             if (checkpoint == null || !checkpoint.isUntilEnd() || !stopped || newest == null) {
                 return;
@@ -202,12 +201,12 @@ public final class EmbeddedRun {
                         newest.nanos(),
                         states.stream().map(CompletableFuture::join).toList()));
             } catch (TimeoutException e) {
-                // A node stands still. The cut before this one stays, from which the run goes on as well.
+                // A node is paused. The run can still resume from the previous snapshot.
             }
         }
     }
 
-    /** The actors of a run, and what becomes of those that die. */
+    /** Spawns the nodes' actors, and injects crashes and restarts. */
     private static final class Nodes {
 
         private static final long DETECTION_NANOS = 1_000_000_000L;
@@ -284,7 +283,7 @@ public final class EmbeddedRun {
             }
         }
 
-        /** A moment of the run that was over before a resumed one went on does not come again. */
+        /** Schedules an action at a time of the run. A resumed run skips the times that have already passed. */
         private void at(long nanos, Runnable what) {
             long left = nanos - keeping.nanos();
             if (left >= 0) {

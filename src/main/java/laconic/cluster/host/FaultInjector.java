@@ -7,14 +7,14 @@ import laconic.math.SeededRandomness;
 import laconic.node.Odds;
 
 /**
- * What stands between one process of a node and the others: it decides the fate of everything that the process sends, by the
- * run's seed, the link and the message's number on it, so that the same seed decides the same whatever the timing.
+ * Injects network faults for one node's process: it decides whether each sent message is lost, corrupted, duplicated or delayed. The random
+ * draw depends only on the run's seed, the link and the message's number on that link, not on timing.
  *
- * <p>Cuts between a worker and the hub are the hub's to decide, both ways, by its clock.
+ * <p>The hub applies partitions between a worker and itself, in both directions, by its own clock.
  */
 final class FaultInjector {
 
-    /** A message whose number has this added to it was sent by the next process. */
+    /** The offset between the message numbers of a node's successive processes. */
     private static final long NUMBERS_PER_PROCESS = 1L << 40;
 
     private static final long LATENESS_NANOS = 10_000_000L;
@@ -37,7 +37,7 @@ final class FaultInjector {
         underWay = new int[n + 1];
     }
 
-    /** What becomes of a message that is sent now, in nanoseconds of the run. */
+    /** Decides the faults of a message sent at {@code now}, in nanoseconds of the run. */
     Odds.Fate fate(int to, long now) {
         long number = process * NUMBERS_PER_PROCESS + sent[to]++;
         boolean calm = now >= faults.untilNanos();
@@ -53,7 +53,7 @@ final class FaultInjector {
         return fate.later(faults.slowNanos(self));
     }
 
-    /** Whether a message is lost that arrives now: asked at the hub. */
+    /** Whether a partition drops a message that arrives now. Only ever true at the hub. */
     boolean loses(int from, long now) {
         return self == n && cuts(from, self, now);
     }
@@ -69,17 +69,17 @@ final class FaultInjector {
         return faults.partitions().stream().anyMatch(each -> each.cuts(from, to, now));
     }
 
-    /** A message is on its way from now on. */
+    /** Counts a message as in flight. */
     void leaves(int to) {
         underWay[to]++;
     }
 
-    /** It is there. */
+    /** Counts a message as delivered. */
     void arrives(int to) {
         underWay[to]--;
     }
 
-    /** When the process stands still; a process that has come back does not. */
+    /** The pauses to inject into this process. A restarted process has none. */
     List<FaultsConfig.Pause> pauses() {
         return process > 0
                 ? List.of()

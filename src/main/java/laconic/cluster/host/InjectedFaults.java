@@ -2,17 +2,12 @@ package laconic.cluster.host;
 
 import laconic.experiment.FaultsConfig;
 
-/**
- * What an experiment injects in front of the nodes of a run; only where its file says so.
- *
- * @param seed of the run, which decides for every message of a link
- */
+/** The faults that an experiment file injects into a run, with the random seed that decides which messages they hit. */
 public record InjectedFaults(FaultsConfig faults, long seed) {
 
-    /** Nothing. */
     public static final InjectedFaults NONE = new InjectedFaults(FaultsConfig.NONE, 0);
 
-    /** What stands in front of one process of a node; null where nothing does. */
+    /** The injector for one process of a node; null if there are no faults. */
     public FaultInjector of(int self, int n, long process) {
         return faults.none() ? null : new FaultInjector(this, self, n, process);
     }

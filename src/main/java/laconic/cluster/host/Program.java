@@ -12,16 +12,15 @@ import laconic.node.NodeFactory;
 import laconic.node.Report;
 
 /**
- * What the text of an experiment becomes on a machine.
+ * An experiment assembled for execution on one machine: the factory of its nodes, and the facts that a cluster needs to deploy them.
  *
  * @param n workers or peers; node n is the hub
  * @param gossip whether nodes 0 … n-1 send to one another, as peers and slices do, and not only to the hub
  * @param contract hashes of what all machines must agree on, by name (experiment, data, version, …)
- * @param processes what makes the nodes
- * @param outline what observers are told of it
- * @param injectedFaults the faults that the experiment asks for
- * @param durability how its hub keeps its state; {@link Durable.Mode#NONE} where there is no disk
- * @param survives whether the run goes on when nodes are lost and others come in their place
+ * @param processes creates the nodes
+ * @param outline the run's description for metrics and pages
+ * @param durability how the hub stores its state; {@link Durable.Mode#NONE} without a disk
+ * @param survives whether the run continues when nodes are lost and replaced
  */
 public record Program(
         int n,
@@ -33,11 +32,11 @@ public record Program(
         Durable.Mode durability,
         boolean survives) {
 
-    /** Makes the program of a resolved experiment text; called once per machine and run, on a thread that may block. */
+    /** Builds the program from a resolved experiment text. Called once per machine and run, on a thread that may block. */
     @FunctionalInterface
     public interface Assembler {
 
-        /** @throws Exception if this machine cannot run it; the message, one sentence, is told to the user */
+        /** @throws Exception if this machine cannot run the experiment; the user sees the one-sentence message */
         Program assemble(String experiment) throws Exception;
 
         /** The same for a member that is to host these nodes. */
@@ -45,7 +44,7 @@ public record Program(
             return assemble(experiment);
         }
 
-        /** The same for workers that keep their state in a folder; that is null if it cannot be made. */
+        /** The same for workers that store their state in a folder. The supplier returns null if the folder cannot be created. */
         default Program assemble(String experiment, List<Integer> nodes, Supplier<Path> folder) throws Exception {
             return assemble(experiment, nodes);
         }
@@ -55,30 +54,21 @@ public record Program(
             return "";
         }
 
-        /**
-         * The text with what only this machine can say of the experiment's model; it may take a minute.
-         *
-         * @throws Exception likewise
-         */
+        /** Completes the text with facts about the model that only this machine has. May take a minute. Throws like {@link #assemble}. */
         default String resolve(String experiment) throws Exception {
             throw new UnsupportedOperationException("this machine knows no models");
         }
 
-        /**
-         * Writes the run directory of a run that has ended.
-         *
-         * @param reports everything that it reported
-         * @throws Exception likewise
-         */
+        /** Writes an ended run's directory from all of its reports. Throws like {@link #assemble}. */
         default void write(String experiment, List<Report> reports, Path directory) throws Exception {
             throw new UnsupportedOperationException("this machine writes no run directories");
         }
     }
 
-    /** A name in the contract. Releases up to 467f363 lack it, and so do their stored runs. */
+    /** A key of the contract. Releases up to 467f363 lack it, and so do their stored runs. */
     public static final String EXTENSIONS = "the extensions' code";
 
-    /** The first thing in which this contract differs from the server's, in words; null where they agree. */
+    /** Describes the first difference between this contract and the server's; null if they agree. */
     public String difference(Map<String, String> servers) {
         TreeSet<String> names = new TreeSet<>(servers.keySet());
         contract.keySet().stream().filter(name -> !name.equals(EXTENSIONS)).forEach(names::add);

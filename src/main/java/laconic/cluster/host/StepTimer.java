@@ -7,9 +7,8 @@ import laconic.node.Gradients;
 import laconic.node.WatchedGradients;
 
 /**
- * The stopwatch of one node's actor: it splits the time of every event in which a gradient was had into gradient, encoding of
- * frames and the rest, and measures the wait from one such event to the next. Where a gradient comes later, the time until then is
- * the gradient's. Used by one thread at a time.
+ * Measures a node's training steps for metrics: time in the gradient, in frame encoding, in the rest, and waiting between steps. A step is
+ * an event that obtains a gradient. The wait for an asynchronous gradient counts as gradient time. Used by one thread at a time.
  */
 public final class StepTimer {
 
@@ -28,7 +27,7 @@ public final class StepTimer {
         this.metrics = metrics;
     }
 
-    /** The node's gradients, whose time it takes. */
+    /** Wraps a gradient source to time its calls. */
     public Gradients watching(Gradients source) {
         return new WatchedGradients() {
             @Override

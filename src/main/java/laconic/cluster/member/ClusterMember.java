@@ -25,15 +25,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A member of a cluster in this JVM: a server, or a host of workers or peers. It stays until it is told to leave: where the others
- * have removed it, for it was cut off or paused for long, it joins again with a new actor system, and hosts nothing.
+ * Runs one member of a cluster in this JVM: a server, or a host of workers or peers. If the other members remove it after a partition or a
+ * long pause, it rejoins with a new actor system and without its nodes.
  */
 public final class ClusterMember {
 
-    /** After so long a member that has not joined says what it finds. */
+    /** After this time a member that has not joined logs the likely causes. */
     private static final Duration SOON = Duration.ofSeconds(5);
 
-    /** A member that its cluster knows waits for so many times {@code join-timeout}. */
+    /** Multiplies {@code join-timeout} for a member that the cluster already knows. */
     private static final int KNOWN = 10;
 
     private static final Logger LOG = LoggerFactory.getLogger("laconic.cluster");
@@ -45,7 +45,7 @@ public final class ClusterMember {
     private final CompletableFuture<Control.Dismiss> dismissal = new CompletableFuture<>();
     private WebServer server;
     private WebServer runs;
-    /** Null before the first. */
+    /** Null before the first attempt to join. */
     private volatile Membership membership;
 
     private volatile boolean leaving;
@@ -61,12 +61,11 @@ public final class ClusterMember {
     }
 
     /**
-     * Starts a member and waits until it has joined. Its metrics and health are served from the first moment; it is ready
-     * while it is in a cluster that has a server.
+     * Starts a member and waits until it has joined. Metrics and health are served from the start.
      *
      * @param version of this program
-     * @throws ClusterException if a port is in use or a setting is wrong ({@link ClusterException#BAD_INPUT}), or if it has
-     *     not joined in time ({@link ClusterException#NOT_FINISHED})
+     * @throws ClusterException if a port is in use or a setting is wrong ({@link ClusterException#BAD_INPUT}), or if the member has not
+     *     joined in time ({@link ClusterException#NOT_FINISHED})
      */
     public static ClusterMember start(MemberConfig config, String version, Program.Assembler assembler)
             throws ClusterException, InterruptedException {
@@ -150,7 +149,7 @@ public final class ClusterMember {
         }
     }
 
-    /** Waits until this member is in its cluster. One that the others remove before, as they do on a busy machine, begins anew. */
+    /** Waits until this member has joined. Starts over if the others remove it first, which happens on a busy machine. */
     private void join() throws ClusterException, InterruptedException {
         enter();
         long began = System.nanoTime();
@@ -199,7 +198,7 @@ public final class ClusterMember {
         }
     }
 
-    /** Leaves the cluster; {@link #await} tells when it has. */
+    /** Starts leaving the cluster; {@link #await} waits for the end. */
     public synchronized void leave() {
         leaving = true;
         if (membership != null) {
@@ -213,12 +212,12 @@ public final class ClusterMember {
                 : config.metrics().host();
     }
 
-    /** For a server: stops its runs, and then has all members leave the cluster, this one included. Only the first call counts. */
+    /** For a server: stops its runs, then makes all members leave the cluster, including this one. Later calls do nothing. */
     public synchronized void dismissAll(Control.Dismiss why) {
         if (leaving) {
             return;
         }
-        // Else the runs would go on without those who leave first.
+        // Stop the runs first, or they would continue without the members that leave early.
         CompletableFuture<Void> stopped = new CompletableFuture<>();
         membership.runner().tell(new ServerActor.Stop(stopped));
         stopped.completeOnTimeout(null, Membership.END_SECONDS, TimeUnit.SECONDS)
@@ -232,21 +231,21 @@ public final class ClusterMember {
         return dismissal.copy();
     }
 
-    /** How many members of its cluster can host workers. One that is still joining may not hear a message yet. */
+    /** The number of members that can host workers. A member that is still joining may not receive messages yet. */
     public int workerMembers() {
         return membership.workerMembers();
     }
 
-    /** Whether it is in a cluster that has a server. */
+    /** Whether this member is in a cluster that has a server. */
     public boolean isReady() {
         return membership.isReady();
     }
 
     /**
-     * Stays in the cluster until this member is told to leave, and joins again where the others have removed it. After the word to
-     * leave it takes {@value Membership#END_SECONDS} seconds at most.
+     * Blocks until this member has left, and rejoins whenever the others remove it. Returns at most {@value Membership#END_SECONDS} seconds
+     * after {@link #leave}.
      *
-     * @return the exit code for the process: 0 if it left, another if it could not go on
+     * @return the process's exit code: 0 if the member left, non-zero if it failed
      */
     public int await() {
         if (membership != null) {
@@ -306,17 +305,16 @@ public final class ClusterMember {
         metrics.close();
     }
 
-    /** The port that it listens on. */
     public int port() {
         return membership.port();
     }
 
-    /** The port of its runs over HTTP; -1 where they are not served. */
+    /** The port of the HTTP API for runs; -1 if disabled. */
     public int httpPort() {
         return runs == null ? -1 : runs.port();
     }
 
-    /** The port of its metrics and health; -1 where they are not served. */
+    /** The port of metrics and health; -1 if disabled. */
     public int metricsPort() {
         return server == null ? -1 : server.port();
     }

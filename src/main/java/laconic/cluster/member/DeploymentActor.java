@@ -32,31 +32,29 @@ import laconic.frame.NodeKeys;
 import laconic.metrics.LiveRun;
 
 /**
- * The nodes of one run, at the server: it speaks for their {@link Placement} with the members, and hosts the hub. When it stops,
- * the members are told to let go; but not where the run is kept and has not ended: then they hold what they host for the server
- * that takes the run up.
+ * Server-side actor that deploys one run's nodes on the members, as {@link Placement} decides, and hosts the run's hub. When it stops, the
+ * members release their nodes. Exception: the nodes of an unfinished persistent run wait for the server that resumes the run.
  */
 final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
         implements Placement.Effects<ActorRef<Commands.Member>, ActorRef<Commands.Node>> {
 
-    /** The members of a kind that are in the cluster, and those of them that are reachable. */
+    /** The members of one kind: all in the cluster, and the reachable ones. */
     private record Members(String kind, Set<ActorRef<Commands.Member>> all, Set<ActorRef<Commands.Member>> up)
             implements Commands.Deployment {}
 
-    /** What the stage is told without more words. */
     enum Tell implements Commands.Deployment {
-        /** It is time to tell the members what the run looks like, and to ask again. */
+        /** Time to send the run's status to the members, and to retry requests. */
         TICK,
         /** The run has ended. */
         OVER
     }
 
     /**
-     * What is staged.
+     * The run to deploy.
      *
      * @param hub behaviour of the hub's actor
-     * @param live what those who look on see of the run
-     * @param actor of the run, which is told how it goes
+     * @param live the run's state for the live page
+     * @param actor the {@link RunActor}, which is notified of progress
      */
     record Play(
             PersistentRun run,
@@ -66,15 +64,11 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
             LiveRun live,
             ActorRef<Commands.Run> actor) {}
 
-    /**
-     * How the run's nodes speak.
-     *
-     * @param codec of the hub, told the version that all speak
-     */
+    /** The run's frame encoding. The hub's {@code codec} is set to the newest wire version that all members support. */
     record Speech(FrameCodec codec, NodeKeys keys, FrameVersions wires) {}
 
     private static final Duration TICK = Duration.ofSeconds(1);
-    /** Without a page, news only check that a member still hosts its slots, once in so many ticks. */
+    /** Without a shared page, a status only checks that a member still hosts its slots. It is then sent once in this many ticks. */
     private static final int TICKS_WITHOUT_PAGE = 10;
 
     private static final Comparator<ActorRef<?>> BY_ADDRESS =
@@ -91,7 +85,7 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
     private long ticks;
     private boolean begun;
     private boolean over;
-    /** Whether a node has failed. The run can be taken up again, with new nodes. */
+    /** Whether a node has failed. The run can be resumed with new nodes. */
     private boolean broken;
 
     private boolean ended;
@@ -174,7 +168,7 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
                 .build();
     }
 
-    /** A placement that has ended its run has ended this actor. */
+    /** Applies an event to the placement. Stops this actor if the placement has ended the run. */
     private Behavior<Commands.Deployment> place(Runnable event) {
         synchronized (play.host().claims()) {
             event.run();
@@ -183,7 +177,7 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
         return ended ? Behaviors.stopped() : this;
     }
 
-    /** Those that another run has cannot be reached by this one. */
+    /** Passes members to the placement. Members claimed by another run count as unreachable. */
     private void offer(Members of) {
         placement.members(of.kind, of.all, play.host().claims().free(play.run().session(), of.up));
     }
@@ -194,7 +188,7 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
             return Behaviors.stopped();
         }
         sendStatus();
-        // A server waits so long for the members that it knew, and then again for any.
+        // A server waits one time-out for the members that it knew, and a second one for any members.
         Duration timeout = play.host().membersTimeout().multipliedBy(2);
         if (givesUp && !begun && play.run().resumes() && System.nanoTime() - created > timeout.toNanos()) {
             end(
@@ -238,7 +232,7 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
                 getContext().getSelf());
     }
 
-    /** Peers send to each other, workers to the hub only. */
+    /** The nodes that a member's nodes may address: the hub, and in gossip all peers. */
     private Map<Integer, ActorRef<Commands.Node>> known() {
         Map<Integer, ActorRef<Commands.Node>> known = new HashMap<>(program.gossip() ? placement.nodes() : Map.of());
         known.put(program.n(), hub);

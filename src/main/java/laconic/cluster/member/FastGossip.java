@@ -12,8 +12,8 @@ import java.util.List;
 import laconic.cluster.protocol.Services;
 
 /**
- * Makes Akka gossip often for some seconds after the members or their services have changed. Akka has one interval for all times, and a
- * short one takes a large part of a slow link. Its own interval is long, and only repairs what was missed.
+ * Speeds up Akka's membership gossip for a few seconds after the members or their services change. Akka has one fixed interval, and a short
+ * one would use much of a slow link. So the configured interval is long, and only repairs missed updates.
  */
 final class FastGossip extends AbstractActorWithTimers {
 

@@ -35,13 +35,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Members that are called by another name than their own, such as {@code localhost} for 127.0.0.1 or a machine's short name. Akka drops
- * what comes for another name, and tells nobody but its log. {@link #called} reads that there and has the caller told who is here;
- * {@link #calling} joins by the name that it hears so. A client takes the same answer as if it had asked.
+ * Lets members and clients reach a member by an alias of its host name, such as {@code localhost} for 127.0.0.1. Akka drops such handshakes
+ * and only logs a warning. {@link #called} reads the warning and has the list of members sent to the caller. {@link #calling} then joins
+ * with the real name. A client treats that list as the reply to its own request.
  */
 final class HostAliases {
 
-    /** Lets through what {@link #called} reads, whatever of Akka's is logged. */
+    /** A log filter that passes the warnings which {@link #called} reads, at any log level. */
     static final class Filter extends Slf4jLoggingFilter {
 
         Filter(ActorSystem.Settings settings, akka.event.EventStream stream) {
@@ -70,11 +70,7 @@ final class HostAliases {
 
     private HostAliases() {}
 
-    /**
-     * Whether a seed is this member, though it may be written otherwise. A name that is other machines', too, is not.
-     *
-     * @param own address of this member, as host:port
-     */
+    /** Whether a seed is this member ({@code own}, host:port) under any name. False if the name also resolves to other machines. */
     static boolean isThis(String seed, String own) {
         if (port(seed) != port(own)) {
             return false;
@@ -96,7 +92,7 @@ final class HostAliases {
         }
     }
 
-    /** @param contact of this member */
+    /** The actor that replies, through this member's {@code contact}, to callers that use an alias. */
     static Behavior<Logging.Warning> called(ActorRef<Commands.Contact> contact) {
         return Behaviors.setup(context -> {
             context.getSystem()
@@ -125,8 +121,10 @@ final class HostAliases {
     }
 
     /**
+     * The actor that adds the real names to the seeds, until this member is in a cluster.
+     *
      * @param seeds as host:port
-     * @param heard told by which name a server goes, as host:port
+     * @param heard receives each server's real name, as host:port
      */
     static Behavior<Control.Found> calling(Collection<String> seeds, Consumer<String> heard) {
         return Behaviors.setup(context -> {
@@ -139,7 +137,7 @@ final class HostAliases {
                     return Behaviors.same();
                 }
                 found.servers().forEach(server -> heard.accept(Addresses.name(server)));
-                // At another port it is no seed, but may be a strange cluster where a member of this one was.
+                // A member on another port is no seed. It may belong to a foreign cluster at a former member's address.
                 List<Address> names = Stream.<ActorRef<?>>concat(found.servers().stream(), found.hosts().stream())
                         .map(each -> each.path().address())
                         .filter(name -> ports.contains(port(name)))
@@ -152,7 +150,7 @@ final class HostAliases {
         });
     }
 
-    /** @param address as Akka writes it */
+    /** Extracts host:port from an Akka address. */
     private static String hostPort(String address) {
         return address.substring(address.indexOf('@') + 1);
     }

@@ -12,26 +12,22 @@ import laconic.cluster.protocol.Addresses;
 import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.tls.PortProbe;
 
-/** Says what keeps a member out of its cluster. */
+/** Explains, in sentences for the user, why a member has not been able to join its cluster. */
 final class JoinDiagnosis {
 
-    /** Tasks for each processor. */
+    /** Load average per processor at which a machine counts as busy. */
     private static final int BUSY = 4;
 
     private JoinDiagnosis() {}
 
-    /** Whom the cluster waits for before it lets a member in that it knows. */
+    /** Names the unreachable members that delay the admission of a member that the cluster already knows. */
     static String unreachable(ClusterEvent.CurrentClusterState state) {
         String silent = state.getUnreachable().stream().map(Addresses::hostPort).collect(Collectors.joining(", "));
         return "the cluster knows this member, and lets it in when all others have heard of it; unreachable: "
                 + (silent.isEmpty() ? "none" : silent);
     }
 
-    /**
-     * What is found at the seeds where none has let a member in.
-     *
-     * @param tls the directory of the member's certificate; null without TLS
-     */
+    /** Probes the seeds and returns one finding for each. {@code tls} is the certificate directory; null without TLS. */
     static Stream<String> at(List<String> seeds, Path tls) {
         return seeds.stream().map(seed -> addressOf(seed, tls));
     }
@@ -52,7 +48,7 @@ final class JoinDiagnosis {
         }
     }
 
-    /** Where a server is called by another name than its own. */
+    /** The finding for a server whose own name differs from the name in the seeds. */
     static String otherName(String name) {
         return "the server there goes by " + name + ", "
                 + (PortProbe.listens(PortProbe.at(name))
@@ -60,7 +56,7 @@ final class JoinDiagnosis {
                         : "where it cannot be reached from here");
     }
 
-    /** A machine that is so busy may be why nobody answered in time. */
+    /** Reports a very high system load, which may explain a time-out; otherwise empty. */
     static Stream<String> load() {
         double load = ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage();
         int processors = Runtime.getRuntime().availableProcessors();

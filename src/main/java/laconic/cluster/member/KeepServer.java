@@ -21,25 +21,25 @@ import scala.Option;
 import scala.concurrent.duration.FiniteDuration;
 
 /**
- * Who stays in a cluster after a loss: the side with the server goes on, always. Every member removes whoever is silent for too
- * long, and none ends itself, so that lost workers, however many and however fast, cost a healthy member nothing. Workers are
- * patient with a silent server, which may only pause: if it returns, nothing has happened.
+ * Akka downing provider that removes members which stay unreachable, so that after a partition the side with the server always survives. No
+ * member downs itself, so losing any number of workers never stops a healthy member. An unreachable server gets a longer time-out, because
+ * it may only be paused.
  *
- * <p>Members that were cut off have a cluster of their own without a server, and go back by themselves ({@link ServerWatch}).
- * Akka's own strategies count members instead, or remove all when losses follow each other quickly. They protect singletons,
- * of which there are none here: a run belongs to who has its directory.
+ * <p>Members that were cut off form a cluster without a server, and rejoin by themselves ({@link ServerWatch}). Akka's own strategies count
+ * members, or remove all of them after losses in quick succession. They protect cluster singletons, which Laconic does not have: a run
+ * belongs to the server that has its directory.
  */
 public class KeepServer extends DowningProvider {
 
-    /** How long a member that the failure detector calls unreachable may be so. */
+    /** Key of the time for which a member may be unreachable before it is removed. */
     static final String TIMEOUT = "laconic.removal.patience";
 
-    /** Likewise for a server, where no other server is there. */
+    /** Key of that time for a server, if no other server is reachable. */
     static final String TIMEOUT_WITH_SERVER = "laconic.removal.patience-with-server";
 
     private static final Logger LOG = LoggerFactory.getLogger("laconic.cluster");
 
-    /** Akka looks for this constructor. */
+    /** Akka calls this constructor by reflection. */
     public KeepServer(ActorSystem system) {}
 
     @Override
@@ -52,16 +52,11 @@ public class KeepServer extends DowningProvider {
         return Option.apply(Props.create(Removing.class, Removing::new));
     }
 
-    /** Whether a member is a server. */
     static boolean isServer(Member member) {
         return member.hasRole(MemberConfig.Role.SERVER.configName());
     }
 
-    /**
-     * Who has been silent for how long.
-     *
-     * @param <M> a member
-     */
+    /** Tracks for how long each member has been unreachable. */
     static final class Unreachability<M> {
 
         private final long timeout;
@@ -74,12 +69,12 @@ public class KeepServer extends DowningProvider {
         }
 
         /**
-         * Whom to remove now.
+         * Returns the members to remove now.
          *
          * @param now any clock, in nanoseconds
-         * @param silent the members that are silent at this moment
-         * @param servers those of them that are servers
-         * @param served whether a server is there
+         * @param silent the members that are unreachable now
+         * @param servers the servers among them
+         * @param served whether any server is reachable
          */
         List<M> overdue(long now, List<M> silent, Set<M> servers, boolean served) {
             Map<M, Long> still = new HashMap<>();
@@ -126,7 +121,7 @@ public class KeepServer extends DowningProvider {
                     silent.stream().map(Member::uniqueAddress).toList(),
                     servers,
                     served);
-            // Until all others agree, which may take a while, they are said to be down again and again.
+            // Downing is repeated until all other members agree, which may take a while.
             overdue.forEach(member -> cluster.down(member.address()));
             overdue.stream()
                     .filter(member -> !told.contains(member))

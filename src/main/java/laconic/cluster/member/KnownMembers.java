@@ -31,31 +31,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The other members, as a server keeps them beside its runs. When it comes back it joins through them, too: a server that is its own
- * only seed would begin a second cluster otherwise, which those that wait for it do not know. What is kept are actors, whose
- * addresses no later process has, so that a strange cluster that listens where a member was is left alone.
+ * Stores the list of members in a file, so that a restarted server can rejoin its old cluster through them. Otherwise a server that is its
+ * own only seed would start a second cluster, unknown to the waiting members. The file holds actor references, which no later process
+ * reuses. So a foreign cluster at a former member's address is not joined.
  */
 final class KnownMembers extends AbstractBehavior<Commands.Known> {
 
-    /** Whether somebody listens where members were. */
+    /** Whether any former member's address accepts connections. */
     private record Listening(boolean there) implements Commands.Known {}
 
     private enum Time implements Commands.Known {
-        /** To look who is there. */
+        /** Time to request the list of members. */
         POLL,
-        /** Who has not answered, or let this server in, by now may be gone. */
+        /** Members that have not replied, or admitted this server, by now may be gone. */
         GONE
     }
 
-    /** The file in the directory of a server's runs. */
+    /** The file's name in the server's state directory. */
     static final String FILE = "members";
 
     private static final Logger LOG = LoggerFactory.getLogger("laconic.cluster");
     private static final Duration EVERY = Duration.ofSeconds(1);
     private static final Duration ANSWER = Duration.ofSeconds(10);
     /**
-     * So often members that listen and say nothing are given that time: they, or this process, have a busy machine. It is shorter than
-     * workers that hold something wait for a server that does not find them ({@link ServerWatch#STRAY_AFTER}).
+     * How often to wait for members that accept connections but do not reply, as on a busy machine. The total is shorter than the time for
+     * which a member with nodes waits for a server that has not found it ({@link ServerWatch#STRAY_AFTER}).
      */
     private static final int WAITS_MAX = 4;
 
@@ -94,12 +94,7 @@ final class KnownMembers extends AbstractBehavior<Commands.Known> {
         }
     }
 
-    /**
-     * Joins a cluster, and keeps the file true from then on.
-     *
-     * @param seeds as host:port
-     * @param contact of this member
-     */
+    /** Joins a cluster, and then keeps the file up to date. {@code seeds} are host:port; {@code contact} is this member's. */
     static Behavior<Commands.Known> create(Path states, List<String> seeds, ActorRef<Commands.Contact> contact) {
         return Behaviors.withTimers(timers -> {
             timers.startTimerWithFixedDelay(Time.POLL, EVERY);
@@ -168,8 +163,8 @@ final class KnownMembers extends AbstractBehavior<Commands.Known> {
     }
 
     /**
-     * Joins through these and the seeds. Behind those that were found this server is not the first, and so begins no cluster beside
-     * theirs; where they are gone before they let it in, it does.
+     * Joins through the found members, then the seeds. Only the first seed may start a cluster, so this server starts none beside theirs.
+     * If they disappear before admitting it, it joins through the seeds alone.
      */
     private void join(List<Address> found) {
         joins = true;
@@ -180,7 +175,7 @@ final class KnownMembers extends AbstractBehavior<Commands.Known> {
         }
     }
 
-    /** How many members could host a run's nodes when the file was written last; 0 where there is none. */
+    /** How many members in the file can host the run's nodes; 0 without a file. */
     static int hosts(Path states, boolean gossip) {
         String kinds = gossip ? ".*/user/(worker|peer)#.*" : ".*/user/worker#.*";
         return states == null
@@ -200,7 +195,7 @@ final class KnownMembers extends AbstractBehavior<Commands.Known> {
         }
     }
 
-    /** A member that is forgotten finds the server by itself, so that a disk that fails here ends nothing. */
+    /** A write error is only logged: a member that is missing from the file finds the server by itself. */
     private void write() {
         Path aside = states.resolve(FILE + ".tmp");
         try {

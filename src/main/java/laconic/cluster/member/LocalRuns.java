@@ -37,9 +37,9 @@ import laconic.store.RunLogs;
 import laconic.store.TemporaryFolder;
 
 /**
- * The runs of the server in this process, for {@link RunsPages}.
+ * Lists, submits, cancels and zips the runs of this process's server for the HTTP API ({@link RunsPages}).
  *
- * @param states where they are kept; null for nowhere
+ * @param states the state directory; null if runs are not stored
  */
 record LocalRuns(
         Supplier<ActorSystem<Void>> system,
@@ -117,7 +117,7 @@ record LocalRuns(
         try (ZipOutputStream zip = new ZipOutputStream(new BufferedOutputStream(Files.newOutputStream(file)));
                 Stream<Path> paths = Files.walk(directory)) {
             for (Path path : paths.filter(Files::isRegularFile).sorted().toList()) {
-                // A model's numbers hardly shrink, and take long.
+                // Model weights hardly compress, and trying takes long.
                 zip.setLevel(
                         path.toString().endsWith(".safetensors")
                                 ? Deflater.NO_COMPRESSION

@@ -42,11 +42,11 @@ import laconic.store.WorkerFolders;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A worker's or peer's side of the cluster: it hosts the slots that servers ask it to. */
+/** The main actor of a worker or peer member: it creates, starts and stops the nodes that servers assign to this member. */
 final class MemberActor extends AbstractBehavior<Commands.Member>
         implements Hosting.Effects<ActorRef<Commands.Deployment>, MemberActor.Hosted> {
 
-    /** The nodes are made, or the reason why not. */
+    /** The created nodes, or the reason why they could not be created. */
     private record Prepared(Control.Host host, Program program, Map<Integer, Made> nodes, String reason)
             implements Commands.Member {
 
@@ -55,18 +55,18 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
         }
     }
 
-    /** An experiment is completed, or cannot be. */
+    /** The result of resolving an experiment, for the client that requested it. */
     private record Answered(ActorRef<Commands.Resolve> client, Control.Resolved answer) implements Commands.Member {}
 
     private record Made(Node node, StepTimer timer) {}
 
-    /** A node threw. */
+    /** A node threw an exception. */
     private record Failed(long session, int node, Throwable cause) implements Commands.Member {}
 
-    /** The server's side of a session is gone. */
+    /** The run's deployment actor at the server is gone. */
     private record RunLost(long session, ActorRef<Commands.Deployment> deployment) implements Commands.Member {}
 
-    /** A session whose server has been gone for long. */
+    /** The run's server has been gone for {@code server-timeout}. */
     private record Forget(long session, ActorRef<Commands.Deployment> deployment) implements Commands.Member {}
 
     /** The nodes of one run that are hosted here. */
@@ -121,10 +121,7 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
         hosting = new Hosting<>(!serverTimeout.isZero(), this);
     }
 
-    /**
-     * @param key where it registers
-     * @param wires what it speaks
-     */
+    /** Registers with the receptionist under {@code key}. {@code wires} are the wire versions that this member supports. */
     static Behavior<Commands.Member> create(
             ServiceKey<Commands.Member> key,
             Program.Assembler assembler,
@@ -175,7 +172,7 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
         return this;
     }
 
-    /** A member that leaves, or is removed and joins again, frees its machine. */
+    /** Ends all scripts, so that a member that leaves or rejoins frees its machine. */
     private Behavior<Commands.Member> endScripts() {
         hosting.nodes().values().forEach(this::close);
         closed.exceptionally(e -> null).join();
@@ -225,7 +222,7 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
         return getContext().getSystem().dispatchers().lookup(DispatcherSelector.blocking());
     }
 
-    /** A client that has not heard asks again. */
+    /** Ignores a duplicate request, and any beyond the limit: the client retries. */
     private Behavior<Commands.Member> resolve(Control.Resolve asked) {
         if (resolving.size() < RESOLVING_MAX && resolving.add(asked.client())) {
             getContext()

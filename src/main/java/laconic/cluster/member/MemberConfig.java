@@ -22,19 +22,15 @@ import laconic.process.Scripts;
 import laconic.store.WorkerFolders;
 
 /**
- * The settings of one member, read from its file (see {@code cluster-config/}).
+ * The settings of one cluster member, read from its configuration file (see {@code cluster-config/}).
  *
- * @param role what it does
- * @param host the address under which others reach it
- * @param port on which it listens, 0 for any
- * @param seeds members through which it joins, as host:port; the first of them may begin a cluster. Empty where discovery
- *     finds them
- * @param joinTimeout after which a member that nobody let in gives up
+ * @param host the address at which other members reach it
+ * @param port on which it listens; 0 for any
+ * @param seeds members to join through, as host:port; the first may start a cluster. Empty with discovery
+ * @param joinTimeout after which a member that was not admitted gives up
  * @param membersTimeout how long a run waits for the members that it needs (server only)
- * @param metrics where metrics and health are served
- * @param recovery what outlives a server
- * @param scripts that it is willing to run; null for none
- * @param akka settings of Akka, before ours; {@code discovery}, {@code tls} and {@code plaintext} have become some of them
+ * @param scripts the scripts that this member may run; null for none
+ * @param akka Akka settings that override Laconic's defaults; includes {@code discovery}, {@code tls} and {@code plaintext}
  */
 public record MemberConfig(
         Role role,
@@ -48,9 +44,8 @@ public record MemberConfig(
         Scripts scripts,
         Config akka) {
 
-    /** What a member does. */
     public enum Role {
-        /** Takes experiments and runs their servers or coordinators. */
+        /** Accepts experiments and runs their servers or coordinators. */
         SERVER,
         /** Hosts workers, and peers. */
         WORKER,
@@ -63,12 +58,12 @@ public record MemberConfig(
     }
 
     /**
-     * What outlives a server.
+     * Settings for surviving a server's restart.
      *
-     * @param states where a server keeps its runs; null where it does not
-     * @param httpPort where it serves them over HTTP, 0 for any, -1 for nowhere
-     * @param serverTimeout how long a worker or peer keeps what it hosts for a server that is gone
-     * @param workers where workers keep their state
+     * @param states the directory in which a server stores its runs; null for none
+     * @param httpPort of the HTTP API for runs; 0 for any, -1 for none
+     * @param serverTimeout how long a worker or peer member retains its nodes after losing the server
+     * @param workers where workers store their state
      */
     public record Recovery(Path states, int httpPort, Duration serverTimeout, WorkerFolders workers) {
 
@@ -83,14 +78,10 @@ public record MemberConfig(
         }
     }
 
-    /**
-     * Where metrics and health are served.
-     *
-     * @param port 0 for any, -1 for none
-     */
+    /** Where metrics and health are served. Port 0 is any port, and -1 disables them. */
     public record Metrics(String host, int port, NodeMetrics.Limits limits) {}
 
-    /** The directory of its certificate; null without TLS. */
+    /** The certificate directory; null without TLS. */
     public Path certificates() {
         return akka.hasPath(TlsEngines.DIRECTORY) ? Path.of(akka.getString(TlsEngines.DIRECTORY)) : null;
     }
@@ -232,7 +223,7 @@ public record MemberConfig(
         return of(Settings.read(file, KEYS, "a member"));
     }
 
-    /** The same for the text of such a file, which has this name in messages. */
+    /** Like {@link #read}, for a file's text. {@code source} names it in error messages. */
     public static MemberConfig parse(String text, String source) {
         return of(Settings.parse(text, source, KEYS, "a member"));
     }
@@ -299,7 +290,7 @@ public record MemberConfig(
                 new NodeMetrics.Limits(metrics.get(NODES_MAX).intValue(), metrics.get(LINK)));
     }
 
-    /** How members connect comes before the file's settings of Akka, the rest after them. */
+    /** TLS and plaintext settings override the file's {@code akka} section, which overrides all other derived settings. */
     private static Config akka(Settings settings) {
         String host = settings.get(HOST);
         String certificates = settings.get(TLS).get(TLS_DIRECTORY);

@@ -9,7 +9,7 @@ import akka.cluster.typed.Subscribe;
 import laconic.cluster.web.LivePage;
 import laconic.cluster.wire.DirectPort;
 
-/** Tells the page which members are away, from the moment at which this one hears of it. */
+/** Subscribes to Akka's cluster events, and reports to the live page when members join, leave, or become unreachable. */
 final class MembershipListener {
 
     private MembershipListener() {}

@@ -28,18 +28,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A run as its server has it: the program, the hub's node, and what outlives the server where the run is kept. Opening and making
- * it may take long; then the hub's actor uses it.
+ * A run's state at the server: its program, its hub node, and the log on disk from which a restarted server resumes it. Opening and
+ * building a run may take long. After that, the hub's actor uses it.
  */
 final class PersistentRun implements NodeActor.StateStore {
 
-    /** What stays of a run that is closed. */
+    /** What remains on disk when a run is closed. */
     enum Rest {
-        /** Everything: a server can go on with it. */
+        /** Everything, so that a server can resume the run. */
         STATE,
-        /** What was reported, for it has ended. */
+        /** Only the reports, because the run has ended. */
         REPORTS,
-        /** Nothing: it never was one. */
+        /** Nothing, because the run never started. */
         NOTHING
     }
 
@@ -47,7 +47,7 @@ final class PersistentRun implements NodeActor.StateStore {
 
     private static final Pattern NAME = Pattern.compile("(?m)^name = \"?([A-Za-z0-9._-]+)");
 
-    /** Runs are kept up to this number, the newest, ended or not. */
+    /** How many runs are retained on disk: the newest, ended or not. */
     private static final int RUNS_MAX = 32;
 
     private final RunHead head;
@@ -57,7 +57,7 @@ final class PersistentRun implements NodeActor.StateStore {
     private RunLog.Recovered kept;
     private Program program;
     private Node hub;
-    /** Null until the run is made, and where it is not kept. */
+    /** Null until {@link #make}, and for a run that is not stored. */
     private ServerModels models;
 
     private String firstMember = "";
@@ -73,10 +73,10 @@ final class PersistentRun implements NodeActor.StateStore {
     }
 
     /**
-     * A new run.
+     * Creates a new run.
      *
-     * @param states where it is kept; null for nowhere
-     * @throws IOException why it cannot be kept there, in one sentence
+     * @param states the state directory; null if the run is not stored
+     * @throws IOException if the run cannot be stored there; the message is one sentence
      */
     static PersistentRun create(long session, String experiment, int membersMin, Path states) throws IOException {
         RunHead head = new RunHead(session, NodeKeys.newSecret(), experiment, membersMin, new TreeMap<>());
@@ -91,9 +91,9 @@ final class PersistentRun implements NodeActor.StateStore {
     }
 
     /**
-     * A run that an earlier server, or this one, has kept.
+     * Opens a run that this server or an earlier one stored.
      *
-     * @throws IOException if there is none, or it cannot be read, in one sentence
+     * @throws IOException if the run is missing or unreadable; the message is one sentence
      */
     static PersistentRun open(long session, Path states) throws IOException {
         RunLog log = RunLog.open(states, session);
@@ -124,9 +124,9 @@ final class PersistentRun implements NodeActor.StateStore {
     }
 
     /**
-     * Makes the program and the hub, with the state that was kept.
+     * Builds the program and the hub, and restores the stored state.
      *
-     * @throws Exception why it cannot be run here, in one sentence
+     * @throws Exception if this machine cannot run the experiment; the message is one sentence
      */
     void make(Program.Assembler assembler) throws Exception {
         program = assembler.assemble(head.experiment());
@@ -165,12 +165,12 @@ final class PersistentRun implements NodeActor.StateStore {
         }
     }
 
-    /** Whether it goes on from a state of an earlier server. */
+    /** Whether the run continues from a stored state. */
     boolean resumes() {
         return kept != null;
     }
 
-    /** Whether it had ended when it was opened. */
+    /** Whether the run had already ended when it was opened. */
     boolean ended() {
         return log != null && log.ended();
     }
@@ -187,7 +187,7 @@ final class PersistentRun implements NodeActor.StateStore {
         return head.session();
     }
 
-    /** The experiment's name, as a resolved text says it. */
+    /** The name in the resolved experiment text; empty if there is none. */
     String name() {
         Matcher said = NAME.matcher(head.experiment());
         return said.find() ? said.group(1) : "";
@@ -201,7 +201,7 @@ final class PersistentRun implements NodeActor.StateStore {
         return head.experiment();
     }
 
-    /** On how many members; 0 for all that are free. */
+    /** How many members the run uses; 0 for all free ones. */
     int members() {
         return head.membersMin();
     }
@@ -222,30 +222,30 @@ final class PersistentRun implements NodeActor.StateStore {
         return log == null ? 0 : log.term();
     }
 
-    /** Whether it goes on when its clients are gone, and outlives this server. */
+    /** Whether the run continues without clients, and survives this server. */
     boolean isPersistent() {
         return log != null;
     }
 
-    /** Whether its nodes are to wait for the next server when this one is gone. */
+    /** Whether members retain the run's nodes for the next server when this one is gone. */
     boolean holdsNodes() {
         return log != null && program.durability() != Durable.Mode.NONE;
     }
 
     /**
-     * Rows up to this round may stay with somebody who has them; -1 for none. Those after it were lost with an earlier server, if it
-     * kept no newer state, and may have become others.
+     * The last round whose rows a client may retain; -1 for none. Later rows were lost with an earlier server that stored no newer state,
+     * and may differ when they are computed again.
      */
     long settledRound() {
         return term() == 0 ? Long.MAX_VALUE : kept == null ? -1 : kept.round();
     }
 
     /**
-     * What was reported after a round.
+     * Replays the logged reports that follow a round.
      *
-     * @param hasOutput whether the client has what scripts have printed under earlier servers
-     * @param told takes the reports, in order
-     * @return the number of the next report, as of {@link #report}
+     * @param hasOutput whether the client already has the scripts' output from earlier servers
+     * @param told receives the reports in order
+     * @return the number that {@link #report} gives to the next report
      */
     long reportedAfter(long round, boolean hasOutput, Consumer<Report> told) throws IOException {
         if (log == null) {
@@ -271,25 +271,25 @@ final class PersistentRun implements NodeActor.StateStore {
         return history.here();
     }
 
-    /** Bytes of a log's unfinished tail that were cut off. */
+    /** Bytes of unfinished records that were cut off the log's end. */
     long repaired() {
         return log == null ? 0 : log.repaired();
     }
 
-    /** What earlier servers reported; given once. */
+    /** Returns the reports of earlier servers, and forgets them. */
     List<Report> takeReports() {
         List<Report> all = List.copyOf(reports);
         reports.clear();
         return all;
     }
 
-    /** Whether an earlier server has reported this. */
+    /** Whether an earlier server already made this report. */
     boolean wasReported(Report report) {
         return report instanceof Report.Evaluated evaluated && evaluated.row().round() <= rowReported
                 || report instanceof Report.RoundClosed closed && closed.round() <= roundReported;
     }
 
-    /** Keeps what clients are told; its number, from 0 on for each server. */
+    /** Logs a report for clients. Returns its number, which starts at 0 with each server. */
     long report(Report report) {
         if (log != null) {
             log.report(new RunLog.LogRecord(
@@ -298,7 +298,7 @@ final class PersistentRun implements NodeActor.StateStore {
         return told++;
     }
 
-    /** What the log gets of a report. */
+    /** The form in which a report is logged. A model goes into its own file, and the log gets a placeholder. */
     private Report logged(Report report) {
         try {
             if (report instanceof Report.ModelFile model) {
@@ -319,18 +319,17 @@ final class PersistentRun implements NodeActor.StateStore {
         }
     }
 
-    /** How many rounds are done in every state that this is true of. */
+    /** How many rounds a state must have completed for this report to be valid. */
     private long done(Report report) {
         if (report instanceof Report.ModelFile model) {
-            // A client that has the round's row already must get the model, too.
+            // A client that already has the round's row must still get the model.
             return model.round() > Math.max(rowReported, newestRow) ? model.round() : RunLog.ALWAYS;
         }
         if (report instanceof Report.Evaluated evaluated) {
             return evaluated.row().round();
         }
         if (report instanceof Report.Script script && script.kind() != Report.Script.Kind.EXIT) {
-            // A client that follows the run again must not append output twice. It knows a warning when it sees it
-            // again.
+            // A reconnecting client must not append output twice. It recognizes a repeated warning by itself.
             return script.round() + (script.kind() == Report.Script.Kind.OUTPUT ? 0 : 1);
         }
         return report instanceof Report.RoundClosed closed
@@ -353,12 +352,12 @@ final class PersistentRun implements NodeActor.StateStore {
         return kept == null ? 0 : kept.nanos();
     }
 
-    /** Bytes that had crossed the hub's network under earlier servers. */
+    /** The hub's network traffic under earlier servers, in bytes. */
     long wireBytes() {
         return kept == null ? 0 : kept.wireBytes();
     }
 
-    /** Sets what is told the log's size whenever something has become durable. */
+    /** Sets the callback that receives the log's size after each durable write. */
     void onDurable(LongConsumer bytes) {
         if (log != null) {
             log.onDurable(bytes);

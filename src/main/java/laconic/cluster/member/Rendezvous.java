@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import laconic.cluster.protocol.ClusterException;
 
 /**
- * How members without fixed addresses find each other: Akka's cluster bootstrap asks a directory for contact points, and
- * those for the cluster that they know. Only if enough of them know none does the one with the lowest address begin one.
+ * Lets members without fixed addresses find each other through service discovery and Akka's cluster bootstrap. Bootstrap asks each
+ * discovered contact point for its cluster. Only if enough of them have none does the member with the lowest address start one.
  */
 final class Rendezvous {
 
@@ -28,9 +28,9 @@ final class Rendezvous {
     }
 
     /**
-     * Starts looking.
+     * Starts discovery.
      *
-     * @throws ClusterException if the port, where others ask this member, is in use
+     * @throws ClusterException if this member's contact-point port is in use
      */
     static Rendezvous start(ActorSystem<Void> system) throws ClusterException {
         try {
@@ -49,7 +49,7 @@ final class Rendezvous {
         return new Rendezvous(system);
     }
 
-    /** What was found, for a person who wonders why nobody joined. */
+    /** Describes what discovery finds, to explain a failed join to the user. */
     String found() {
         int wanted = system.settings()
                 .config()

@@ -18,17 +18,13 @@ import laconic.frame.FrameCodec;
 import laconic.node.Message;
 import laconic.node.Report;
 
-/** The clients that are told of a run: each gets every report once, in order, as fast as it takes them. */
+/** Sends a run's reports to its subscribed clients: each report once, in order, and with flow control per client. */
 final class ReportSubscribers {
 
-    /** What was reported before a client came. */
+    /** The reports from before a client subscribed. */
     interface History {
 
-        /**
-         * Tells it.
-         *
-         * @return the number of the first report that is still to come
-         */
+        /** Replays the reports. Returns the number of the first report that is still to come. */
         long tell(Consumer<Report> told) throws IOException;
     }
 
@@ -37,7 +33,7 @@ final class ReportSubscribers {
         private final Control.Started started;
         private final FrameCodec codec;
         private final FrameSender lane;
-        /** Of the first report that this one has not got by itself. */
+        /** The number of the first report that was not in this subscriber's history. */
         private long next;
 
         Subscriber(int number, Control.Started started, ActorRef<Commands.Submit> client) {
@@ -52,7 +48,7 @@ final class ReportSubscribers {
             return frames(report).stream().allMatch(frame -> lane.send(frame, System.nanoTime()));
         }
 
-        /** A file's chunks are read when the lane comes to them. */
+        /** A model file's chunks are read only when the sender reaches them. */
         private List<CompositeBuffer> frames(Report report) {
             if (report instanceof Report.ModelFile model
                     && model.content().all().size() > 1) {
@@ -71,7 +67,7 @@ final class ReportSubscribers {
     private final Map<ActorRef<Commands.Submit>, Subscriber> all = new LinkedHashMap<>();
     private int numbers;
 
-    /** Answers a client that asks again; false where it has not asked before. */
+    /** Repeats the reply to a client that retries. Returns false for a new client. */
     boolean greet(ActorRef<Commands.Submit> client) {
         Subscriber known = all.get(client);
         if (known != null) {
@@ -80,7 +76,7 @@ final class ReportSubscribers {
         return known != null;
     }
 
-    /** Has a client that was told {@code started} told everything. */
+    /** Subscribes a client that has been sent {@code started}, and replays the history to it. */
     void add(ActorRef<Commands.Submit> client, Control.Started started, History earlier) throws IOException {
         Subscriber follower = new Subscriber(numbers++, started, client);
         all.put(client, follower);
@@ -99,7 +95,7 @@ final class ReportSubscribers {
         all.keySet().forEach(each);
     }
 
-    /** Passes a report on; who does not take them any more hears that, and is told nothing from then on. */
+    /** Forwards a report. A client with too many queued reports is notified and unsubscribed. */
     void tell(long number, Report report) {
         all.entrySet().removeIf(each -> {
             boolean slow = number >= each.getValue().next && !each.getValue().tell(report);
@@ -118,7 +114,7 @@ final class ReportSubscribers {
                 .ifPresent(each -> each.lane.credit(credit.received(), System.nanoTime()));
     }
 
-    /** Whether everybody has got everything. */
+    /** Whether all subscribers have received all reports. */
     boolean idle() {
         return all.values().stream().allMatch(each -> each.lane.idle());
     }

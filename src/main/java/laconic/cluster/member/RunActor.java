@@ -38,52 +38,44 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One run of a cluster, at the server, from its submission to its end: it waits for its turn, makes the run, or takes up one that was
- * interrupted, stages it, and passes its reports on to clients, who may come and go. It reads and writes files, and so has a thread
- * that may block.
+ * Server-side actor that manages one run from submission to end: it builds or resumes the run, deploys it, and forwards its reports to
+ * clients. Clients may connect and disconnect at any time. The actor reads and writes files, so it needs a dispatcher that may block.
  */
 final class RunActor extends AbstractBehavior<Commands.Run> {
 
-    /** What needs no more words. */
     enum Tell implements Commands.Run {
-        /** Its turn has come. */
+        /** The run is first in the server's queue. */
         BEGIN,
-        /** Its nodes have begun. */
+        /** The run's nodes have started. */
         BEGUN,
-        /** It is to end now. */
         CANCEL,
-        /** Its stage has ended, and the members know. */
+        /** The deployment actor has stopped, and has notified the members. */
         CLEARED
     }
 
-    /**
-     * A client wants to know how it goes; said again where the answer was lost.
-     *
-     * @param round the newest of which the client has a row; -1 for none
-     */
+    /** A client subscribes to the run, and retries if the reply is lost. {@code round} is that of its newest row; -1 for none. */
     record Follow(ActorRef<Commands.Submit> client, long round, FrameVersions wires) implements Commands.Run {}
 
-    /** A client is gone. */
     private record Gone(ActorRef<Commands.Submit> client) implements Commands.Run {}
 
-    /** A report of the hub's actor, to be passed on. */
+    /** A report from the hub's actor, to forward to the clients. */
     private record Reported(long number, Report report) implements Commands.Run {}
 
-    /** Something that a waiting person wants to know. */
+    /** A status message for the waiting user. */
     record Notice(String text) implements Commands.Run {}
 
-    /** The run cannot go on. */
+    /** The run cannot continue. */
     record Ended(int exitCode, String reason) implements Commands.Run {}
 
     /**
-     * What every run of a server uses.
+     * What all runs of a server share.
      *
-     * @param runs told all reports of all runs
-     * @param page shows the run that began last
-     * @param claims who hosts nodes for which run
+     * @param runs receives all reports of all runs
+     * @param page shows the run that started last
+     * @param claims which members host nodes for which run
      * @param membersTimeout how long a run waits for members
-     * @param wires what this server speaks
-     * @param states where runs are kept; null where they are not
+     * @param wires the wire versions that this server supports
+     * @param states the state directory; null if runs are not stored
      */
     record Host(
             Program.Assembler assembler,
@@ -96,7 +88,7 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
             Path states) {}
 
     private static final Logger LOG = LoggerFactory.getLogger("laconic.cluster");
-    /** For a cancelled run to end its round and fetch its model. */
+    /** The time that a cancelled run gets to finish its round and fetch its model. */
     private static final Duration CANCEL_WITHIN = Duration.ofMinutes(1);
 
     private static final long ROUND_REPORT_NANOS = 100_000_000L;
@@ -143,7 +135,7 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
         }
     }
 
-    /** What to do about a state that cannot be used: it stays where it is. */
+    /** Advice for the operator about an unusable state, which stays on disk. */
     private String remedy() {
         Path kept = host.states() == null ? null : host.states().resolve(name);
         return kept == null || !Files.exists(kept)
@@ -152,11 +144,7 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
                         + ": a server of the release that wrote it goes on with it, or remove that directory";
     }
 
-    /**
-     * @param name of the run, in logs
-     * @param opening makes or finds what is kept of it
-     * @param live told how the run goes
-     */
+    /** {@code name} identifies the run in logs, {@code opening} creates or opens it, and {@code live} receives its progress. */
     static Behavior<Commands.Run> create(
             String name, Callable<PersistentRun> opening, Host host, LiveRun live, ActorRef<Commands.Server> server) {
         return Behaviors.setup(context -> new RunActor(context, name, opening, host, live, server));
@@ -213,8 +201,8 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
         getContext().watchWith(asked.client, new Gone(asked.client));
         LOG.info("run {} is followed by {}", name, Addresses.name(asked.client));
         try {
-            // The client of a cluster for one run is in the server's process, so it has followed the last server to its
-            // end.
+            // In a cluster for one run, the client is in the server's process. So it has all output of the previous
+            // server.
             boolean hasOutput = getContext().getSystem().settings().config().hasPath(AkkaSettings.ONE_RUN);
             followers.add(asked.client, started, report -> run.reportedAfter(from, hasOutput, report));
         } catch (IOException e) {
@@ -233,7 +221,7 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
             return this;
         }
         if (!over) {
-            watching.accept(failed(Report.Finished.CANCELLED)); // by its client, to which it was tied
+            watching.accept(failed(Report.Finished.CANCELLED)); // the run was tied to this client
         }
         return Behaviors.stopped();
     }
@@ -243,7 +231,7 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
         return rests();
     }
 
-    /** Ends this actor when the run has ended, and everybody who wants to know that knows. */
+    /** Stops this actor once the run has ended, its deployment is gone, and all clients have all reports. */
     private Behavior<Commands.Run> rests() {
         return over && deployment == null && followers.idle() ? Behaviors.stopped() : this;
     }
@@ -325,8 +313,8 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
     }
 
     /**
-     * Runs in the hub's actor. Rounds in which everybody counted and nobody had joined or was lost are passed on now and then
-     * only: a client that knows the others knows who took part.
+     * The hub's report consumer, which runs in the hub's actor. It forwards only some of the rounds in which all workers counted and none
+     * joined or was lost. A client can infer their participants from the other rounds.
      */
     private Consumer<Report> reports(ActorRef<Commands.Run> self) {
         long[] told = {System.nanoTime()};
@@ -360,7 +348,7 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
         return it.report instanceof Report.Finished end ? finish(end) : this;
     }
 
-    /** There is nothing to go on with. */
+    /** Ends the run for good: it cannot be resumed. */
     private Behavior<Commands.Run> finish(Report.Finished end) {
         LOG.info("run {} ended: {}, {}", name, end.outcome(), end.reason());
         over = true;
@@ -391,7 +379,7 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
         return new Report.Finished(Report.Outcome.FAILED, reason, new double[0]);
     }
 
-    /** Ends the run before its time: one that has begun can be taken up again. */
+    /** Ends the run early. A run that has started can be resumed. */
     private Behavior<Commands.Run> end(Ended ended) {
         if (over) {
             return this;
@@ -415,7 +403,7 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
         return over ? rests() : end(new Ended(ClusterException.NOT_FINISHED, "the server failed; its log says why"));
     }
 
-    /** Who follows it hears why there will be no run; else that is kept for whoever asks. */
+    /** Sends the reason for the rejection to the subscribers. If a new run has none, the reason is stored for later requests. */
     private Behavior<Commands.Run> reject(int exitCode, String reason) {
         LOG.warn("run {} was refused: {}", name, reason);
         live.refused(reason);

@@ -36,22 +36,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A server's side of the cluster: the runs that it has. They get members in the order in which they came, each as soon as enough are
- * free. A server that starts goes on with those that it kept.
+ * The main actor of a server member: it accepts, queues, lists and cancels runs. Runs get members in the order of submission, each as soon
+ * as enough members are free. At startup the server resumes its stored runs.
  */
 final class ServerActor extends AbstractBehavior<Commands.Server> {
 
     /** A run has its members. */
     record Placed(long session) implements Commands.Server {}
 
-    /** The server is to stop, and its runs with it. Their state stays. */
+    /** Stops the server and its runs. Their stored state remains. */
     record Stop(CompletableFuture<Void> stopped) implements Commands.Server {}
 
     private static final class Known {
         private final long session;
         private final LiveRun live = new LiveRun();
         private final Instant since;
-        /** Null when nothing more happens to it. */
+        /** Null once the run's actor has stopped. */
         private ActorRef<Commands.Run> run;
 
         private ActorRef<Commands.Submit> submitter;
@@ -114,7 +114,7 @@ final class ServerActor extends AbstractBehavior<Commands.Server> {
                 .build();
     }
 
-    /** A client that has not heard of its run asks again. */
+    /** A client retries until it gets a reply, so a repeated submission starts no second run. */
     private Behavior<Commands.Server> submit(Control.Submit submit) {
         Known known = runs.values().stream()
                 .filter(each -> submit.client().equals(each.submitter))

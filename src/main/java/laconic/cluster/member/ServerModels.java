@@ -8,8 +8,8 @@ import laconic.node.Row;
 import laconic.store.StoredModels;
 
 /**
- * The models that a server stores of a run: the newest one, and those that {@code keep} names. Each is a file. The run's log has an
- * empty {@link Report.ModelFile} in its place.
+ * Stores a run's model files at the server, and retains only the newest one and those that the {@code keep} setting selects. The run's log
+ * has an empty {@link Report.ModelFile} as a placeholder for each.
  */
 final class ServerModels {
 
@@ -19,7 +19,7 @@ final class ServerModels {
     private final ModelRetention keep;
     private long newest = NONE;
     private Row best;
-    /** The best one's round when the server's state was last stored: a successor may return to that state. */
+    /** The best model's round when the server's state was last stored: a restarted server may return to that state. */
     private long bestOfState = NONE;
 
     private boolean pruned = true;
@@ -29,7 +29,7 @@ final class ServerModels {
         this.keep = keep;
     }
 
-    /** Stores a model. Returns what the log gets. */
+    /** Stores a model. Returns its placeholder for the log. */
     Report.ModelFile store(Report.ModelFile model) throws IOException {
         files.put(model.round(), model.content());
         newest = model.round();
@@ -37,19 +37,19 @@ final class ServerModels {
         return new Report.ModelFile(model.round(), new byte[0]);
     }
 
-    /** Takes a row. Its model has come before it. */
+    /** Tracks the best row. A row's model is stored before the row arrives. */
     void evaluated(Row row) {
         best = keep.best() != null && keep.best().isBetter(row, best) ? row : best;
     }
 
-    /** The server's state has been stored. */
+    /** Call after the server's state has been stored. */
     void persisted() {
         long round = best == null ? NONE : best.round();
         pruned &= bestOfState == round || newest == NONE;
         bestOfState = round;
     }
 
-    /** Removes the models that nobody needs any more. */
+    /** Deletes the models that are no longer needed. */
     void prune() throws IOException {
         if (!pruned) {
             files.retain(round -> round == newest
@@ -60,7 +60,7 @@ final class ServerModels {
         }
     }
 
-    /** A report of the log with its model, if it stands for one; null if that model has been removed. */
+    /** Replaces a placeholder with its model, or with null if the model was deleted. Returns other reports unchanged. */
     static Report completed(Report report, StoredModels files) throws IOException {
         if (report instanceof Report.ModelFile model && model.content().length() == 0) {
             Chunks content = files.get(model.round());

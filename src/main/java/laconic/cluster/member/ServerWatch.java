@@ -28,23 +28,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whether a member that hosts nodes has a server. Without one it is not ready, and says so. It waits for the server to come into
- * its cluster, and keeps what it hosts. Where a server is there all the while but does not come, it is in another cluster: it
- * was cut off from this one, or started without knowing it. Then this member has to join anew.
+ * Checks on a worker or peer member that a server is reachable, and makes the member rejoin if the server is in another cluster. Without a
+ * server the member logs a warning, retains its nodes, and waits. A server that listens for long without joining is in another cluster: it
+ * was cut off from this one, or started without knowing it.
  */
 final class ServerWatch extends AbstractBehavior<ServerWatch.Command> {
 
-    /** What it is told. */
     sealed interface Command permits Tick, Probed {}
 
     private enum Tick implements Command {
         NOW
     }
 
-    /** Whether anybody listens where a server should be. */
+    /** Whether a non-member accepts connections at a server's address. */
     private record Probed(boolean open) implements Command {}
 
-    /** For how long somebody has listened where a server should be, while this member has none. */
+    /** Measures for how long a non-member has listened at a server's address while this member has no server. */
     static final class Strangers {
 
         private static final int HOLDING = 3;
@@ -57,8 +56,9 @@ final class ServerWatch extends AbstractBehavior<ServerWatch.Command> {
         }
 
         /**
-         * @param holding whether this member would lose what it holds, and so is more patient
-         * @return whether they have been there for too long
+         * Records whether a non-member listens {@code now}. Returns whether one has listened for too long.
+         *
+         * @param holding whether this member hosts nodes; rejoining would lose them, so the time-out is longer
          */
         boolean are(boolean now, long nanos, boolean holding) {
             since = there ? since : nanos;
@@ -70,7 +70,7 @@ final class ServerWatch extends AbstractBehavior<ServerWatch.Command> {
     private static final Logger LOG = LoggerFactory.getLogger("laconic.cluster");
     private static final Duration EVERY = Duration.ofSeconds(1);
 
-    /** Longer than a server needs to find the members that it knew, and to be let in. */
+    /** Key of the time-out. It must exceed the time that a server needs to find its known members and be admitted. */
     static final String STRAY_AFTER = "laconic.removal.stray-after";
 
     private final Cluster cluster;
@@ -93,8 +93,8 @@ final class ServerWatch extends AbstractBehavior<ServerWatch.Command> {
 
     /**
      * @param seeds where a server may be, as host:port
-     * @param holding whether this member has nodes of a run
-     * @param strayed told, once, that this member should join anew
+     * @param holding whether this member hosts nodes of a run
+     * @param strayed called once, when this member should rejoin
      */
     static Behavior<Command> create(Collection<String> seeds, BooleanSupplier holding, Runnable strayed) {
         return Behaviors.withTimers(timers -> {
@@ -111,7 +111,7 @@ final class ServerWatch extends AbstractBehavior<ServerWatch.Command> {
                 .build();
     }
 
-    /** Whether a server can be reached. */
+    /** Whether a server is reachable. */
     static boolean served(Cluster cluster) {
         return reachable(cluster.state()).anyMatch(KeepServer::isServer);
     }
@@ -154,7 +154,7 @@ final class ServerWatch extends AbstractBehavior<ServerWatch.Command> {
         return this;
     }
 
-    /** Whether somebody listens at one of these doors who is none of the members, by whatever name. */
+    /** Whether one of the addresses accepts connections but is no member's, under any name. */
     private static boolean stranger(List<String> addresses, List<String> members) {
         Set<InetSocketAddress> known = members.stream().map(PortProbe::at).collect(Collectors.toSet());
         return addresses.stream()

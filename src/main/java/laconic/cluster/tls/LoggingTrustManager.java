@@ -9,7 +9,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Trusts whom another trusts, and says in the log why it refuses the others: Akka does not. */
+/** Wraps a TLS trust manager to count refused certificates and log the reason, which Akka does not do. */
 public final class LoggingTrustManager extends X509ExtendedTrustManager {
 
     private interface Check {
@@ -17,10 +17,10 @@ public final class LoggingTrustManager extends X509ExtendedTrustManager {
     }
 
     private static final Logger LOG = LoggerFactory.getLogger("laconic.cluster");
-    /** Members try again and again. */
+    /** Limits the log, because refused members retry constantly. */
     private static final double LINES_A_SECOND = 0.1;
 
-    /** Connections of this process that were refused here. */
+    /** The number of connections that this process has refused. */
     public static final LongAdder REFUSED = new LongAdder();
 
     private static final RateLimiter LOG_LIMIT = new RateLimiter(5, LINES_A_SECOND);

@@ -17,7 +17,7 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import laconic.cluster.protocol.ClusterException;
 
-/** Where a member should listen, seen from outside, so that what is wrong there has a name. */
+/** Connects to a member's port to diagnose connection problems: no listener, an HTTP port, or mismatched TLS settings. */
 public final class PortProbe {
 
     private static final int CONNECT_MILLIS = 1000;
@@ -27,7 +27,7 @@ public final class PortProbe {
 
     private PortProbe() {}
 
-    /** Where host:port is; unresolved where there is no such host. */
+    /** Parses host:port; the result is unresolved for an unknown host. */
     public static InetSocketAddress at(String hostPort) {
         int colon = hostPort.lastIndexOf(':');
         return new InetSocketAddress(hostPort.substring(0, colon), Integer.parseInt(hostPort.substring(colon + 1)));
@@ -43,9 +43,9 @@ public final class PortProbe {
     }
 
     /**
-     * Which mistake, such as one with TLS, keeps this process from whoever listens there; null where there is none.
+     * Describes the misconfiguration that prevents a connection to this address; null if there is none, or nothing listens.
      *
-     * @param tls the directory of this process's certificate; null without TLS
+     * @param tls this process's certificate directory; null without TLS
      */
     public static String mistake(InetSocketAddress at, Path tls) throws ClusterException {
         String there = at.getHostString() + ":" + at.getPort();
@@ -65,11 +65,11 @@ public final class PortProbe {
         } catch (SSLException e) {
             return there + " and this process do not agree on TLS: " + reason(e, at.getHostString());
         } catch (IOException e) {
-            return null; // nobody is there
+            return null; // nothing listens
         }
     }
 
-    /** A member without TLS says nothing to who has only said what connections begin with; one with TLS ends it. */
+    /** Sends Akka's connection header. A member without TLS then waits silently; a member with TLS closes the connection. */
     private static boolean takesPlaintext(Socket socket) throws IOException {
         socket.setSoTimeout(ANSWER_MILLIS);
         try {
@@ -83,7 +83,7 @@ public final class PortProbe {
         }
     }
 
-    /** What it was told and this make a request, which a member answers by ending the connection. */
+    /** Extends the header already sent to an HTTP request. An HTTP server responds; a member closes the connection. */
     private static boolean speaksHttp(Socket socket) {
         try {
             socket.getOutputStream().write(" / HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
@@ -93,7 +93,7 @@ public final class PortProbe {
         }
     }
 
-    /** With TLS 1.2 the other end has looked at our certificate when the handshake is over. */
+    /** Uses TLS 1.2, in which the other end has checked our certificate by the end of the handshake. */
     private static String handshake(Socket plain, InetSocketAddress at, Path tls) throws IOException, ClusterException {
         try (SSLSocket socket = (SSLSocket) TlsCredentials.read(tls)
                 .context()
@@ -108,7 +108,7 @@ public final class PortProbe {
             return null;
         } catch (SocketTimeoutException e) {
             return null;
-        } catch (SocketException e) { // it was quicker to end the connection than this end to read why
+        } catch (SocketException e) { // the connection closed before this end could read the alert
             return at.getHostString() + ":" + at.getPort() + " and this process do not agree on TLS: it refuses this"
                     + " process's certificate, or it does not speak TLS (" + e.getMessage() + ")";
         } catch (GeneralSecurityException e) {
@@ -118,7 +118,7 @@ public final class PortProbe {
 
     private static String reason(SSLException e, String host) {
         String said = String.valueOf(e.getMessage());
-        int alert = said.indexOf(ALERT); // behind the alert's name, on newer JDKs
+        int alert = said.indexOf(ALERT); // newer JDKs put the alert's name first
         if (alert >= 0) {
             return "it refuses this process's certificate (" + said.substring(alert + ALERT.length())
                     + "), which may be of another authority or no longer valid";
@@ -132,10 +132,10 @@ public final class PortProbe {
     }
 
     /**
-     * Why a certificate is refused, in words.
+     * Explains to the user why a certificate was refused.
      *
-     * @param certificate null where it is not at hand
-     * @param host that was asked for; null where nobody asked
+     * @param certificate null if unavailable
+     * @param host the host that was dialled; null for an incoming connection
      */
     static String refusal(Throwable refused, X509Certificate certificate, String host) {
         for (Throwable cause = refused; cause != null; cause = cause.getCause()) {

@@ -1,6 +1,6 @@
 package laconic.cluster.tls;
 
-/** A bound on how often something happens: a burst at once, and so many a second in the long run. */
+/** A token-bucket rate limiter: it allows a burst of events at once, and a fixed number per second in the long run. */
 public final class RateLimiter {
 
     private static final double NANOS = 1e9;
@@ -10,17 +10,14 @@ public final class RateLimiter {
     private double left;
     private long at;
 
-    /**
-     * @param burst ≥ 1
-     * @param perSecond > 0
-     */
+    /** Requires {@code burst} ≥ 1 and {@code perSecond} &gt; 0. */
     public RateLimiter(double burst, double perSecond) {
         this.burst = burst;
         this.perSecond = perSecond;
         left = burst;
     }
 
-    /** Whether it may happen once more at this time of a clock in nanoseconds. */
+    /** Takes a token if one is available at this time, in nanoseconds of any clock. */
     public boolean admits(long nanos) {
         left = Math.min(burst, left + Math.max(0, nanos - at) / NANOS * perSecond);
         at = nanos;

@@ -28,11 +28,12 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import laconic.cluster.protocol.ClusterException;
 
 /**
- * What a member shows to others and whom it trusts: three PEM files of one directory, named as Kubernetes names them.
+ * A member's TLS key, certificate chain and trusted authorities, read from three PEM files in one directory. The file names are those of
+ * Kubernetes.
  *
- * @param key of {@code tls.key}: PKCS #8, not encrypted
- * @param chain of {@code tls.crt}: the member's own certificate first
- * @param authorities of {@code ca.crt}: they are trusted, and no others
+ * @param key from {@code tls.key}: PKCS #8, not encrypted
+ * @param chain from {@code tls.crt}: the member's own certificate first
+ * @param authorities from {@code ca.crt}: the only trusted ones
  */
 public record TlsCredentials(PrivateKey key, List<X509Certificate> chain, List<X509Certificate> authorities) {
 
@@ -42,14 +43,10 @@ public record TlsCredentials(PrivateKey key, List<X509Certificate> chain, List<X
     private static final int IP_ADDRESS = 7;
     private static final char[] NO_PASSWORD = {};
 
-    /** A resumed session shows no certificate again: one that expires meanwhile is accepted for so long. */
+    /** A resumed session presents no certificate, so an expired certificate is still accepted for at most this long. */
     private static final int SESSION_SECONDS = 300;
 
-    /**
-     * Reads the three files.
-     *
-     * @throws ClusterException if one is missing or is not of its form; the sentence names it
-     */
+    /** @throws ClusterException if a file is missing or malformed; the message names the file */
     public static TlsCredentials read(Path directory) throws ClusterException {
         List<X509Certificate> chain = certificates(directory.resolve("tls.crt"));
         return new TlsCredentials(
@@ -95,11 +92,7 @@ public record TlsCredentials(PrivateKey key, List<X509Certificate> chain, List<X
         }
     }
 
-    /**
-     * Looks whether others would accept this member: its certificate is valid now and names its host.
-     *
-     * @throws ClusterException if they would not
-     */
+    /** Throws unless other members would accept the certificate: it must be valid now, and name this host. */
     public void check(String host) throws ClusterException {
         try {
             chain.get(0).checkValidity();
@@ -114,7 +107,7 @@ public record TlsCredentials(PrivateKey key, List<X509Certificate> chain, List<X
         }
     }
 
-    /** The hosts that a certificate speaks for: its alternative names, in lower case. */
+    /** The hosts that a certificate covers: its subject alternative names, in lower case. */
     static List<String> names(X509Certificate certificate) throws CertificateException {
         List<String> names = new ArrayList<>();
         if (certificate.getSubjectAlternativeNames() != null) {
@@ -134,9 +127,9 @@ public record TlsCredentials(PrivateKey key, List<X509Certificate> chain, List<X
     }
 
     /**
-     * A context that shows and trusts these.
+     * A TLS context with these credentials.
      *
-     * @throws GeneralSecurityException if key and certificate do not fit together
+     * @throws GeneralSecurityException if key and certificate do not match
      */
     public SSLContext context() throws GeneralSecurityException, IOException {
         KeyStore own = emptyStore();

@@ -17,19 +17,18 @@ import org.slf4j.LoggerFactory;
 import scala.Option;
 
 /**
- * The TLS of a member's connections: both ends show a certificate of the cluster's own authority, and who connects checks
- * that the other's certificate names the host that was asked for.
+ * Provides mutual TLS for connections between members. Both ends present a certificate from the cluster's own authority, and the connecting
+ * end verifies the host name.
  *
- * <p>The files of {@code laconic.tls.directory} are read again for every new connection, so that certificates are renewed
- * by replacing them. Akka's own providers either do this or look at host names, not both. Protocols and ciphers are fixed
- * here, so that no file weakens them.
+ * <p>The files in {@code laconic.tls.directory} are read for every new connection, so replacing them renews a certificate. Akka's own
+ * providers either reload files or verify host names, not both. Protocols and ciphers are fixed here, so no setting weakens them.
  *
- * <p>Akka tells the accepting end nothing of who is connecting but its certificate: that it is one of the cluster. Answers
- * go over a connection of their own, which is opened to the address that the other claims, and there the host is checked.
+ * <p>The accepting end learns only that the other's certificate belongs to the cluster. Akka sends replies over a separate connection to
+ * the address that the other end claims, and that connection verifies the host name.
  */
 public final class TlsEngines implements SSLEngineProvider {
 
-    /** Key in Akka's settings of the directory with the three files. */
+    /** The key of the certificate directory in Akka's settings. */
     public static final String DIRECTORY = "laconic.tls.directory";
 
     private static final Logger LOG = LoggerFactory.getLogger("laconic.cluster");
@@ -50,7 +49,7 @@ public final class TlsEngines implements SSLEngineProvider {
     private TlsCredentials credentials;
     private SSLContext context;
 
-    /** Akka looks for this constructor. */
+    /** Akka calls this constructor by reflection. */
     public TlsEngines(ActorSystem system) throws ClusterException {
         this(Path.of(system.settings().config().getString(DIRECTORY)));
     }
@@ -73,7 +72,7 @@ public final class TlsEngines implements SSLEngineProvider {
         }
     }
 
-    /** Files that are being replaced may not fit together for a moment; the old ones serve until they do. */
+    /** While the files are being replaced they may not match. The old credentials stay in use until they do. */
     private synchronized SSLContext context() {
         try {
             renew();
@@ -101,11 +100,7 @@ public final class TlsEngines implements SSLEngineProvider {
         return engine;
     }
 
-    /**
-     * Makes a connection that is there one with TLS.
-     *
-     * @param host that was asked for, and port; null where this end was asked
-     */
+    /** Upgrades an open connection to TLS. {@code host} is the host that was dialled; null for an accepted connection. */
     public Socket secure(Socket plain, String host, int port) throws IOException {
         SSLSocket socket = (SSLSocket) context().getSocketFactory().createSocket(plain, host, port, true);
         SSLParameters parameters = parameters();
@@ -118,7 +113,7 @@ public final class TlsEngines implements SSLEngineProvider {
         return socket;
     }
 
-    /** What both ends of every connection hold to. */
+    /** The protocols, ciphers and client authentication of every connection. */
     public static SSLParameters parameters() {
         SSLParameters parameters = new SSLParameters(CIPHERS, PROTOCOLS);
         parameters.setNeedClientAuth(true);

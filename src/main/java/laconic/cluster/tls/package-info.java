@@ -1,2 +1,2 @@
-/** Certificates, and who may connect. Begin with {@link laconic.cluster.tls.TlsEngines}. */
+/** Mutual TLS between members, and diagnosis of failed connections. Begin with {@link laconic.cluster.tls.TlsEngines}. */
 package laconic.cluster.tls;

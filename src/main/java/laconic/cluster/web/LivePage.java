@@ -21,18 +21,17 @@ import laconic.cluster.protocol.Addresses;
 import laconic.metrics.LiveRun;
 
 /**
- * The page at {@code /} of a member, which follows the newest run without Prometheus: still files, and {@code
- * /live.json}, which they ask for every second. The server knows the run itself; others show the newest that it told
- * them.
+ * A member's web dashboard, which shows the cluster's members and the newest run without Prometheus. It consists of static files at
+ * {@code /}, which poll {@code /live.json} every second. A server shows its own run; other members show the last status that it sent.
  */
 public final class LivePage {
 
-    /** Why a member is not there. */
+    /** Why a member is absent. */
     public enum Away {
         UNREACHABLE,
-        /** Removed, because nobody reached it. */
+        /** Removed because it stayed unreachable. */
         LOST,
-        /** It ended in order. */
+        /** Left the cluster gracefully. */
         LEFT
     }
 
@@ -55,22 +54,22 @@ public final class LivePage {
         this.version = version;
     }
 
-    /** The newest run that this process itself knows of. */
+    /** Shows a run of this process. */
     public void show(LiveRun run) {
         own = run;
     }
 
-    /** The server's view of its run, as JSON. */
+    /** Shows the status of a run, as JSON from the server. */
     public void status(String run) {
         runStatus = run;
     }
 
-    /** The cluster whose members are to be shown. */
+    /** Sets the cluster whose members are shown. */
     public void of(Cluster of) {
         cluster = of;
     }
 
-    /** A member is away; since it was unreachable, where it was. */
+    /** Marks a member as absent. If it was unreachable before, the absence counts from then. */
     public void away(Member member, Away why) {
         String address = Addresses.hostPort(member);
         synchronized (absences) {
@@ -83,14 +82,14 @@ public final class LivePage {
         }
     }
 
-    /** A member can be reached again. */
+    /** Marks a member as reachable again. */
     public void back(Member member) {
         synchronized (absences) {
             absences.remove(Addresses.hostPort(member));
         }
     }
 
-    /** A member is new: it takes the place of the last process at its address, or of another of its kind that is gone. */
+    /** Clears the absence that a new member replaces: the one at its address, or else that of a removed member with the same role. */
     public void joined(Member member) {
         synchronized (absences) {
             if (absences.remove(Addresses.hostPort(member)) == null) {
@@ -104,7 +103,7 @@ public final class LivePage {
         }
     }
 
-    /** What is served for it, by path. */
+    /** The page's resources, by URL path. */
     public Map<String, MemberPages.Content> contents() {
         Map<String, MemberPages.Content> contents = new LinkedHashMap<>();
         still(contents, "/", "live.html", "text/html; charset=utf-8");
@@ -185,7 +184,7 @@ public final class LivePage {
                 .collect(Collectors.joining(", "));
     }
 
-    /** What a run looks like, as JSON. */
+    /** A run's status as JSON. */
     public static String json(LiveRun run) {
         return text(run.view());
     }

@@ -8,21 +8,16 @@ import java.util.function.Supplier;
 import laconic.cluster.web.WebServer.Answer;
 
 /**
- * What a member says of itself over HTTP: {@code /metrics} (Prometheus' text format), {@code /alive} and {@code /ready} (200 or 503), and
- * given contents. GET and HEAD are answered only, and nothing of a request comes back in an answer. Pages may load what is here, and
- * nothing else.
+ * Serves a member's HTTP endpoints: {@code /metrics} for Prometheus, the health checks {@code /alive} and {@code /ready}, and the live
+ * page. Only GET and HEAD are allowed, and no response echoes any part of a request. Pages may load resources only from this server.
  *
- * @param ready whether this process can take work
- * @param contents what else there is, by path
+ * @param ready whether this process can take work; {@code /ready} answers 200 or 503
+ * @param contents further resources, by URL path
  */
 public record MemberPages(Supplier<String> metrics, BooleanSupplier ready, Map<String, Content> contents)
         implements WebServer.Pages {
 
-    /**
-     * What is served at a path.
-     *
-     * @param type the value of Content-Type
-     */
+    /** A resource. {@code type} is its Content-Type. */
     record Content(String type, Supplier<String> body) {}
 
     private static final String PROMETHEUS_TEXT = "text/plain; version=0.0.4; charset=utf-8";

@@ -18,22 +18,21 @@ import laconic.cluster.web.WebServer.Answer;
 import laconic.coding.Chunks;
 
 /**
- * The runs of a server over HTTP, for programs that do not speak Akka. Who may do so is who may speak to the member at all: with TLS
- * both ends show a certificate of the cluster's authority.
+ * A server's HTTP API to list, submit, cancel and download runs, for programs that do not use Akka. Anyone who may connect to the member
+ * may use it: with TLS, both ends present a certificate from the cluster's authority.
  *
- * <p>A page of elsewhere in somebody's browser is kept out by the name of the host, and by a type of content that such a page may
- * not send.
+ * <p>Two checks block cross-site requests from a browser: the Host header, and a Content-Type that a foreign page may not send.
  *
  * @param name of this member's host
  */
 public record RunsPages(String name, Runs runs) implements WebServer.Pages {
 
-    /** What is done for requests. */
+    /** The operations behind the API. */
     public interface Runs {
 
         List<Run> all() throws Exception;
 
-        /** The number of the run. */
+        /** Returns the new run's number. */
         long submit(String experiment, int members) throws Exception;
 
         void cancel(long session) throws Exception;
@@ -43,7 +42,7 @@ public record RunsPages(String name, Runs runs) implements WebServer.Pages {
     }
 
     private static final ObjectMapper JSON = new ObjectMapper();
-    /** Every JSON text is an experiment file's syntax, too. */
+    /** JSON is valid HOCON, the syntax of experiment files. */
     private static final List<String> CONTENTS = List.of("application/hocon", "application/json");
 
     /** A character has four bytes at most. */
@@ -57,8 +56,8 @@ public record RunsPages(String name, Runs runs) implements WebServer.Pages {
     private static final Pattern MEMBERS = Pattern.compile("members=([0-9]{1,6})");
 
     /**
-     * Whether a browser that believes to ask this host asks this server. A page of elsewhere can have a name of its own lead here,
-     * but neither an address nor a name of this member.
+     * Whether a Host header names this server. Guards against DNS rebinding: a foreign page can point its own name here, but cannot use an
+     * IP address or this member's name as its host.
      */
     private boolean isHere(String host) {
         String asked =
@@ -67,7 +66,7 @@ public record RunsPages(String name, Runs runs) implements WebServer.Pages {
                 || (name.toLowerCase(Locale.ROOT) + ".").startsWith(asked + ".");
     }
 
-    /** What is to be said to another method than these. */
+    /** The response to a method that is not among {@code methods}. */
     private static Answer other(HttpExchange exchange, String methods) {
         exchange.getResponseHeaders().set("Allow", methods.replace(" or ", ", ") + ", HEAD, OPTIONS");
         return Answer.sentence(exchange.getRequestMethod().equals("OPTIONS") ? 200 : 405, methods);
@@ -75,7 +74,7 @@ public record RunsPages(String name, Runs runs) implements WebServer.Pages {
 
     @Override
     public Answer answer(HttpExchange exchange) throws Exception {
-        String host = exchange.getRequestHeaders().getFirst("Host"); // a browser always says it
+        String host = exchange.getRequestHeaders().getFirst("Host"); // browsers always send it
         if (host != null && !isHere(host)) {
             return Answer.sentence(403, "this is not " + host + "; ask " + name + ", or this machine's address");
         }

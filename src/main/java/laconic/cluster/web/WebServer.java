@@ -20,17 +20,17 @@ import laconic.cluster.tls.TlsCredentials;
 import laconic.cluster.tls.TlsEngines;
 import laconic.coding.Chunks;
 
-/** An HTTP server. Each request has a thread, for a limited time, so that one that is slow keeps no other waiting. */
+/** A small HTTP or HTTPS server. Each request gets its own thread and a time limit, so a slow request blocks no other. */
 public final class WebServer implements AutoCloseable {
 
-    /** What is served. */
+    /** A request handler. */
     interface Pages {
 
-        /** @throws Exception whose message, one sentence, is the answer */
+        /** @throws Exception whose one-sentence message becomes the error response */
         Answer answer(HttpExchange request) throws Exception;
     }
 
-    /** What is said to a request. */
+    /** An HTTP response. */
     record Answer(int status, String type, Chunks body) {
 
         Answer(int status, String type, byte[] body) {
@@ -54,7 +54,7 @@ public final class WebServer implements AutoCloseable {
     private static final String ANSWER_SECONDS = "600";
 
     static {
-        // The server's class reads them once, when it is first used.
+        // The JDK's server reads these once, when its class is first used.
         System.getProperties().putIfAbsent("sun.net.httpserver.maxReqTime", REQUEST_SECONDS);
         System.getProperties().putIfAbsent("sun.net.httpserver.maxRspTime", ANSWER_SECONDS);
         System.getProperties().putIfAbsent("sun.net.httpserver.nodelay", "true");
@@ -72,8 +72,8 @@ public final class WebServer implements AutoCloseable {
     /**
      * Starts serving.
      *
-     * @param at host and port, 0 for any port
-     * @param tls the directory of the member's certificate, with which both ends show one of the cluster's authority; null without TLS
+     * @param at host and port; port 0 for any
+     * @param tls the member's certificate directory, for mutual TLS; null without TLS
      * @throws IOException if the port is in use or the host is not this machine
      */
     public WebServer(InetSocketAddress at, Path tls, Pages pages) throws IOException, ClusterException {
@@ -100,7 +100,6 @@ public final class WebServer implements AutoCloseable {
         }
     }
 
-    /** The port that it listens on. */
     public int port() {
         return server.getAddress().getPort();
     }
@@ -131,7 +130,7 @@ public final class WebServer implements AutoCloseable {
         }
     }
 
-    /** Ends all connections; the port is free then. */
+    /** Closes all connections and frees the port. */
     @Override
     public void close() {
         server.stop(0);

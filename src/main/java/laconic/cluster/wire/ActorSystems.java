@@ -13,12 +13,12 @@ import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.tls.TlsCredentials;
 import laconic.cluster.tls.TlsEngines;
 
-/** Makes the actor systems of members and clients. */
+/** Creates the Akka actor systems of members and clients, after checking their port, TLS and serialization settings. */
 public final class ActorSystems {
 
     private ActorSystems() {}
 
-    /** An actor system with remoting, or one sentence why there is none. */
+    /** Creates an actor system with remoting. A failure's message is one sentence for the user. */
     public static ActorSystem<Void> create(Behavior<Void> guardian, Config settings) throws ClusterException {
         if (settings.getBoolean("akka.actor.allow-java-serialization")) {
             throw new ClusterException(
@@ -30,8 +30,8 @@ public final class ActorSystems {
         int port = settings.getInt("akka.remote.artery.canonical.port");
         String bindHost = AkkaSettings.bindHost(settings);
         String bindPort = orElse(settings.getString("akka.remote.artery.bind.port"), Integer.toString(port));
-        // Akka, which binds later, would tell a port in use with a stack trace. A ServerSocket would listen already,
-        // and end the connections of those who wait for this member.
+        // Akka would report a port in use with a stack trace. A ServerSocket would already listen, and then drop the
+        // connections of processes that wait for this member.
         try (Socket probe = new Socket()) {
             probe.setReuseAddress(true);
             probe.bind(new InetSocketAddress(bindHost, Integer.parseInt(bindPort)));

@@ -12,7 +12,7 @@ import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.tls.TlsEngines;
 import laconic.frame.FrameVersions;
 
-/** Akka's settings, laid over its defaults; system properties (-Dakka…) come before them. */
+/** Builds the Akka configuration of members, clients and embedded runs. System properties (-Dakka…) override it. */
 public final class AkkaSettings {
 
     /** For nodes that compute gradients. */
@@ -25,13 +25,13 @@ public final class AkkaSettings {
     /** Whether connections without TLS are allowed beyond the loopback. */
     public static final String PLAINTEXT = "laconic.plaintext";
 
-    /** Whether a member calls itself ready only while it takes part in a run. */
+    /** Whether a member reports ready only while it takes part in a run. */
     public static final String READY_WHEN_TRAINING = "laconic.ready-when-training";
 
-    /** Whether a server sends the page of its run to the members that host nodes. */
+    /** Whether a server sends its run's status to the live pages of the members that host nodes. */
     public static final String SHARE_PAGE = "laconic.share-page";
 
-    /** Set if the cluster is for one run, and so does not wait for its members for ever. */
+    /** Set if the cluster exists for one run, and so does not wait forever for its members. */
     public static final String ONE_RUN = "laconic.one-run";
 
     /** An object with the oldest and the newest of {@link FrameVersions}, which narrows {@link FrameVersions#OURS}. */
@@ -47,8 +47,8 @@ public final class AkkaSettings {
     /**
      * For a member of a cluster.
      *
-     * @param own settings of this member under {@code akka}, before ours
-     * @param seeds as host:port; empty where members find each other
+     * @param own this member's Akka settings, which override Laconic's defaults
+     * @param seeds as host:port; empty with discovery
      */
     public static Config member(Config own, String role, String host, int port, List<String> seeds) {
         Config given = ConfigFactory.parseMap(Map.of(
@@ -65,21 +65,13 @@ public final class AkkaSettings {
                 .withFallback(ConfigFactory.parseResources("laconic-akka.conf")));
     }
 
-    /**
-     * For a client, which speaks to members and is none.
-     *
-     * @param own settings of this client under {@code akka}, before ours
-     */
+    /** For a client, which connects to members without joining. The settings {@code own} override Laconic's defaults. */
     public static Config client(Config own, String host) {
         return member(
                 own.withFallback(ConfigFactory.parseResources("laconic-client.conf")), "client", host, 0, List.of());
     }
 
-    /**
-     * For connections with TLS, on top of the other settings.
-     *
-     * @param directory of tls.key, tls.crt and ca.crt
-     */
+    /** Additional settings for TLS. The directory contains tls.key, tls.crt and ca.crt. */
     public static Config tls(Path directory) {
         return ConfigFactory.parseMap(Map.of(
                 "akka.remote.artery.transport",
@@ -91,11 +83,11 @@ public final class AkkaSettings {
     }
 
     /**
-     * For members that find each other, on top of the other settings.
+     * Additional settings for members that find each other through discovery.
      *
      * @param method of Akka's discovery: kubernetes-api, config, akka-dns …
-     * @param points how many must have been found before a cluster is begun
-     * @param port where each tells the others what it knows
+     * @param points how many contact points must be found before a cluster starts
+     * @param port on which members exchange the addresses that they know
      */
     public static Config discovery(String method, String service, int points, String host, int port) {
         String bootstrap = "akka.management.cluster.bootstrap.";
@@ -117,17 +109,17 @@ public final class AkkaSettings {
                 port));
     }
 
-    /** For a network that is trusted, on top of the other settings: connections without TLS beyond the loopback. */
+    /** Additional settings for a trusted network: they allow connections without TLS beyond the loopback. */
     public static Config plaintext() {
         return ConfigFactory.parseMap(Map.of(PLAINTEXT, true));
     }
 
-    /** The name of a machine in a domain that names each by its address, as Kubernetes does for pods. */
+    /** A machine's name in a domain that derives names from addresses, as Kubernetes does for pods. */
     public static String inDomain(String address, String domain) {
         return address.replaceAll("[.:]", "-") + "." + domain;
     }
 
-    /** @throws ClusterException if the settings name versions that this program does not speak */
+    /** @throws ClusterException if the settings name wire versions that this program does not support */
     public static FrameVersions versions(Config settings) throws ClusterException {
         FrameVersions ours = FrameVersions.OURS;
         FrameVersions said = new FrameVersions(settings.getInt(WIRE + ".oldest"), settings.getInt(WIRE + ".newest"));
@@ -139,7 +131,7 @@ public final class AkkaSettings {
         return said;
     }
 
-    /** Where a member listens, which need not be the name under which others reach it. */
+    /** The address on which a member listens. It may differ from the name by which others reach it. */
     public static String bindHost(Config settings) {
         String bound = settings.getString("akka.remote.artery.bind.hostname");
         return bound.isEmpty() ? settings.getString("akka.remote.artery.canonical.hostname") : bound;

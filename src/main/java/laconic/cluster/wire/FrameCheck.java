@@ -13,24 +13,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets the bytes of an accepted connection pass while they are framed as Akka's members frame them, and ends it at the first
- * that are not.
+ * Validates Akka's framing on an incoming connection, and closes the connection at the first malformed header.
  *
- * <p>A connection begins with {@code AKKA} and the number of its stream. Every frame begins with its length, little endian,
- * and the version of its header. Akka adds the length to a position without looking at it: one near 2³¹, or of −4 and less,
- * makes it read the same frame for ever, and one of a gigabyte makes it wait for as much in memory.
+ * <p>A connection begins with {@code AKKA} and its stream number. Each frame begins with its length (little endian) and its header version.
+ * Akka does not check the length: a value near 2³¹, or of −4 and less, makes it read the same frame forever. A length of a gigabyte makes
+ * it buffer a gigabyte.
  */
 final class FrameCheck extends GraphStage<FlowShape<ByteString, ByteString>> {
 
     private static final int MAGIC = 'A' | 'K' << 8 | 'K' << 16 | 'A' << 24;
-    /** How a handshake of TLS begins. */
+    /** The first byte of a TLS handshake. */
     private static final int TLS = 0x16;
 
     private static final int TLS_MASK = 0xFF;
     private static final Logger LOG = LoggerFactory.getLogger("laconic.cluster");
     private static final int STREAMS = 3;
     private static final int VERSION = 0;
-    /** Of a frame without a sender, a recipient and a payload. */
+    /** The length of a frame without sender, recipient and payload. */
     private static final int FRAME_MIN = 28;
 
     private final Inlet<ByteString> in = Inlet.create("FrameCheck.in");
@@ -52,7 +51,7 @@ final class FrameCheck extends GraphStage<FlowShape<ByteString, ByteString>> {
         return new Reading();
     }
 
-    /** One connection, and how far it has been read. */
+    /** The parser's state for one connection. */
     private final class Reading extends GraphStageLogic {
 
         private boolean begun;
@@ -97,7 +96,7 @@ final class FrameCheck extends GraphStage<FlowShape<ByteString, ByteString>> {
             return true;
         }
 
-        /** The next byte of a head: four of a number, and one. */
+        /** Consumes one byte of a five-byte header: magic and stream number, or length and version. Returns false if it is invalid. */
         private boolean takes(byte next) {
             if (headBytes < Integer.BYTES) {
                 head |= (next & 0xFF) << Byte.SIZE * headBytes++;

@@ -6,12 +6,12 @@ import laconic.node.Message;
 import laconic.node.SliceMessage;
 import laconic.replica.CatchUp;
 
-/** Tells, for the meters, what each frame of one sender is for: increments for the first time, a repair, or neither. */
+/** Classifies one sender's outgoing messages for traffic metrics: new data, resync (a retry or a repair), or control. */
 public final class FramePhases {
 
     private final long[] newest;
 
-    /** @param nodes receivers */
+    /** @param nodes the number of receivers */
     public FramePhases(int nodes) {
         newest = new long[nodes];
         Arrays.fill(newest, Long.MIN_VALUE);

@@ -8,12 +8,11 @@ import scala.collection.immutable.Seq;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * Lets nobody into a cluster whose frames have another limit: what is too large for one end is dropped each time that it is
- * sent again.
+ * Refuses a joining member whose maximum Akka frame size differs from the cluster's: an oversized frame would be dropped on every retry.
  */
 public final class FrameSizeChecker extends JoinConfigCompatChecker {
 
-    /** Akka looks for this constructor. */
+    /** Akka calls this constructor by reflection. */
     public FrameSizeChecker() {}
 
     @Override

@@ -12,8 +12,8 @@ import scala.collection.immutable.Seq;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * Says in plain words why a member of the first release cannot be in one cluster with this one. Akka refuses it for its downing
- * provider, and would name that only.
+ * Refuses a joining member of Laconic's first, incompatible release, with a message that explains how to upgrade. Akka would refuse it
+ * anyway, but name only the differing downing provider.
  */
 public final class ReleaseChecker extends JoinConfigCompatChecker {
 
@@ -25,7 +25,7 @@ public final class ReleaseChecker extends JoinConfigCompatChecker {
             "of release be0df7d, which cannot share a cluster with this one: stop all members of that release,"
                     + " then start this one; it goes on with the runs that their server kept";
 
-    /** Akka looks for this constructor. */
+    /** Akka calls this constructor by reflection. */
     public ReleaseChecker() {}
 
     @Override

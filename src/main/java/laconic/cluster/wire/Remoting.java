@@ -17,11 +17,11 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import scala.concurrent.Future;
 
-/** Sees to it that connections end when they should, which Akka 2.8.5 leaves out. */
+/** Patches two defects of Akka 2.8.5's remoting: it closes connections with malformed frames, and TLS connections left open at shutdown. */
 public final class Remoting {
 
     private static final Duration LOOK = Duration.ofSeconds(1);
-    /** Longer than Akka needs to tell the others that it ends ({@code shutdown-flush-timeout}). */
+    /** Longer than Akka needs to announce its shutdown to the other members ({@code shutdown-flush-timeout}). */
     private static final Duration TOLD = Duration.ofSeconds(2);
 
     private final ActorSystem system;
@@ -40,12 +40,12 @@ public final class Remoting {
         accepting.setAccessible(true);
     }
 
-    /** Sees to the connections of a system until it has ended. */
+    /** Applies the patches for the lifetime of a system. */
     static void mend(ActorSystem system) {
         try {
             Remoting remoting = new Remoting(system);
             remoting.checkFrames();
-            // Akka makes the flow anew when one of its streams has failed.
+            // Akka recreates the flow after one of its streams fails.
             remoting.repeat(LOOK, remoting::checkFrames);
             CoordinatedShutdown.get(system)
                     .addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "end-tls", () -> {
@@ -61,7 +61,7 @@ public final class Remoting {
         system.scheduler().scheduleWithFixedDelay(first, LOOK, task, system.dispatcher());
     }
 
-    /** Puts our check before Akka's framing in the flow that every accepted connection gets. */
+    /** Inserts {@link FrameCheck} before Akka's framing, in the flow of all accepted connections. */
     private void checkFrames() {
         try {
             Future<?> now = (Future<?>) accepting.get(transport);
@@ -78,9 +78,8 @@ public final class Remoting {
     }
 
     /**
-     * Ends what is left of connections with TLS when all is said. Akka lets its inbound and outbound streams fail at the same
-     * moment; where the inbound one is quicker, it completes the outbound one instead, and a completed stream does not close
-     * its connection if that is TLS: it waits for the other end, for ever.
+     * Closes the TLS connections that remain at shutdown. Akka fails its inbound and outbound streams at the same moment. If the inbound
+     * one is first, it completes the outbound one instead, and a completed TLS stream waits forever for the other end to close.
      */
     private void endTls() {
         system.actorSelection("/system/Materializers/*/TLS-*").tell(PoisonPill.getInstance(), ActorRef.noSender());
