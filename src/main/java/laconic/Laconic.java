@@ -20,28 +20,28 @@ import laconic.sim.Simulation;
 import laconic.trial.Trial;
 
 /**
- * The library's entry: an experiment that is ready to run, from Java and without the command line.
+ * The library's entry point: runs or simulates an experiment from Java, without the command line.
  *
  * <pre>{@code
  * Experiment experiment = Experiment.read(Path.of("mine.conf"), List.of("method.step=0.1"));
  * Laconic.Result result = Laconic.run(experiment);
  * }</pre>
  *
- * <p>Immutable; it may be run any number of times. Objectives and compressors of one's own come as a
+ * <p>Immutable; it may be run any number of times. Custom objectives and compressors are added with an
  * {@link laconic.experiment.Extension}.
  */
 public final class Laconic {
 
     /**
-     * What a run left.
+     * The result of a run.
      *
-     * @param experiment with every number that was computed
+     * @param experiment including all computed values
      * @param optimum f*, NaN where it is not known
      * @param rows the evaluated rounds
-     * @param outcome how it ended
-     * @param reason the stop criterion that was met, or why it ended without
+     * @param outcome how the run ended
+     * @param reason the stop criterion that was met, or why the run ended without one
      * @param model the method's final model, shape (d); empty where the run did not get that far; not to be modified
-     * @param absent the nodes that did not count to the end, under faults
+     * @param absent the nodes that faults excluded before the end
      */
     public record Result(
             Experiment experiment,
@@ -52,7 +52,7 @@ public final class Laconic {
             double[] model,
             List<Report.Absent> absent) {
 
-        /** @deprecated leaves out who was absent */
+        /** @deprecated omits the absent nodes */
         @Deprecated
         public Result(
                 Experiment experiment,
@@ -103,21 +103,18 @@ public final class Laconic {
         return of(experiment).simulate();
     }
 
-    /** The same, also writing a run directory, which must not hold one; it is made where there is none. */
+    /** A copy that also writes a run directory. The directory is created if it is missing, and must not contain a run. */
     public Laconic into(Path runDirectory) {
         return new Laconic(experiment, runDirectory, watcher);
     }
 
-    /**
-     * The same, telling {@code observer} everything that nodes report, too: one report at a time, in order, from threads of
-     * the run, which wait for it.
-     */
+    /** A copy that also passes every report to {@code observer}: one at a time, in order, on the run's threads, which wait for it. */
     public Laconic watchedBy(Consumer<Report> observer) {
         return new Laconic(experiment, directory, watcher.andThen(observer));
     }
 
     /**
-     * Runs on actors in this JVM, with the experiment's faults in front of them.
+     * Runs on actors in this JVM, and injects the experiment's faults.
      *
      * @throws BadInputException if data or settings cannot be used
      * @throws UncheckedIOException if the run directory cannot be written

@@ -29,7 +29,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code laconic advise}: which method and compressor pay on a link, before the run. */
+/** {@code laconic advise}: predicts from short probe runs which method and compressor reach the target fastest on a given network link. */
 @Command(
         name = "advise",
         description =
@@ -37,7 +37,7 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true)
 final class AdviseCommand extends Subcommand {
 
-    /** At a script's model, in a probe. */
+    /** Evaluations of a script's model in one probe. */
     private static final int LOOKS = 20;
 
     @Mixin
@@ -93,14 +93,10 @@ final class AdviseCommand extends Subcommand {
 
     private LinkProbe measured;
 
-    /**
-     * One configuration with what the probe found.
-     *
-     * @param longest the forecast where the gap falls more and more slowly
-     */
+    /** One configuration with its probe and forecasts. {@code longest} assumes that convergence keeps slowing. */
     private record Advice(Candidate candidate, Probe probe, Costs costs, Forecast forecast, Forecast longest) {
 
-        /** Rounds to the target, or the least and the most. */
+        /** Rounds to the target, as a number or a range. */
         String rounds() {
             long least = (long) forecast.rounds().getAsDouble();
             long most = (long) longest.rounds().getAsDouble();
@@ -144,8 +140,7 @@ final class AdviseCommand extends Subcommand {
         List<Probe> probes = new ArrayList<>();
         List<Costs> costs = new ArrayList<>();
         if (!file.hasScript()) {
-            // Not measured: while code is being compiled it takes twice its time. A script's gradients have no part in
-            // that.
+            // Warm-up: before JIT compilation the code takes twice as long. A script's gradients need no warm-up.
             try (Trial trial = Trial.of(probing(candidates.get(0)))) {
                 Costs.measure(Probe.of(trial), 0);
             }
@@ -207,7 +202,7 @@ final class AdviseCommand extends Subcommand {
         return ExitCodes.DONE;
     }
 
-    /** The file's own first, then the dense one that all are held against. */
+    /** The file's own configuration first, then the uncompressed baseline. */
     private List<Candidate> candidates(Experiment file) {
         if (tries.isEmpty()) {
             return Candidate.usual(file);
@@ -217,7 +212,7 @@ final class AdviseCommand extends Subcommand {
         return candidates;
     }
 
-    /** Equal configurations once, under both names. */
+    /** Merges equal configurations and joins their names. */
     private List<Candidate> distinct(List<Candidate> candidates) {
         Map<String, Candidate> distinct = new LinkedHashMap<>();
         for (Candidate each : candidates) {
@@ -285,7 +280,7 @@ final class AdviseCommand extends Subcommand {
         return loss;
     }
 
-    /** A script's optimum is not known, so that nothing is foretold beyond the probe: slower configurations get as long again. */
+    /** The default target loss. A script's probe is not extrapolated: its halfway loss gives slower configurations twice the rounds. */
     private static double reached(Experiment file, Probe own) {
         List<Row> rows = own.rows();
         return rows.get(file.hasScript() ? rows.size() / 2 : rows.size() - 1).loss();
@@ -342,7 +337,7 @@ final class AdviseCommand extends Subcommand {
                 out.println(
                         "an all-reduce of dense gradients, as PyTorch's DistributedDataParallel does it, would take "
                                 + time(ring.roundSeconds()) + " a round and " + time(ring.seconds())
-                                // A bandwidth says where one begins to pay only if both have the same.
+                                // A break-even bandwidth makes sense only if both use the same link.
                                 + (link.equals(own)
                                         ? "; against that the fastest here pays " + pays(best.forecast, ring)
                                         : ""));
@@ -360,7 +355,7 @@ final class AdviseCommand extends Subcommand {
                 .orElse(0);
     }
 
-    /** On which links a forecast is faster than the dense one. */
+    /** Describes the links on which a forecast beats the uncompressed one. */
     private static String pays(Forecast forecast, Forecast dense) {
         if (forecast == dense || dense.rounds().isEmpty()) {
             return "-";

@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code laconic bench}: measurements, each beside a limit or baseline in the same run. */
+/** {@code laconic bench}: runs benchmarks and prints each result beside a limit or baseline from the same run. */
 @Command(
         name = "bench",
         description = "Measures speed and sizes, each beside a limit or baseline.",

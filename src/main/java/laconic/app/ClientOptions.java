@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import laconic.cluster.client.ClusterSubmission;
 import picocli.CommandLine.Option;
 
-/** How this process enters a cluster as a client. */
+/** The command-line options for connecting to a cluster as a client. */
 final class ClientOptions {
 
     @Option(

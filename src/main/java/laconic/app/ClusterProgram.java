@@ -24,23 +24,23 @@ import laconic.trial.Trial;
 import laconic.trial.WorkerStorage;
 
 /**
- * What a cluster member makes of experiments that are submitted. Data files are sought where the text says, then by their name in
- * the member's working directory; their digest must be the text's.
+ * Assembles submitted experiments on a cluster member. Data files are searched at the given path, then by name in the member's working
+ * directory. Their digest must match the experiment's.
  */
 final class ClusterProgram implements Program.Assembler {
 
     /**
-     * The release that began to compute as this one does: members that say the same here may share a run, and take up each other's.
-     * Whoever changes the bits of a run's messages or model puts the new version here.
+     * The oldest release with bit-identical results. Members with the same value may share a run and resume each other's runs.
+     * Set it to the new version whenever the bits of messages or models change.
      */
     private static final String COMPUTES_AS = "0.1";
 
     private static final String SUBMITTED = "the submitted experiment";
 
-    /** For the other members, as long as a run waits for them. */
+    /** How long a started script waits for the other members; as long as a run does. */
     private static final long WAITING_MINUTES = 10;
 
-    /** A training loop that was started to complete an experiment. It stays, and becomes worker 0 of the run. */
+    /** A training loop that was started to complete an experiment's settings. It keeps running and becomes worker 0. */
     private record Waiting(String asked, Trial trial) {}
 
     private final boolean hosts;
@@ -53,9 +53,9 @@ final class ClusterProgram implements Program.Assembler {
     private volatile String firstMember = "";
 
     /**
-     * @param hosts whether it hosts workers or peers
-     * @param keeps whether its hubs keep their state as the experiment's durability says
-     * @param scripts that it is willing to run; null for none
+     * @param hosts whether this member hosts workers or peers
+     * @param keeps whether its hubs persist their state as the experiment's durability requires
+     * @param scripts the scripts that it may run; null for none
      */
     ClusterProgram(boolean hosts, boolean keeps, Scripts scripts) {
         this.hosts = hosts;
@@ -63,12 +63,12 @@ final class ClusterProgram implements Program.Assembler {
         this.scripts = scripts;
     }
 
-    /** The server is in this JVM, too, and shares its memory. */
+    /** Declares that the server runs in this JVM, too, and shares its memory. */
     void besideServer() {
         besideServer = true;
     }
 
-    /** For a server whose JVM has a member with workers, too: worker 0 is to be there. */
+    /** Assigns worker 0 to {@code member}, which runs in the server's JVM. */
     void beside(String member) {
         firstMember = member;
     }
@@ -78,7 +78,7 @@ final class ClusterProgram implements Program.Assembler {
         return firstMember;
     }
 
-    /** What is wrong is told without a line: that would be one of the completed text, which its author does not know. */
+    /** Error messages omit the line number: it refers to the completed text, which the author has never seen. */
     private Trial trial(String text, List<Integer> nodes) {
         Path here = Path.of("").toAbsolutePath();
         try {
@@ -105,7 +105,7 @@ final class ClusterProgram implements Program.Assembler {
     @Override
     public String resolve(String text) {
         Waiting earlier = waiting.get();
-        if (earlier != null && earlier.asked.equals(text)) { // The client has not heard the answer.
+        if (earlier != null && earlier.asked.equals(text)) { // The client missed the reply.
             return earlier.trial.experiment().text();
         }
         Trial trial = trial(text, List.of());
@@ -132,7 +132,7 @@ final class ClusterProgram implements Program.Assembler {
         }
     }
 
-    /** The waiting trial if it is of this run's worker 0; else a new one. */
+    /** The waiting trial if it serves this run's worker 0; else a new one. */
     private Trial trialFor(String text, List<Integer> nodes) {
         Waiting taken = nodes.isEmpty() ? null : waiting.getAndSet(null);
         if (taken != null
@@ -144,7 +144,7 @@ final class ClusterProgram implements Program.Assembler {
         return trial(text, nodes);
     }
 
-    /** For an interruption: the newest model of the training loop here, which is asked for once; null for none. */
+    /** The local training loop's newest model after an interruption, requested only once; null for none. */
     synchronized Report.ModelFile newestModel() {
         if (interrupted == null) {
             interrupted = Optional.ofNullable(hosted.get()).map(Training::newestModel);

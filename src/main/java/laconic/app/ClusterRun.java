@@ -9,16 +9,11 @@ import java.util.HexFormat;
 import java.util.Properties;
 import laconic.experiment.BadInputException;
 
-/**
- * What {@code checkpoint/} holds of a run on a cluster: under which number its server keeps it, and where the cluster is.
- *
- * @param cluster a member, as host:port
- */
+/** The file in {@code checkpoint/} that locates a run on a cluster for resuming: its session number and a member's host:port. */
 record ClusterRun(long session, String cluster) {
 
     private static final String NAME = "cluster";
 
-    /** Whether the run of this directory is one on a cluster. */
     static boolean isIn(RunFolder folder) {
         return Files.exists(folder.checkpoint().resolve(NAME));
     }
@@ -47,7 +42,7 @@ record ClusterRun(long session, String cluster) {
         Files.move(aside, folder.checkpoint().resolve(NAME), java.nio.file.StandardCopyOption.REPLACE_EXISTING);
     }
 
-    /** The run has ended, or cannot go on: there is nothing to resume. */
+    /** Deletes the file when there is nothing left to resume. */
     static void forget(RunFolder folder) throws IOException {
         Files.deleteIfExists(folder.checkpoint().resolve(NAME));
         if (!JoinState.isIn(folder)) {

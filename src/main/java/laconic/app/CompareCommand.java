@@ -20,7 +20,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code laconic compare}: several runs side by side. */
+/** {@code laconic compare}: compares finished runs in a table, an HTML page or a figure. */
 @Command(
         name = "compare",
         description = "Compares several runs on one page and in one table.",
@@ -90,7 +90,7 @@ final class CompareCommand extends Subcommand {
         return ExitCodes.DONE;
     }
 
-    /** What the caption of a figure must say. */
+    /** Returns the figure's caption. */
     private String write(List<Run> runs) throws IOException {
         if (figure.asked()) {
             if (!spec.commandLine().getParseResult().hasMatchedOption("--out")) {

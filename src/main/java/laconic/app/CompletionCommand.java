@@ -5,7 +5,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** {@code laconic completion}: what a shell needs to complete this command line. */
+/** {@code laconic completion}: prints a shell script for tab completion. */
 @Command(
         name = "completion",
         description = "Prints shell completions for bash, and for zsh with bashcompinit.",

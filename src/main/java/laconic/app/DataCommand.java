@@ -35,7 +35,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code laconic data}: what is understood of a data file. */
+/** {@code laconic data}: prints how a data file is parsed: its format, rows, features, labels and smoothness. */
 @Command(
         name = "data",
         description = "Shows how a data file is read: format, rows, features, labels, smoothness.",
@@ -51,7 +51,7 @@ final class DataCommand extends Subcommand {
     @Option(names = "--json", description = "Prints JSON, one object per line.")
     private boolean json;
 
-    /** A flag for each thing that an experiment can say of a data file. */
+    /** Adds a flag for each of an experiment's data file options. */
     static final class Flags implements IModelTransformer {
         @Override
         public CommandSpec transform(CommandSpec command) {
@@ -65,7 +65,6 @@ final class DataCommand extends Subcommand {
         }
     }
 
-    /** The file with what is said of it. */
     private DataSource source() {
         Map<String, String> flags = new TreeMap<>();
         for (Key<?> key : DataSource.READING) {
@@ -77,7 +76,7 @@ final class DataCommand extends Subcommand {
         return DataSource.file(file.toString(), flags);
     }
 
-    /** A sentence that names keys of an experiment, with flags in their places. */
+    /** Replaces experiment keys in a message with the matching flags. */
     private static String flagged(String sentence) {
         String flagged = sentence;
         for (Key<?> key : DataSource.READING) {
@@ -139,7 +138,7 @@ final class DataCommand extends Subcommand {
         return ExitCodes.DONE;
     }
 
-    /** L of the problem that is proposed. */
+    /** The smoothness constant L of the suggested problem. */
     private static double smoothness(Samples samples, String type, Classes classes, boolean standardise) {
         Samples scaled = standardise ? Standardisation.of(samples).apply(samples) : samples;
         Objective f = type.equals("softmax")

@@ -13,17 +13,17 @@ import laconic.process.Script;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The options that choose an experiment. */
+/** The command-line options that select an experiment file and override its keys. */
 final class ExperimentOptions {
 
     private static final String QUICK_START = "quickstart";
 
-    /** The experiment of a script that comes without one. */
+    /** The default experiment for a script that is given without one. */
     private static final String OF_SCRIPT = "workers = 4, problem.type = process";
 
     private static final String AVERAGING = ", method.type = sgd, local.steps = 16";
 
-    /** An override that says the method, or counts on rounds of a known length with one server. */
+    /** Matches an override that sets the method, or assumes one server and rounds of known length. */
     private static final String OF_ROUNDS =
             "\\s*(method|local|participation|mode|slices|faults|stop|evaluate|keep)\\b.*";
 
@@ -50,7 +50,7 @@ final class ExperimentOptions {
                     "Starts a script as torchrun would, such as once for each GPU. These processes are one worker.")
     private Integer processesPerWorker;
 
-    /** The options of a command line that is not there any more. */
+    /** Restores the options of an earlier command line. */
     static ExperimentOptions of(String file, List<String> overrides) {
         ExperimentOptions options = new ExperimentOptions();
         options.file = file;
@@ -58,7 +58,7 @@ final class ExperimentOptions {
         return options;
     }
 
-    /** The file, wherever one stands, or the name of a built-in experiment; null for none. */
+    /** The file's absolute path, or the name of a built-in experiment; null for none. */
     String file() {
         return file == null || !Files.exists(Path.of(file))
                 ? file
@@ -73,19 +73,18 @@ final class ExperimentOptions {
         return all;
     }
 
-    /** Whether a file or a built-in experiment was named. */
     boolean named() {
         return file != null;
     }
 
-    /** What was given, as the beginning of a command line that reads the same experiment. */
+    /** The command-line arguments that select the same experiment. */
     String arguments() {
         StringBuilder arguments = new StringBuilder(file == null ? "" : file + " ");
         overrides().forEach(each -> arguments.append("--set '").append(each).append("' "));
         return arguments.toString();
     }
 
-    /** The checked experiment, with further overrides that go last. */
+    /** Reads and checks the experiment. The overrides in {@code more} are applied last. */
     Experiment read(String... more) {
         return read(false, more);
     }
@@ -107,7 +106,6 @@ final class ExperimentOptions {
                 : Experiment.read(path, all);
     }
 
-    /** The override that gives a script these arguments. */
     static String scriptArguments(List<String> arguments) {
         return arguments.stream()
                 .map(ConfigUtil::quoteString)
@@ -129,27 +127,19 @@ final class ExperimentOptions {
                 OF_SCRIPT + (automatic ? "" : AVERAGING), "the experiment for " + name, script.getParent(), all);
     }
 
-    /**
-     * The checked experiment for actors.
-     *
-     * @throws BadInputException also if only the simulator can do what it asks for
-     */
+    /** @throws BadInputException also if the experiment needs the simulator */
     Experiment readForActors(String... more) {
         Experiment experiment = read(more);
         experiment.checkActors();
         return experiment;
     }
 
-    /**
-     * The checked experiment for a cluster.
-     *
-     * @throws BadInputException also if processes are to die there
-     */
+    /** @throws BadInputException also if the experiment injects crashes */
     Experiment readForCluster() {
         return checkedForCluster(read(true));
     }
 
-    /** The same check for an experiment that has come over the network. */
+    /** Applies the check of {@link #readForCluster} to a submitted experiment. */
     static Experiment checkedForCluster(Experiment experiment) {
         experiment.checkActors();
         if (!experiment.faults().crashes().isEmpty()) {

@@ -15,10 +15,10 @@ import laconic.report.paper.Legend;
 import laconic.report.paper.SeedSpread;
 import picocli.CommandLine.Option;
 
-/** The options on a figure for a paper. */
+/** The command-line options for exporting a figure for a paper. */
 final class FigureOptions {
 
-    /** Points of 1/72 inch. */
+    /** Each unit's length in points of 1/72 inch. */
     private static final Map<String, Double> UNITS =
             Map.of("in", 72.0, "cm", 72 / 2.54, "mm", 72 / 25.4, "pt", 72 / 72.27);
 
@@ -75,11 +75,7 @@ final class FigureOptions {
         return new Legend(legend.stream().map(Legend.Entry::parse).toList());
     }
 
-    /**
-     * Writes the figure in the format that the file's ending says; gap or loss against bits where nothing was asked for.
-     *
-     * @return what its caption must say; empty for nothing
-     */
+    /** Writes the figure in the format of the file's extension, by default gap or loss against bits. Returns the caption, or empty. */
     String write(List<Run> runs, Path file) throws IOException {
         if (!FigureFile.knows(file)) {
             throw new BadInputException(

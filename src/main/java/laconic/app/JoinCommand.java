@@ -26,9 +26,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * {@code laconic join}: a cluster for one run, by the same line on each machine. Each process hosts workers. The one that gets the
- * server's address is the server, too, and submits the run, or continues an unfinished one. When that has ended it has all others
- * leave, with the run's exit code.
+ * {@code laconic join}: forms a cluster for one run when the same command is started on each machine. Each process hosts workers. The
+ * process that binds the server's address is also the server, and submits or resumes the run. At the end it dismisses the others with the
+ * run's exit code.
  */
 @Command(
         name = "join",
@@ -37,7 +37,7 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true)
 final class JoinCommand extends Subcommand {
 
-    /** A run that fails at once waits so long for the other machines, to tell them. */
+    /** How long a run that fails at once waits for the other machines, to notify them. */
     private static final Duration LATECOMERS = Duration.ofSeconds(30);
 
     private static final long POLL_MILLIS = 200;
@@ -92,7 +92,6 @@ final class JoinCommand extends Subcommand {
     private Consumer<String> notices;
     private JoinMembers settings;
 
-    /** Of this process's workers. */
     private ClusterProgram workers;
 
     @Override
@@ -100,12 +99,11 @@ final class JoinCommand extends Subcommand {
         if (members < 1) {
             throw new BadInputException("--members " + members + " is not allowed; it must be at least 1");
         }
-        Experiment checked = experiment(); // Each machine finds its own mistakes.
+        Experiment checked = experiment(); // Each machine validates its own input.
         notices = ProgressLine.notices(false, err());
         settings = new JoinMembers(server, tls, plaintext, notices);
         workers = new ClusterProgram(true, false, scripts(checked));
-        // On one machine several processes may have the server's address, and one of them gets this port of another
-        // protocol.
+        // Several processes on one machine may have the server's address. Binding the UDP port elects one of them.
         try (DatagramSocket elected = new DatagramSocket(null)) {
             try {
                 elected.bind(settings.address());
@@ -130,7 +128,7 @@ final class JoinCommand extends Subcommand {
         return ExperimentOptions.of(experiment.file(), overrides).readForCluster();
     }
 
-    /** Those in the experiment's folder, or in the script's own if it lies elsewhere. {@code LACONIC_SCRIPTS} has a script that is not there. */
+    /** Allows the experiment's folder, or the script's if it lies elsewhere. For a missing script, {@code LACONIC_SCRIPTS} applies. */
     private Scripts scripts(Experiment checked) {
         Path script = checked.script();
         if (script == null || !Files.exists(script) && settings.worker().scripts() != null) {
@@ -141,7 +139,7 @@ final class JoinCommand extends Subcommand {
                 String.join(" ", checked.scripts().python()), script.startsWith(folder) ? folder : script.getParent());
     }
 
-    /** Is the server, and has workers, too. */
+    /** Runs the server and this process's workers. */
     private int serve(Experiment checked, JoinState state) throws Exception {
         workers.besideServer();
         // The script starts while the cluster forms.
@@ -179,7 +177,7 @@ final class JoinCommand extends Subcommand {
         return code;
     }
 
-    /** With what only the script can say of its model; for a run that continues, as it began. */
+    /** Completes the experiment with the script's model description. A resumed run uses its stored experiment. */
     private Experiment completed(Experiment checked, JoinState state) {
         if (state.continues()) {
             notices.accept("continuing the run in " + state.folder().path() + "; --new would begin another");
@@ -213,7 +211,7 @@ final class JoinCommand extends Subcommand {
                         cluster, client, members, trial.experiment().text(), !settings.keepsState(), notices));
     }
 
-    /** @param listens since when the server does */
+    /** @param listens when the server began to listen */
     private void awaitLatecomers(ClusterMember hub, long listens) throws InterruptedException {
         long until = listens + LATECOMERS.toNanos();
         while (hub.workerMembers() < members && System.nanoTime() < until) {
@@ -221,7 +219,7 @@ final class JoinCommand extends Subcommand {
         }
     }
 
-    /** After a signal. The run directory gets the newest model, so the script must write that before it is ended. */
+    /** Handles a signal. The script must write its newest model to the run directory before it is stopped. */
     private void interrupted(ClusterMember hub) {
         workers.newestModel();
         hub.dismissAll(new Control.Dismiss(
@@ -231,7 +229,7 @@ final class JoinCommand extends Subcommand {
         hub.await();
     }
 
-    /** Hosts workers until the server has this member leave, or is gone for too long. */
+    /** Hosts workers until the server dismisses this member or is unreachable for too long. */
     private int stay(ClusterMember member) throws Exception {
         Runtime.getRuntime().addShutdownHook(new Thread(() -> leave(member), "laconic-leave"));
         CompletableFuture<Control.Dismiss> dismissal = member.dismissal();
@@ -257,7 +255,7 @@ final class JoinCommand extends Subcommand {
         return code;
     }
 
-    /** After a signal. The others go on at once if they hear that this member leaves. */
+    /** Handles a signal. Leaving in order lets the other members continue at once. */
     private static void leave(ClusterMember member) {
         member.leave();
         member.await();

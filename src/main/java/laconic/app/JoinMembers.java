@@ -19,8 +19,8 @@ import laconic.experiment.BadInputException;
 import laconic.store.WorkerFolders;
 
 /**
- * The members of one process of {@code laconic join}. They read the variables that the files in {@code cluster-config/} read. On the server's
- * machine the server gets the ports that these name, and the member with the workers gets the next ones.
+ * Builds the member configurations for one {@code laconic join} process. It reads the same environment variables as the files in
+ * {@code cluster-config/}. On the server's machine the server gets the configured ports, and the workers' member the next ones.
  */
 final class JoinMembers {
 
@@ -52,7 +52,7 @@ final class JoinMembers {
     /** The server's name in the cluster. */
     private final String serverHost;
 
-    /** Lines of a member's file, for the options and for where members listen. */
+    /** Configuration lines for the command-line options and the listening addresses. */
     private final String options;
 
     private final String binding;
@@ -78,7 +78,7 @@ final class JoinMembers {
             notices.accept("LACONIC_SEEDS is not used: --server says where the cluster is");
         }
         String own = System.getenv("LACONIC_HOST");
-        // Debian and Ubuntu lead a machine's own name to 127.0.1.1. The other machines know better.
+        // Debian and Ubuntu resolve their own host name to 127.0.1.1. Other machines get the real address.
         boolean ownName = loopback && !address.getHostString().matches("localhost|[0-9.]+");
         boolean everywhere = ownName && own == null && trusts && given.certificates() == null;
         if (ownName && own == null && !everywhere) {
@@ -92,7 +92,7 @@ final class JoinMembers {
                 : ownName && own != null ? own : address.getAddress().getHostAddress();
         String host = own != null ? own : everywhere ? serverHost : ClientSystem.localHost(address);
         binding = everywhere ? "akka.remote.artery.bind.hostname = \"0.0.0.0\"\n" : "";
-        // A member that starts before its server would ask again only after 5 s.
+        // By default a member that starts before its server retries only after 5 s.
         worker = read(
                 "worker",
                 seed(),
@@ -115,7 +115,7 @@ final class JoinMembers {
         }
     }
 
-    /** A machine that starts later may have no name yet, as pods. */
+    /** Resolves the server's name with retries: a machine that starts later, such as a pod, may have no name yet. */
     private static InetSocketAddress address(String server, Duration timeout)
             throws ClusterException, InterruptedException {
         long began = System.nanoTime();
@@ -130,7 +130,6 @@ final class JoinMembers {
         return address;
     }
 
-    /** What {@code --server} leads to. */
     InetSocketAddress address() {
         return address;
     }
@@ -140,12 +139,11 @@ final class JoinMembers {
         return serverHost + ":" + address.getPort();
     }
 
-    /** The member with the workers, on a machine without the server. */
+    /** The workers' member on a machine without the server. */
     MemberConfig worker() {
         return worker;
     }
 
-    /** The same beside the server. */
     MemberConfig workerBesideServer() {
         int direct = worker.akka().getInt(DirectPort.PORT);
         MemberConfig.Metrics metrics = worker.metrics();
@@ -166,12 +164,12 @@ final class JoinMembers {
         return port > 0 ? port + 1 : port;
     }
 
-    /** Whether the run keeps its state. {@code LACONIC_STATE=} says no. */
+    /** Whether the run persists its state. An empty {@code LACONIC_STATE} turns that off. */
     boolean keepsState() {
         return worker.recovery().workers() != WorkerFolders.NONE;
     }
 
-    /** @param states where it keeps the run, if it does */
+    /** @param states the server's state directory, if the run persists its state */
     MemberConfig server(Path states) {
         MemberConfig server = read(
                 "server",

@@ -14,8 +14,8 @@ import laconic.experiment.Experiment;
 import laconic.store.TemporaryFolder;
 
 /**
- * The run directory of {@code laconic join}, with what lets the same command go on: {@code checkpoint/join} says which command that is, and
- * {@code checkpoint/server} has the server's state. One process at a time has it.
+ * Finds or creates the run directory of {@code laconic join}, so that repeating the command resumes an unfinished run.
+ * {@code checkpoint/join} identifies the command, and {@code checkpoint/server} has the server's state. One process at a time locks it.
  */
 final class JoinState implements AutoCloseable {
 
@@ -23,7 +23,7 @@ final class JoinState implements AutoCloseable {
 
     private static final String COMMAND = "join";
 
-    /** Marks a run after which {@code --new} has begun another. Only {@code --out} still finds it. */
+    /** Marks a run that {@code --new} has superseded. Only {@code --out} still finds it. */
     private static final String REPLACED = "replaced";
 
     private final RunFolder folder;
@@ -50,7 +50,7 @@ final class JoinState implements AutoCloseable {
      * The unfinished run of this command, or a new one.
      *
      * @param out the directory that the user has named; null for none
-     * @param anew whether an unfinished run is to be left as it is
+     * @param anew whether to start a new run although an unfinished one exists
      */
     static JoinState open(Experiment experiment, int members, Path out, boolean anew) throws IOException {
         Experiment anywhere = experiment.hasScript()
@@ -112,7 +112,7 @@ final class JoinState implements AutoCloseable {
         return ClusterRun.isIn(folder) && Files.exists(folder.file("rounds.csv"));
     }
 
-    /** Leaves an unfinished run that is not to go on now. */
+    /** Marks an unfinished run as superseded, or throws if {@code --out} names it. */
     private void leave(boolean named, boolean anew) throws IOException {
         try (lock) {
             if (named) {
@@ -133,12 +133,11 @@ final class JoinState implements AutoCloseable {
         return continues;
     }
 
-    /** Where the server keeps the run. */
     Path server() {
         return folder.checkpoint().resolve("server");
     }
 
-    /** Call it when the server has stopped. Removes the state of a run that has ended, and all of one that never began. */
+    /** Call after the server has stopped. Deletes a finished run's state, or the whole directory if the run never began. */
     @Override
     public void close() throws IOException {
         try (lock) {

@@ -20,7 +20,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code laconic list}: the catalogue. */
+/** {@code laconic list}: prints the available methods, compressors, topologies and problems, with their keys. */
 @Command(
         name = "list",
         description = "Lists what experiment files can name, with keys and papers.",

@@ -16,7 +16,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
 
-/** The program {@code laconic}. */
+/** The entry point of the {@code laconic} command: dispatches to subcommands and turns exceptions into messages and exit codes. */
 @Command(
         name = "laconic",
         description = "Distributed training with compressed communication.",
@@ -47,7 +47,6 @@ import picocli.CommandLine.IVersionProvider;
         })
 public final class Main {
 
-    /** The version for {@code --version}. */
     static final class Provider implements IVersionProvider {
 
         @Override
@@ -66,19 +65,17 @@ public final class Main {
                 arguments));
     }
 
-    /** All commands with their options. */
     static CommandLine commandLine() {
         CommandLine line = new CommandLine(new Main()).setCaseInsensitiveEnumValuesAllowed(true);
-        line.getSubcommands().get("join").setStopAtPositional(true); // What follows the script is the script's.
+        line.getSubcommands().get("join").setStopAtPositional(true); // Later arguments belong to the script.
         return line;
     }
 
-    /** Runs one command; its exit code. */
+    /** Runs one command and returns its exit code. */
     static int execute(PrintWriter out, PrintWriter err, String... arguments) {
         return execute(commandLine(), out, err, arguments);
     }
 
-    /** The same with commands that the caller has prepared. */
     static int execute(CommandLine line, PrintWriter out, PrintWriter err, String... arguments) {
         RunCommand.findScriptArguments(line, arguments);
         line.setOut(out);
@@ -102,7 +99,7 @@ public final class Main {
         }
     }
 
-    /** Says what went wrong; the exit code. */
+    /** Prints the error and returns the exit code. */
     static int failed(Exception e, PrintWriter err) {
         if (e instanceof BadInputException || e instanceof InvalidRunException || e instanceof CheckpointException) {
             err.println("laconic: " + e.getMessage());
@@ -130,7 +127,6 @@ public final class Main {
         return ExitCodes.UNFINISHED;
     }
 
-    /** What is wrong with words of which none is a command. */
     private static String unknownCommand(CommandLine.ParameterException e) {
         String first = e instanceof CommandLine.UnmatchedArgumentException unmatched
                 ? unmatched.getUnmatched().get(0)

@@ -9,7 +9,7 @@ import laconic.report.Version;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code laconic node}: one member of a cluster. */
+/** {@code laconic node}: runs one cluster member, with its metrics and health checks, until it is stopped. */
 @Command(
         name = "node",
         description = "Runs one member of a cluster, with its metrics and health checks, until it is stopped.",
@@ -33,7 +33,7 @@ final class NodeCommand implements Callable<Integer> {
         return member.await();
     }
 
-    /** A member that a signal ends has left in order; the signal's own exit code would hide that. */
+    /** On a signal the member leaves in order. The signal's own exit code would hide that. */
     private static void leave(ClusterMember member) {
         member.leave();
         Runtime.getRuntime().halt(member.await());

@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import picocli.CommandLine.Option;
 
-/** The options on where a run writes, and what it says. */
+/** The command-line options for a run's output directory and printed output. */
 final class OutputOptions extends ShowOptions {
 
     @Option(

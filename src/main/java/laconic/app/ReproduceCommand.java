@@ -22,7 +22,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code laconic reproduce}: the papers' headline claims, checked. */
+/** {@code laconic reproduce}: runs experiments that check the main claims of the implemented papers. */
 @Command(
         name = "reproduce",
         description = "Checks published claims by experiments; exit code 1 if one fails.",

@@ -15,7 +15,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code laconic resume}: goes on with a run that was interrupted, of this JVM or on a cluster. */
+/** {@code laconic resume}: continues an interrupted run from its checkpoint, in this JVM or on a cluster. */
 @Command(
         name = "resume",
         description =
@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true)
 final class ResumeCommand extends Subcommand {
 
-    /** The run directory itself, {@code runs}, and the folder of that. */
+    /** A moved script is searched in the run directory, its parent {@code runs}, and the parent of that. */
     private static final int FOLDERS_SOUGHT = 3;
 
     @Parameters(index = "0", paramLabel = "DIR", description = "The run directory.")
@@ -85,7 +85,7 @@ final class ResumeCommand extends Subcommand {
                         ProgressLine.notices(options.quiet(), err())));
     }
 
-    /** Trying the script shows whether it is the run's: its model and its start must be the same. */
+    /** Finds a moved script. Starting it later verifies that its model and initial parameters are the run's. */
     private Experiment withMovedScript(Experiment experiment) {
         Path recorded = experiment.script();
         if (recorded == null && script != null) {

@@ -15,10 +15,10 @@ import laconic.node.Report;
 import laconic.store.Checkpoint;
 import laconic.trial.ResumeRules;
 
-/** A run that is to end later, or otherwise, than it did or would have: {@code resume --set stop.rounds=…}. */
+/** Applies the overrides of {@code laconic resume --set}, such as a later {@code stop.rounds}, to an existing run directory. */
 final class ResumeOverrides {
 
-    /** What a longer run's experiment says of the one whose state it goes on from: the hashes of that one, and of itself. */
+    /** The first line of an extended run's experiment: the hash of the original experiment, then its own. */
     private static final String BEGUN = "# goes on with the run of experiment %s as %s\n";
 
     private final RunFolder folder;
@@ -31,7 +31,7 @@ final class ResumeOverrides {
         this.text = text;
     }
 
-    /** @throws BadInputException if the run cannot go on so */
+    /** @throws BadInputException if the run cannot continue with these changes */
     static ResumeOverrides of(RunFolder folder, List<String> changes) throws IOException {
         Path conf = folder.file("experiment.conf");
         String before = Files.readString(conf);
@@ -51,7 +51,7 @@ final class ResumeOverrides {
         return experiment;
     }
 
-    /** Makes the directory that of the longer run, whose state {@link RunFolder#checkpoint} then has. */
+    /** Rewrites the directory for the extended run, whose state is then in {@link RunFolder#checkpoint}. */
     void begin() throws IOException {
         Path aside = folder.file("experiment.conf.tmp");
         Files.writeString(aside, text);
@@ -63,7 +63,7 @@ final class ResumeOverrides {
                 StandardCopyOption.ATOMIC_MOVE);
     }
 
-    /** What a state must agree with that runs of this text go on from. */
+    /** The contract that a checkpoint must have for a run of this experiment text to resume from it. */
     static String contract(String text) {
         String own = hash(text);
         String begun = text.lines().findFirst().orElse("");
@@ -74,7 +74,7 @@ final class ResumeOverrides {
         return "experiment " + (longer ? words[words.length - 3] : own);
     }
 
-    /** Of an experiment's text without its comments, and without the settings that its run has added. */
+    /** Hashes an experiment's text without comments and without the settings that its run has added. */
     static String hash(String text) {
         return Experiment.hash(withoutChoice(text).replaceAll("(?m)^\\s*#.*\\R", ""));
     }
@@ -83,7 +83,7 @@ final class ResumeOverrides {
         return text.replaceFirst("(?ms)^" + Report.Script.CHOSEN + ".*", "");
     }
 
-    /** A text with the comments that an earlier one has above the same lines, which say how numbers were computed. */
+    /** Copies the comments on computed values from {@code earlier} to the same lines of {@code text}. */
     private static String noted(String text, String earlier) {
         Map<String, List<String>> notes = new HashMap<>();
         List<String> open = new ArrayList<>();

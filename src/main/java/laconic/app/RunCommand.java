@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code laconic run}: trains in one JVM. */
+/** {@code laconic run}: runs an experiment with all nodes in this JVM. */
 @Command(name = "run", description = "Trains on this machine, in one process.", mixinStandardHelpOptions = true)
 final class RunCommand extends Subcommand {
 
@@ -28,7 +28,7 @@ final class RunCommand extends Subcommand {
                             + "After an experiment file they follow --.")
     private List<String> arguments = new ArrayList<>();
 
-    /** Has all words after a script be the script's, as for {@code join}. Only this command's options may stand there, too. */
+    /** Passes all arguments after a script to the script, as {@code join} does, unless all of them are this command's options. */
     static void findScriptArguments(CommandLine line, String... words) {
         if (words.length > 0 && words[0].equals("run") && Arrays.stream(words).anyMatch(ExperimentOptions::isScript)) {
             RunCommand probe = new RunCommand();

@@ -18,17 +18,17 @@ import laconic.process.Script;
 import laconic.report.directory.RunDirectory;
 import laconic.store.TemporaryFolder;
 
-/** The directory of one run, made before any work so that a place that cannot be written to is found at once. */
+/** Creates and manages one run's output directory. It is created before any work, so that an unwritable path fails at once. */
 record RunFolder(Path path, boolean made, boolean fresh) {
-    /** Where run directories are made that nobody has named. */
+    /** The default parent of run directories. */
     static final Path RUNS = Path.of("runs");
 
     private static final DateTimeFormatter STAMP = DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss");
 
     /**
-     * The directory that the user asked for, which must be empty or not exist.
+     * Uses the directory that the user named, which must be empty or missing.
      *
-     * @throws BadInputException if it holds something or cannot be written to
+     * @throws BadInputException if it is not empty or not writable
      */
     static RunFolder at(Path path) {
         boolean exists = Files.exists(path);
@@ -54,16 +54,15 @@ record RunFolder(Path path, boolean made, boolean fresh) {
         }
     }
 
-    /** A directory that is there and goes on being written to. */
     static RunFolder existing(Path path) {
         return new RunFolder(path, false, false);
     }
 
     /**
-     * The directory of a run that was interrupted, or has ended and kept its state.
+     * The directory of an interrupted run, or of a finished run that retained its state.
      *
-     * @param longer whether it is to end later than it was
-     * @throws BadInputException if it holds none
+     * @param longer whether the run is being extended
+     * @throws BadInputException if it has no such run
      */
     static RunFolder interrupted(Path path, boolean longer) {
         if (!Files.isRegularFile(path.resolve("experiment.conf"))) {
@@ -89,7 +88,7 @@ record RunFolder(Path path, boolean made, boolean fresh) {
         return folder;
     }
 
-    /** Why the run has ended, as its summary says it; empty where it has none. */
+    /** The stop reason in the run's summary; empty if there is none. */
     String stopReason() {
         try {
             Path summary = file("summary.json");
@@ -104,41 +103,41 @@ record RunFolder(Path path, boolean made, boolean fresh) {
         }
     }
 
-    /** Where the state of the run's end stays. */
+    /** The folder of a finished run's retained state. */
     private Path end() {
         return path.resolve("end");
     }
 
-    /** Whether the run has ended, and its state is there. */
+    /** Whether the run has ended and retained its state. */
     boolean hasEnded() {
         return Files.isDirectory(end()) && !Files.isDirectory(checkpoint());
     }
 
-    /** Where the state is that the run can go on from. */
+    /** The folder of the state to resume from. */
     Path state() {
         return hasEnded() ? end() : checkpoint();
     }
 
-    /** The run has ended, and its state stays. */
+    /** Retains the checkpoint as the run's final state. */
     void keepEnd() throws IOException {
         Files.move(checkpoint(), end(), StandardCopyOption.ATOMIC_MOVE);
     }
 
-    /** A run that has ended goes on. */
+    /** Makes a finished run's state the checkpoint again. */
     void reopen() throws IOException {
         if (hasEnded()) {
             Files.move(end(), checkpoint(), StandardCopyOption.ATOMIC_MOVE);
         }
     }
 
-    /** What training loops have saved is for going on only. */
+    /** Deletes the states of training loops, which only resuming needs. */
     void forgetLoops() throws IOException {
         if (!Files.isDirectory(state()) && Files.isDirectory(file(Script.STATES))) {
             TemporaryFolder.remove(file(Script.STATES));
         }
     }
 
-    /** Moves the states that release 467f363 has left in the run directory itself into their private folder. */
+    /** Moves loop states that release 467f363 left in the run directory into their private folder. */
     void gatherLoops() throws IOException {
         try (DirectoryStream<Path> saved = Files.newDirectoryStream(path, "worker-*.state*")) {
             for (Path each : saved) {
@@ -156,7 +155,6 @@ record RunFolder(Path path, boolean made, boolean fresh) {
                 folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     }
 
-    /** Where the run's state is kept until it has ended. */
     Path checkpoint() {
         return path.resolve("checkpoint");
     }
@@ -171,7 +169,6 @@ record RunFolder(Path path, boolean made, boolean fresh) {
         return at(path);
     }
 
-    /** Where everything goes that a script prints. */
     Path scriptOutput() {
         return path.resolve(RunDirectory.SCRIPT_OUTPUT);
     }
@@ -180,12 +177,12 @@ record RunFolder(Path path, boolean made, boolean fresh) {
         return path.resolve(name);
     }
 
-    /** The directory that it lies in, where optima are kept. */
+    /** The parent directory, which caches optima. */
     Path parent() {
         return path.toAbsolutePath().getParent();
     }
 
-    /** Takes the directory back where it was made for what never began, and holds nothing but a script's output. */
+    /** Deletes a directory that was created for a run that never began, if it contains only a script's output. */
     void abandon() {
         try {
             if (fresh) {
@@ -195,18 +192,18 @@ record RunFolder(Path path, boolean made, boolean fresh) {
                 Files.delete(path);
             }
         } catch (IOException e) {
-            // It holds something or is gone: both are fine.
+            // The directory is not empty or is gone: both are fine.
         }
     }
 
-    /** Likewise, with the files that a recorder has begun for a run that was refused. */
+    /** Like {@link #abandon}, but also deletes the files that a recorder began for a refused run. */
     void abandonRecorded() {
         try (Stream<Path> inside = Files.list(path)) {
             for (Path each : fresh ? inside.filter(Files::isRegularFile).toList() : List.<Path>of()) {
                 Files.delete(each);
             }
         } catch (IOException e) {
-            // It holds something else, and stays.
+            // The directory has other files, and stays.
         }
         abandon();
     }

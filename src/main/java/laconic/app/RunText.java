@@ -23,7 +23,7 @@ import laconic.report.directory.RunDirectory;
 import laconic.report.directory.Warning;
 import laconic.trial.Trial;
 
-/** What is printed of a run: at its start, and at its end. */
+/** Prints a run's description at its start and its result at its end. */
 final class RunText {
 
     private final Experiment experiment;
@@ -34,7 +34,7 @@ final class RunText {
     private final Set<String> shown = new HashSet<>();
     private boolean understood;
 
-    /** @param experiment as it was asked for */
+    /** @param experiment as requested, before assembly */
     RunText(Experiment experiment, RunFolder folder, ShowOptions options, PrintWriter out, PrintWriter err) {
         this.experiment = experiment;
         this.folder = folder;
@@ -43,7 +43,6 @@ final class RunText {
         this.err = err;
     }
 
-    /** What it is, before its first round. */
     void introduce(Trial trial) throws IOException {
         Experiment resolved = trial.experiment();
         out.println(resolved.name() + ": " + resolved.methodName() + " on " + resolved.problemName() + ", " + trial.n()
@@ -61,7 +60,7 @@ final class RunText {
         out.flush();
     }
 
-    /** What a script has said during the run. With {@code --json} standard output is not for it. */
+    /** Prints a script's output, but not to standard output under {@code --json}. */
     void show(Report.Script script) {
         PrintWriter lines = options.json() ? err : out;
         if (script.kind() == Report.Script.Kind.OUTPUT && script.worker() == 0) {
@@ -78,12 +77,7 @@ final class RunText {
         err.flush();
     }
 
-    /**
-     * What came of it, with warnings on standard error.
-     *
-     * @param seconds that it took
-     * @param virtual whether the host's clock was no real one
-     */
+    /** Prints the result, and warnings on standard error. {@code virtual} is whether the run used virtual time. */
     void conclude(Recorder recorder, double seconds, boolean virtual) throws IOException {
         Row row = recorder.last();
         Report.Finished finished = recorder.finished();
@@ -167,7 +161,7 @@ final class RunText {
         return parts;
     }
 
-    /** Another criterion may have come before the gap that the file asks for. */
+    /** A remark for a run that another criterion stopped before it reached {@code stop.gap}; else empty. */
     private String missed(Report.Finished finished, Row row) {
         double asked = experiment.stop().gap();
         return finished != null && finished.outcome() == Report.Outcome.STOPPED && asked > 0 && row.gap() > asked

@@ -20,7 +20,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code laconic runs}: the runs of a cluster. */
+/** {@code laconic runs}: lists the runs on a cluster, or follows or cancels one of them. */
 @Command(
         name = "runs",
         description = {

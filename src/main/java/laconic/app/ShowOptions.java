@@ -2,7 +2,7 @@ package laconic.app;
 
 import picocli.CommandLine.Option;
 
-/** The options on what a run says and shows. */
+/** The command-line options that control what a run prints. */
 class ShowOptions {
 
     static final String STRICT = "Exit code 1 if workers or peers were missing at the end, or the loss rose.";
@@ -44,7 +44,7 @@ class ShowOptions {
         return quiet || json;
     }
 
-    /** With {@code --json} how far a run is goes to standard error, where it is in nobody's way. */
+    /** {@code --json} does not hide progress, because progress then goes to standard error. */
     boolean hidesProgress() {
         return quiet;
     }

@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code laconic simulate}: the same experiment in virtual time, with its network and faults. */
+/** {@code laconic simulate}: runs an experiment in virtual time, with a simulated network and faults. */
 @Command(
         name = "simulate",
         description = "Simulates an experiment with its network and faults, in virtual time. The same seed gives the "

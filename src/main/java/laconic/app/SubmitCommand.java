@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code laconic submit}: brings an experiment to a cluster, shows how it goes, and writes the run directory here. */
+/** {@code laconic submit}: sends an experiment to a cluster, shows its progress, and writes the run directory locally. */
 @Command(
         name = "submit",
         description = "Runs an experiment on a running cluster and writes the run directory here.",

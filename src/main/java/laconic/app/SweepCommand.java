@@ -37,7 +37,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code laconic sweep}: many runs over all cores, and the best of them for each configuration. */
+/** {@code laconic sweep}: runs a hyperparameter search on all cores and reports the best run of each configuration. */
 @Command(
         name = "sweep",
         description = "Runs an experiment for every combination of values and reports the best.",
@@ -109,7 +109,7 @@ final class SweepCommand extends Subcommand {
     private double gap;
     private boolean concluded;
 
-    /** What the shell completes. */
+    /** The candidates for shell completion. */
     static final class UsualCriteria implements Iterable<String> {
         @Override
         public Iterator<String> iterator() {
@@ -135,7 +135,7 @@ final class SweepCommand extends Subcommand {
         }
     }
 
-    /** A sentence about a value that an option has set, which begins as if it were one of --set. */
+    /** Replaces {@code --set} at the start of an error message with the option that really set the value. */
     private static String asGiven(String sentence, String option, List<String> given) {
         boolean set = given.stream()
                 .map(each -> each.split("=", 2)[0].strip() + "=")
@@ -228,7 +228,7 @@ final class SweepCommand extends Subcommand {
     }
 
     private Experiment read(Map<String, String> values, String... more) {
-        // Sections before the keys within them, which they would take away again.
+        // Sections first: a later section would overwrite the keys within it.
         Stream<String> own = values.entrySet().stream()
                 .sorted(Comparator.comparingInt(each -> each.getKey().split("\\.").length))
                 .map(each -> each.getKey() + "=" + each.getValue());
@@ -284,7 +284,7 @@ final class SweepCommand extends Subcommand {
                 left == 0 || Double.isNaN(seconds) ? "" : "; " + Units.seconds(seconds) + " left");
     }
 
-    /** Says and writes what was found; whether there is a best. */
+    /** Prints and writes the results. Returns whether there is a best run. */
     private synchronized boolean conclude() throws IOException {
         concluded = true;
         SweepResult result =

@@ -15,12 +15,12 @@ import laconic.report.directory.Run;
 import laconic.report.directory.RunDirectory;
 
 /**
- * The file {@code sweep.json}: what a sweep was asked, so that it can go on, and the runs that are its answer.
+ * The file {@code sweep.json}: a sweep's arguments, for resuming it, and the directories of its best runs.
  *
  * @param file the experiment, as {@link ExperimentOptions#file} has it
  * @param by as {@link RankingMetric#parse} takes it; null for the default
  * @param seeds with which the best are run again; null for none
- * @param experiments a hash of all experiments, by which a changed file is found
+ * @param experiments a hash of all experiments, to detect a changed file
  * @param best the directories of the best runs, one for each seed, by the names of their configurations
  */
 record SweepFile(
@@ -36,7 +36,7 @@ record SweepFile(
     private static final String NAME = "sweep.json";
     private static final ObjectMapper JSON = new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
 
-    /** @throws BadInputException if the directory is none of a sweep */
+    /** @throws BadInputException if the directory has no sweep */
     static SweepFile read(Path directory) throws IOException {
         if (!isIn(directory)) {
             throw new BadInputException(directory + " is not the directory of a sweep: it has no " + NAME);

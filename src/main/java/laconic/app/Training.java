@@ -28,13 +28,13 @@ import laconic.report.directory.RoundsCsv;
 import laconic.store.Checkpoint;
 import laconic.trial.Trial;
 
-/** One run from the checked experiment to the report: assembling, recording, showing, and the exit code. */
+/** Drives one run for the commands: assembles the experiment, records reports, shows progress, and returns the exit code. */
 final class Training {
 
-    /** For the round that is under way when the run is interrupted. */
+    /** How long an interruption waits for the open round. */
     private static final int TIMEOUT_SECONDS = 5;
 
-    /** For a training loop to end its round and write the model. */
+    /** How long an interruption waits for a training loop to end its round and write the model. */
     private static final int MODEL_SECONDS = 10;
 
     /** A large model gets more time: its round is longer, and so is its file. */
@@ -61,12 +61,7 @@ final class Training {
         text = new RunText(experiment, folder, options, out, err);
     }
 
-    /**
-     * Runs to the end on a host that injects the faults of the experiment file.
-     *
-     * @param host the host for the assembled experiment
-     * @return the exit code
-     */
+    /** Runs to the end on a host that injects the experiment's faults. Returns the exit code. */
     int run(Function<Trial, TrialHost> host) throws Exception {
         return interruptible(() -> {
             try (Trial trial = trial(here())) {
@@ -77,7 +72,7 @@ final class Training {
         });
     }
 
-    /** A signal leaves a directory that can be read, or none, and is answered by how to go on. */
+    /** On a signal, leaves a readable run directory or none, and prints how to resume. */
     private int interruptible(Callable<Integer> training) throws Exception {
         Thread interruption = new Thread(this::interrupted, "laconic-interruption");
         Runtime.getRuntime().addShutdownHook(interruption);
@@ -88,25 +83,20 @@ final class Training {
         }
     }
 
-    /** For a command that is also a member: what gives its newest model after an interruption, or null. */
+    /** For a command that is also a member: sets the source of the newest model after an interruption. The source may return null. */
     Training beside(Supplier<Report.ModelFile> newest) {
         newestModel = newest;
         return this;
     }
 
-    /** How a run on a cluster is reached. */
+    /** Submits a run to a cluster. */
     @FunctionalInterface
     interface Reaching {
 
-        /** @param trial of the experiment, as it is to be submitted */
         ClusterSubmission reach(Trial trial) throws Exception;
     }
 
-    /**
-     * Follows a run on a cluster to the end; what {@link #resumeOnCluster} needs stays until then.
-     *
-     * @param cluster a member, as host:port
-     */
+    /** Follows a run on a cluster (a member's host:port) to the end. Until then the directory has what {@link #resumeOnCluster} needs. */
     int onCluster(String cluster, Reaching how) throws Exception {
         return interruptible(() -> {
             Trial trial = trial(null);
@@ -126,19 +116,19 @@ final class Training {
         });
     }
 
-    /** How a run on a cluster is found again, of which the newest row is of a round, -1 for none. */
+    /** Reconnects to a run on a cluster. {@code round} is that of the newest recorded row; -1 for none. */
     @FunctionalInterface
     interface Finding {
         ClusterSubmission after(long round) throws Exception;
     }
 
-    /** Follows a run on a cluster from where this directory ends. */
+    /** Follows a run on a cluster from this directory's last row. */
     int resumeOnCluster(Finding cluster) throws Exception {
         return interruptible(() -> {
             Trial trial = trial(null);
             try (ClusterSubmission run = cluster.after(RoundsCsv.lastRound(folder.file("rounds.csv")))) {
                 Recorder resumed = Recorder.follow(folder.path(), trial, run.round());
-                if (!options.quiet() && !JoinState.isIn(folder)) { // Its run is beyond the last evaluation.
+                if (!options.quiet() && !JoinState.isIn(folder)) { // A joined run is past its last row.
                     out.println(run.round() < 0 ? "reading all rows again" : "continuing after round " + run.round());
                 }
                 return follow(run, trial, resumed);
@@ -150,7 +140,7 @@ final class Training {
         try {
             int code = run(trial, begun, (assembled, reports) -> run.follow(reports), false);
             Report.Finished end = recorder.finished();
-            // A run that has come to its end has a model; a server that cannot go on with one has none to show.
+            // A finished run has a model. A failure without one means that the server could not continue.
             if (end != null
                     && end.outcome() == Report.Outcome.FAILED
                     && !end.hasModel()
@@ -175,7 +165,7 @@ final class Training {
         }
     }
 
-    /** Where its server keeps the run. */
+    /** Prints how to resume, if a server stores the run. */
     private void sayHowToGoOn(String sentence) {
         if (ClusterRun.isIn(folder) && !interrupted) {
             err.println(JoinState.isIn(folder) ? JoinState.HOW_TO_GO_ON : sentence);
@@ -183,7 +173,7 @@ final class Training {
         }
     }
 
-    /** Runs in this JVM to the end, and keeps what {@link #resume} needs until then. */
+    /** Runs to the end in this JVM, with checkpoints for {@link #resume}. */
     int run() throws Exception {
         return interruptible(() -> {
             int code;
@@ -197,13 +187,12 @@ final class Training {
         });
     }
 
-    /** What has to be done before a run goes on. */
     @FunctionalInterface
     interface Preparation {
         void make() throws IOException;
     }
 
-    /** Goes on with an interrupted run in this JVM, once it is clear that the experiment can be run. */
+    /** Resumes an interrupted run in this JVM. The preparation runs only after the experiment has proved usable. */
     int resume(Preparation preparation) throws Exception {
         return interruptible(() -> {
             int code;
@@ -219,8 +208,7 @@ final class Training {
 
     private int resumed(Trial trial) throws Exception {
         try (Checkpoint checkpoint = checkpoint(folder, trial, Files.readString(folder.file("experiment.conf")))) {
-            // Checked before any row is cut off; the run reads it again, so that no second copy of the state stays in
-            // memory.
+            // Check before any row is dropped. The run rereads the state, so that no second copy stays in memory.
             long round = checkpoint.newest().map(GlobalSnapshot::round).orElse(-1L);
             Recorder resumed = Recorder.resume(folder.path(), trial, round);
             if (!options.quiet()) {
@@ -253,7 +241,7 @@ final class Training {
             checkpoint.close();
             folder.keepEnd();
         } else if (resumed && end != null && end.outcome() == Report.Outcome.FAILED) {
-            err.println("laconic: the run failed" + howToGoOn()); // What it went on from is not lost with the attempt.
+            err.println("laconic: the run failed" + howToGoOn()); // The checkpoint survives a failed attempt.
             err.flush();
         } else if (end != null) {
             checkpoint.discard();
@@ -261,12 +249,12 @@ final class Training {
         return code;
     }
 
-    /** The checkpoint of a run, which is for the experiment as its directory has it, comments apart. */
+    /** Opens a run's checkpoint, which is tied to the directory's experiment text without comments. */
     static Checkpoint checkpoint(RunFolder folder, Trial trial, String text) throws IOException {
         return Checkpoint.open(folder.checkpoint(), ResumeOverrides.contract(text), trial.n() + 1);
     }
 
-    /** Scripts beside the experiment file; what they print is kept with the run. */
+    /** Allows the scripts beside the experiment file. Their output goes to the run directory. */
     private Scripts here() {
         return experiment.scripts().printingTo(folder.scriptOutput().toAbsolutePath());
     }
@@ -283,7 +271,7 @@ final class Training {
         }
     }
 
-    /** @param virtual whether the host's clock is no real one */
+    /** @param virtual whether the host uses virtual time */
     private int run(Trial trial, Recorder begun, TrialHost host, boolean virtual) throws Exception {
         recorder = begun;
         if (trial.runsScripts()) {
@@ -317,7 +305,7 @@ final class Training {
                 recorder.close(why);
             }
         } catch (IOException | UncheckedIOException e) {
-            if (interrupted) { // which has ended what was being written
+            if (interrupted) { // The interruption aborted the write.
                 return ExitCodes.UNFINISHED;
             }
             Throwable reason = e instanceof UncheckedIOException ? e.getCause() : e;
@@ -330,7 +318,7 @@ final class Training {
         return code == ExitCodes.DONE && options.strict() && recorder.suffered() ? ExitCodes.FAILED : code;
     }
 
-    /** Prints what rank 0 prints, and what Laconic has to say of the scripts. */
+    /** Prints rank 0's output and Laconic's messages about the scripts. */
     private void show(Report report) {
         if (report instanceof Report.Script script) {
             progress.interrupt(() -> text.show(script));
@@ -345,7 +333,7 @@ final class Training {
                 .join();
     }
 
-    /** What has a round wait for answers, as a sentence goes on. */
+    /** The end of the message about a waiting round: the settings that make it wait. */
     private static String terms(Experiment resolved) {
         if (resolved.gossips()) {
             return "";
@@ -395,7 +383,7 @@ final class Training {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException e) {
-            // The JVM is going down and runs the hook.
+            // The JVM is shutting down and runs the hook.
         }
     }
 }

@@ -4,14 +4,14 @@ import java.util.function.Consumer;
 import laconic.node.Report;
 import laconic.trial.Trial;
 
-/** What runs the nodes of a trial. */
+/** Runs an assembled experiment's nodes, for example on actors, in the simulator or on a cluster. */
 @FunctionalInterface
 interface TrialHost {
 
     /**
      * Runs until the hub reports the end, or nothing is left to happen.
      *
-     * @param reports told everything that nodes report, one report at a time
+     * @param reports receives all reports of the nodes, one at a time
      * @throws Exception why the run could not be finished
      */
     void run(Trial trial, Consumer<Report> reports) throws Exception;

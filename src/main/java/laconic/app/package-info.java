@@ -1,5 +1,2 @@
-/**
- * The commands of {@code laconic}: they read options, wire the layers together and say what happened. Begin with {@link
- * laconic.app.Main}, which names them, then the one that you look for.
- */
+/** The commands of {@code laconic}: they parse options, connect the layers and print results. Begin with {@link laconic.app.Main}. */
 package laconic.app;

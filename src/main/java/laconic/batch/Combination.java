@@ -7,17 +7,12 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import laconic.report.page.SeedMean;
 
-/**
- * The runs of a sweep that differ in their seed alone.
- *
- * @param values of the other keys that vary
- * @param runs at least one
- */
+/** The runs of a sweep that differ only in their seed; at least one. {@code values} are those of the other varied keys. */
 public record Combination(Map<String, String> values, List<RunOutcome> runs) {
 
     static final String SEED = "seed";
 
-    /** The combinations of some runs, in the order of their first ones. */
+    /** Groups runs into combinations, in order of first appearance. */
     public static List<Combination> of(List<RunOutcome> runs) {
         Map<Map<String, String>, List<RunOutcome>> grouped = runs.stream()
                 .collect(Collectors.groupingBy(run -> without(run.values()), LinkedHashMap::new, Collectors.toList()));
@@ -32,7 +27,7 @@ public record Combination(Map<String, String> values, List<RunOutcome> runs) {
         return rest;
     }
 
-    /** The mean over the seeds; NaN where it is not known of all. */
+    /** The mean over the seeds; NaN if any value is unknown. */
     public double of(RankingMetric by) {
         return SeedMean.of(
                         by.column(),
@@ -40,17 +35,16 @@ public record Combination(Map<String, String> values, List<RunOutcome> runs) {
                 .value();
     }
 
-    /** Whether any seed diverged. */
     public boolean diverged() {
         return runs.stream().anyMatch(RunOutcome::diverged);
     }
 
-    /** Whether every seed came to the gap at which it was to stop. */
+    /** Whether every seed reached {@code stop.gap}. */
     public boolean met() {
         return runs.stream().allMatch(RunOutcome::met);
     }
 
-    /** The better one first; by a cost, what did not come to the gap goes after all that did, by its gap. */
+    /** Orders the best first. By a cost metric, combinations that missed the target gap come last, ordered by gap. */
     public static Comparator<Combination> by(RankingMetric by) {
         Comparator<Combination> diverged = Comparator.comparing(Combination::diverged);
         return by.cost()
@@ -59,7 +53,7 @@ public record Combination(Map<String, String> values, List<RunOutcome> runs) {
                 : diverged.thenComparingDouble(each -> by.highest() ? -each.of(by) : each.of(by));
     }
 
-    /** Whether it can be called best: it has an end, and the number that counts. */
+    /** Whether it may be the best: it did not diverge, has a value of the metric, and for a cost metric reached the target gap. */
     public boolean ranks(RankingMetric by) {
         return !diverged() && !Double.isNaN(of(by)) && (!by.cost() || met());
     }

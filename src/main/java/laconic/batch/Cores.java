@@ -8,7 +8,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Function;
 
-/** The cores of this machine, over which independent work is spread; results come in the order of the work. */
+/** Runs independent tasks in parallel on all cores, and returns the results in input order. */
 public final class Cores {
 
     private Cores() {}
@@ -16,7 +16,7 @@ public final class Cores {
     /**
      * Applies a function to every element, as many at once as there are cores.
      *
-     * @throws RuntimeException what the function threw for the first element that it failed on
+     * @throws RuntimeException the function's exception for the first element that failed
      */
     public static <T, R> List<R> map(List<T> work, Function<? super T, ? extends R> function)
             throws InterruptedException {

@@ -8,10 +8,10 @@ import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import laconic.node.Measure;
 
-/** Chooses what a sweep compares its runs by. */
+/** Chooses the metric by which a sweep ranks its runs, and detects runs that cannot be compared. */
 public final class Criterion {
 
-    /** Keys that change the function which is minimised. Its gaps and losses then mean something else. */
+    /** Keys that change the objective, so that gaps and losses are not comparable. */
     private static final Pattern OF_FUNCTION =
             Pattern.compile("problem(\\.(?!(batch|split|split-file|dirichlet-alpha|start)$).*)?");
 
@@ -22,7 +22,7 @@ public final class Criterion {
     private final String changing;
 
     /**
-     * @param asked null where the command does not say it
+     * @param asked the requested metric; null for the default
      * @param experiment any of the sweep
      * @param compared the keys among whose values the best is chosen
      * @param tunes whether these are tuned, so that the sweep needs a best
@@ -52,7 +52,7 @@ public final class Criterion {
                 : experiment.stop().measure();
     }
 
-    /** What was asked for; else what the experiment judges its model by, or what these runs differ in. */
+    /** The requested metric; else the experiment's own measure; else a default that these runs have. */
     public RankingMetric of(List<RunOutcome> outcomes) {
         if (asked != null) {
             return asked;
@@ -68,7 +68,7 @@ public final class Criterion {
                 .orElse(RankingMetric.LOSS);
     }
 
-    /** What the reader of the best must know; null for nothing. */
+    /** A warning about this ranking; null for none. */
     public String caution(RankingMetric by) {
         return changing != null && by.equals(RankingMetric.LOSS)
                 ? changing
@@ -76,7 +76,7 @@ public final class Criterion {
                 : null;
     }
 
-    /** Why no run can be called best by this; null if one can. */
+    /** Why this metric cannot rank the runs; null if it can. */
     public String obstacle(RankingMetric by) {
         return changing != null && by.needsOneFunction()
                 ? "none is best: " + changing

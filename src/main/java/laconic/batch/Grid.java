@@ -12,11 +12,7 @@ import laconic.experiment.BadInputException;
 import laconic.experiment.Decimal;
 import laconic.experiment.Hocon;
 
-/**
- * The points of a sweep: every combination of the values that keys take, the last key fastest.
- *
- * @param axes values as text, by key, in the order given, each with at least one value
- */
+/** A sweep's parameter grid: every combination of the keys' values, the last key varying fastest. Each key has at least one value. */
 public record Grid(Map<String, List<String>> axes) {
 
     private static final int POINTS_MAX = 10_000;
@@ -24,8 +20,8 @@ public record Grid(Map<String, List<String>> axes) {
     private static final Pattern WHOLE = Pattern.compile("(-?\\d{1,9})\\.\\.(-?\\d{1,9})");
 
     /**
-     * Reads options of a name, such as {@code --over}, and of the form {@code key=v1,v2,…}; a value may be a section in braces, {@code 1..5} stands for the
-     * whole numbers from 1 to 5, {@code 2^-6..2^3} for powers of two. A value that is named twice, such as 0.5 and 0.50, counts once; further options for a key add values.
+     * Parses {@code key=v1,v2,…} of the option {@code name}. A value may be a section in braces, an integer range {@code 1..5}, or powers
+     * of two {@code 2^-6..2^3}. Equal values, such as 0.5 and 0.50, count once. Repeating a key adds values.
      */
     public static Grid parse(String name, List<String> options) {
         Map<String, List<String>> axes = new LinkedHashMap<>();
@@ -50,7 +46,6 @@ public record Grid(Map<String, List<String>> axes) {
         return new Grid(axes);
     }
 
-    /** The points, each a value for every key. */
     public List<Map<String, String>> points() {
         List<Map<String, String>> points = List.of(Map.of());
         for (Map.Entry<String, List<String>> axis : axes.entrySet()) {
@@ -67,7 +62,7 @@ public record Grid(Map<String, List<String>> axes) {
         return points;
     }
 
-    /** The parts between commas that are in no braces, brackets or quotes. */
+    /** Splits at commas outside braces, brackets and quotes. */
     private static List<String> split(String text) {
         List<String> parts = new ArrayList<>();
         int depth = 0;

@@ -8,12 +8,7 @@ import laconic.experiment.BadInputException;
 import laconic.node.Column;
 import laconic.node.Measure;
 
-/**
- * What runs are compared by: a column of {@code rounds.csv}, or a quantity of the pages.
- *
- * @param name for people and files
- * @param highest whether higher values are better
- */
+/** The metric by which a sweep ranks runs: a column of {@code rounds.csv} or a derived quantity. {@code highest}: higher is better. */
 public record RankingMetric(String name, String column, boolean highest) {
 
     public static final RankingMetric BITS = new RankingMetric("bits", "total_bits", false);
@@ -25,7 +20,7 @@ public record RankingMetric(String name, String column, boolean highest) {
     public static final RankingMetric CONSENSUS =
             new RankingMetric("consensus", Column.CONSENSUS_DISTANCE.key(), false);
 
-    /** Those that every sweep's table may have, in its order. */
+    /** The standard columns of a sweep's table, in order. */
     public static final List<RankingMetric> USUAL = List.of(ROUNDS, LOSS, GAP, ACCURACY, CONSENSUS, BITS, SECONDS);
 
     private static final Set<String> FURTHER_COSTS =
@@ -36,9 +31,9 @@ public record RankingMetric(String name, String column, boolean highest) {
     }
 
     /**
-     * As {@code --by} takes it.
+     * Parses the value of {@code --by}.
      *
-     * @throws BadInputException if it names nothing, or does not say which values are better
+     * @throws BadInputException if the metric is unknown, or its better direction is not given
      */
     public static RankingMetric parse(String text) {
         String word = text.toLowerCase(Locale.ROOT).replace('-', '_');
@@ -54,12 +49,12 @@ public record RankingMetric(String name, String column, boolean highest) {
                                 + Measure.ALLOWED));
     }
 
-    /** Whether it is what a result costs. That says something only of runs that came to the same gap. */
+    /** Whether this metric is a cost, such as bits or time. Costs are comparable only between runs that reached the same gap. */
     public boolean cost() {
         return List.of(BITS, ROUNDS, SECONDS).contains(this) || FURTHER_COSTS.contains(column);
     }
 
-    /** Whether it is measured against the optimum of the run's own function. */
+    /** Whether this metric depends on the optimum, and so is comparable only for the same objective. */
     public boolean needsOneFunction() {
         return cost() || equals(GAP);
     }

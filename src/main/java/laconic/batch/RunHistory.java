@@ -13,21 +13,19 @@ import laconic.sim.PlainLoop;
 import laconic.trial.Trial;
 
 /**
- * What a run did: the real nodes, called in a plain loop where no other host is named.
+ * Runs an experiment, by default in a plain loop, and holds its evaluated rounds and outcome in memory.
  *
- * @param experiment with every number that was computed
+ * @param experiment including all computed values
  * @param optimum f*, NaN where it is not known
  * @param rows the evaluated rounds, at least one
- * @param finished how it ended
  */
 public record RunHistory(Experiment experiment, double optimum, List<Row> rows, Report.Finished finished) {
 
-    /** Runs a trial on the calling thread. */
     public static RunHistory of(Trial trial) {
         return of(trial, RunHistory::loop);
     }
 
-    /** Runs a trial to its end in a plain loop on the calling thread, and hands over what nodes report. */
+    /** Runs a trial to its end in a plain loop on the calling thread. */
     public static void loop(Trial trial, Consumer<Report> reports) {
         List<Node> nodes = IntStream.rangeClosed(0, trial.n())
                 .mapToObj(i -> trial.start(i, 0, false))
@@ -35,11 +33,7 @@ public record RunHistory(Experiment experiment, double optimum, List<Row> rows, 
         new PlainLoop(nodes, reports).run();
     }
 
-    /**
-     * Runs a trial on another host.
-     *
-     * @param host runs the trial to its end and hands over what nodes report
-     */
+    /** Runs a trial on {@code host}, which must run it to the end and pass on the nodes' reports. */
     public static RunHistory of(Trial trial, BiConsumer<Trial, Consumer<Report>> host) {
         List<Row> rows = new ArrayList<>();
         List<Report.Finished> ends = new ArrayList<>();
@@ -56,7 +50,6 @@ public record RunHistory(Experiment experiment, double optimum, List<Row> rows, 
         return new RunHistory(trial.experiment(), trial.optimum(), List.copyOf(rows), ends.get(0));
     }
 
-    /** The last evaluated round. */
     public Row last() {
         return rows.get(rows.size() - 1);
     }

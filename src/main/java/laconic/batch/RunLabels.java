@@ -9,18 +9,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Short names for configurations: as much of their values as tells them apart, types first. */
+/** Builds short labels for a sweep's configurations from the values in which they differ, types first. */
 final class RunLabels {
 
     private static final String TYPE = "type";
 
     private RunLabels() {}
 
-    /**
-     * A name for each configuration, all different where the configurations are.
-     *
-     * @param configurations values by key, as experiment files say them
-     */
+    /** A label for each configuration, given as values by key. Different configurations get different labels. */
     static List<String> of(List<Map<String, String>> configurations) {
         List<Map<List<String>, String>> all =
                 configurations.stream().map(RunLabels::flat).toList();
@@ -56,7 +52,7 @@ final class RunLabels {
         return path.get(path.size() - 1);
     }
 
-    /** Every single value by its path, whatever sections people wrote. */
+    /** Flattens sections into single values by path. */
     private static Map<List<String>, String> flat(Map<String, String> values) {
         Map<List<String>, String> flat = new LinkedHashMap<>();
         values.forEach((key, text) -> {

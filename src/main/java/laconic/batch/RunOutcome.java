@@ -8,28 +8,26 @@ import laconic.report.directory.Run;
 import laconic.report.directory.RunDirectory;
 
 /**
- * What a run of a sweep came to.
+ * The result of one finished run of a sweep.
  *
  * @param values of the keys that vary
- * @param directory of the run
- * @param run without its rows but the last
+ * @param run with only its last row
  * @param worse whether its loss has more than doubled since the start
  */
 public record RunOutcome(Map<String, String> values, Path directory, Run run, boolean worse) {
 
-    /** Reads a run that has ended. */
     static RunOutcome read(Map<String, String> values, Path directory) throws IOException {
         Run run = RunDirectory.read(directory);
         double first = run.column(Column.LOSS)[0];
         return new RunOutcome(values, directory, run.ended(), run.last(Column.LOSS) - first > Math.abs(first));
     }
 
-    /** Whether it left the finite numbers, or was on its way there. */
+    /** Whether values became infinite or NaN, or the loss more than doubled. */
     public boolean diverged() {
         return worse || "diverged".equals(run.summary().get("outcome"));
     }
 
-    /** Whether it came to the gap at which it was to stop. */
+    /** Whether the run reached {@code stop.gap}. */
     boolean met() {
         return "gap".equals(run.summary().get("stop_reason"));
     }

@@ -24,11 +24,11 @@ import laconic.report.directory.RunDirectory;
 import laconic.topology.MixingMatrix;
 import laconic.trial.Trial;
 
-/** A run directory computed again: the plain method on the participation that it recorded. */
+/** Verifies a recorded run: recomputes it with the plain method and the recorded participation, and compares the model digests. */
 public final class RunReplay {
 
     private static final long NOTICE_NANOS = 5_000_000_000L;
-    /** What may be elsewhere than it was. */
+    /** The keys of files that may have moved. */
     private static final List<String> WHERE = List.of("problem.script", "problem.data", "problem.test");
 
     private final Path directory;
@@ -37,8 +37,8 @@ public final class RunReplay {
     private long noticed = System.nanoTime();
 
     /**
-     * @param overrides of what the recorded experiment says, such as where its script is
-     * @param notices told sentences for a waiting person
+     * @param overrides of the recorded experiment, such as the script's path
+     * @param notices receives status messages
      */
     public RunReplay(Path directory, List<String> overrides, Consumer<String> notices) {
         this.directory = directory;
@@ -54,7 +54,7 @@ public final class RunReplay {
         }
     }
 
-    /** Computes it again and compares the model's digest with the recorded one. Returns whether they are equal. */
+    /** Returns whether the recomputed model has the recorded digest. */
     public boolean replay(PrintWriter out) throws IOException, DecodeException {
         for (String each : overrides) {
             if (!WHERE.contains(each.replaceFirst("=.*", "").strip())) {
@@ -130,7 +130,7 @@ public final class RunReplay {
         return replay.model();
     }
 
-    /** While nobody is lost, every peer takes the flow of every edge in every tick, whatever becomes of messages. */
+    /** Refuses runs that lost a peer. In all others every peer applies every edge's flow in every tick, whatever happens to messages. */
     private void checkMembership(Run run, int peers) {
         if (count(run, "epoch") != 0 || count(run, "live_peers") != peers) {
             throw new BadInputException(directory + " is of a run that lost peers: which flows their neighbours still"
@@ -138,7 +138,7 @@ public final class RunReplay {
         }
     }
 
-    /** The mean of the peers' models after so many ticks with everybody. */
+    /** The mean of the peers' models after {@code ticks} ticks with all peers. */
     private double[] gossip(Trial trial, long ticks) {
         PlainPeers replay = new PlainPeers((GossipMethod) trial.method(), trial.plan(), trial.mixing(), trial::data);
         Epoch everybody = Epoch.first(trial.n());

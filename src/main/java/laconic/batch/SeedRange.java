@@ -3,7 +3,7 @@ package laconic.batch;
 import java.util.stream.LongStream;
 import laconic.experiment.BadInputException;
 
-/** The seeds first … last, as {@code --seeds A..B} says them. */
+/** An inclusive range of random seeds, parsed from {@code --seeds A..B}. */
 public record SeedRange(long first, long last) {
 
     /** @throws BadInputException if the text is no range */
@@ -15,7 +15,7 @@ public record SeedRange(long first, long last) {
                 return seeds;
             }
         } catch (NumberFormatException e) {
-            // The sentence below says what is allowed.
+            // The exception below names the allowed form.
         }
         throw new BadInputException(
                 "--seeds " + text + " is not allowed; it must be A..B with whole numbers A <= B, such as 1..100");

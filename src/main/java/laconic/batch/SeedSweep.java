@@ -23,23 +23,18 @@ import laconic.report.JsonLine;
 import laconic.sim.Simulation;
 import laconic.trial.Trial;
 
-/** Many seeds of one experiment in the simulator, with every invariant checked. */
+/** Simulates one experiment with many seeds and checks every invariant in each run. */
 public final class SeedSweep {
 
     private static final int SHOWN_PER_RUN = 5;
 
-    /** One seed in so many runs twice, to see that it gives the same trace. */
+    /** One seed in this many runs twice, to check that its trace is deterministic. */
     private static final int SEEDS_PER_REPEAT = 100;
 
-    /**
-     * What a run left.
-     *
-     * @param overrides of the experiment file that it ran with
-     * @param violations one sentence each
-     */
+    /** One seed's result: the overrides that it ran with, and one sentence for each violation. */
     private record Found(long seed, String method, List<String> overrides, List<String> violations) {}
 
-    /** What is left to do for the first run that failed. */
+    /** Whether a failure is still to be shrunk. Only the first one is. */
     private boolean shrinks = true;
 
     private final Function<List<String>, Experiment> reader;
@@ -112,7 +107,7 @@ public final class SeedSweep {
         return violations == 0;
     }
 
-    /** The overrides of each experiment to run: none, or those that put in each method of the catalogue. */
+    /** The overrides of each experiment to run: none, or one set for each method of the catalogue. */
     private List<List<String>> variants() {
         if (!allMethods) {
             return List.of(swarm ? Catalogue.problemOverrides(read(List.of()).methodName()) : List.of());
@@ -124,7 +119,7 @@ public final class SeedSweep {
         return variants;
     }
 
-    /** What a variant's method can bear and do; looked up on a problem that costs nothing. */
+    /** The faults and features that a variant's method supports, determined on a trivial problem. */
     private Swarm.Abilities abilities(List<String> variant) {
         List<String> overrides = new ArrayList<>(List.of(
                 "workers=2",
@@ -228,7 +223,7 @@ public final class SeedSweep {
         }
     }
 
-    /** Looks for less with which the same is violated, and writes it to a file. */
+    /** Searches for a smaller experiment with the same violation, and writes it to a file. */
     private void shrink(Found found) throws IOException {
         Experiment failed = read(found.overrides);
         String kind = kind(found.violations.get(0));

@@ -16,19 +16,15 @@ import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 
 /**
- * What a sweep is to find out: for each configuration the best values of the keys that are tuned, over some seeds. The range of
- * a tuned number grows as long as its end is best. Other seeds may then tell how good that is.
+ * Plans a hyperparameter search: which runs find each configuration's best values of the tuned keys. A tuned range is extended while its
+ * boundary value is best. Fresh seeds may then validate the result.
  */
 public final class Study {
 
     private static final int GROWN_MAX = 6;
     private static final int NAME_MAX = 90;
 
-    /**
-     * A configuration under a name that no other has.
-     *
-     * @param values of the keys in which configurations differ
-     */
+    /** A configuration: a unique name, and the values of the keys in which configurations differ. */
     public record Configuration(String name, Map<String, String> values) {}
 
     private final List<Configuration> configurations;
@@ -39,14 +35,14 @@ public final class Study {
     /** The tuned keys that a configuration does not have, by its name. */
     private final Map<String, Set<String>> lacking = new LinkedHashMap<>();
 
-    /** What has a name of a file, in small letters, because some disks take these for the large ones. */
+    /** The file names in use, in lower case, because some file systems ignore case. */
     private final Map<String, String> named = new HashMap<>();
 
     /**
      * @param over keys whose values make configurations, and seeds
-     * @param tuned keys that have their best values sought for each configuration
+     * @param tuned keys to tune for each configuration
      * @param others seeds with which the best values are run again; null for none
-     * @param reader the experiment with values of keys in place of the file's
+     * @param reader reads the experiment with these overrides
      */
     public Study(Grid over, Grid tuned, SeedRange others, Function<Map<String, String>, Experiment> reader) {
         Map<String, List<String>> rest = new LinkedHashMap<>(over.axes());
@@ -71,7 +67,7 @@ public final class Study {
         for (Configuration each : configurations) {
             lacking.put(each.name, unknown(each));
         }
-        for (String key : keys()) { // Where nobody has it, it is a mistake.
+        for (String key : keys()) { // A key that no configuration has is an error.
             if (lacking.values().stream().allMatch(each -> each.contains(key))) {
                 lacking.values().forEach(each -> each.remove(key));
             }
@@ -91,12 +87,12 @@ public final class Study {
         return unknown;
     }
 
-    /** The tuned key that an experiment is refused for because it does not know it; null for none. */
+    /** The tuned key that the experiment rejects as unknown; null for none. */
     private String refused(Map<String, String> values) {
         try {
             reader.apply(values);
             return null;
-        } catch (BadInputException e) { // What else is wrong is said when the runs begin.
+        } catch (BadInputException e) { // Other errors are reported when the runs begin.
             return keys().stream()
                     .filter(values::containsKey)
                     .filter(key -> (key + ".").startsWith(e.unknownKey() + "."))
@@ -110,7 +106,7 @@ public final class Study {
         return lacking.get(configuration.name);
     }
 
-    /** Refuses seeds that are to judge what they have chosen. */
+    /** Refuses validation seeds that were also used for tuning. */
     private void checkOthers() {
         if (tuned.axes().isEmpty()) {
             throw new BadInputException("--seeds " + others + " is for what --tune has found; --over seed=" + others
@@ -129,7 +125,6 @@ public final class Study {
         return configurations;
     }
 
-    /** The keys that are tuned. */
     public List<String> keys() {
         return List.copyOf(tuned.axes().keySet());
     }
@@ -145,7 +140,7 @@ public final class Study {
                 && others.each().anyMatch(other -> Long.toString(other).equals(seed));
     }
 
-    /** The first runs, in an order that comes to every configuration soon. */
+    /** The initial runs, ordered so that every configuration gets a result early. */
     public List<Sweep.Point> points() {
         Set<Sweep.Point> points = new LinkedHashSet<>();
         for (String seed : seeds.isEmpty() ? List.of("") : seeds) {
@@ -175,7 +170,7 @@ public final class Study {
                 seed.isEmpty() ? values : with(values, Map.of(Combination.SEED, seed)));
     }
 
-    /** A text as the name of an experiment or a file, with a number where other values have that name already. */
+    /** Converts text to an experiment or file name. Adds a number if other values already use the name. */
     private String file(String text, Map<String, String> values) {
         String name = text.replaceAll("[^A-Za-z0-9._]+", "-").replaceAll("^[._-]+|-$", "");
         String own = name.isEmpty()
@@ -191,7 +186,7 @@ public final class Study {
         return free;
     }
 
-    /** A configuration with the values of what is tuned, such as {@code ef21, step 0.5}. */
+    /** A label with the tuned values, such as {@code ef21, step 0.5}. */
     public String label(Configuration configuration, Map<String, String> values) {
         return Stream.concat(
                         Stream.of(configuration.name),
@@ -201,7 +196,7 @@ public final class Study {
                 .collect(Collectors.joining(", "));
     }
 
-    /** The search for a configuration's best values among the runs that have ended; null where there is none of it. */
+    /** A configuration's tuning over the finished runs; null if none of them is of this configuration. */
     public Tuning tuning(Configuration configuration, List<RunOutcome> outcomes, RankingMetric by) {
         List<Combination> own = Combination.of(outcomes.stream()
                 .filter(each -> each.values().entrySet().containsAll(configuration.values.entrySet()))
@@ -217,7 +212,7 @@ public final class Study {
         return own.isEmpty() ? null : new Tuning(own.stream().sorted(order).toList(), keys, by);
     }
 
-    /** Further runs where the best value of a tuned key is the last one tried; none where the range has grown enough. */
+    /** Further runs that extend a range whose boundary value is best; none once the range has grown enough. */
     public List<Sweep.Point> beyond(List<RunOutcome> outcomes, RankingMetric by) {
         List<Sweep.Point> points = new ArrayList<>();
         for (Configuration each : configurations) {
@@ -237,7 +232,7 @@ public final class Study {
         return points;
     }
 
-    /** The best values of each configuration, with the seeds that have not chosen them. */
+    /** The validation runs: each configuration's best values with the fresh seeds. */
     public List<Sweep.Point> again(List<RunOutcome> outcomes, RankingMetric by) {
         List<Sweep.Point> points = new ArrayList<>();
         if (others != null) {
@@ -248,7 +243,7 @@ public final class Study {
         return points;
     }
 
-    /** What came out of that for one combination; null where it was not run. */
+    /** The validation result of one combination; null if it was not run. */
     public Combination again(Combination best, List<RunOutcome> outcomes) {
         return Combination.of(outcomes.stream()
                         .filter(each -> isOther(each.values().get(Combination.SEED)))

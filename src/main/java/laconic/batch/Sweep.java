@@ -20,17 +20,17 @@ import laconic.sim.Simulation;
 import laconic.trial.Trial;
 
 /**
- * Many runs over all cores, each with its run directory in one place. A run that is there already is taken as it is, so that a
- * sweep that was interrupted goes on. Where time is modelled or faults are injected, runs go through the simulator.
+ * Runs many experiments on all cores, each into its own run directory. Existing runs are reused, so an interrupted sweep resumes. Runs with
+ * modelled time or injected faults use the simulator.
  */
 public final class Sweep {
 
     private static final double NANOS = 1e9;
 
     /**
-     * A run to make.
+     * One planned run.
      *
-     * @param kin runs that are likely to take as long have the same
+     * @param kin equal for runs of probably equal duration
      * @param label of the experiment, without the seed
      * @param name of its directory
      * @param values of the keys that vary
@@ -48,7 +48,7 @@ public final class Sweep {
     /**
      * @param directory that exists
      * @param experiments reads the experiment of a point
-     * @param watcher hears of each run that has ended, one at a time
+     * @param watcher receives each finished run, one at a time
      */
     public Sweep(Path directory, Function<Point, Experiment> experiments, Consumer<RunOutcome> watcher) {
         this.directory = directory;
@@ -56,18 +56,14 @@ public final class Sweep {
         this.watcher = watcher;
     }
 
-    /**
-     * Makes further runs.
-     *
-     * @throws laconic.experiment.BadInputException if the data or settings of one cannot be used
-     */
+    /** @throws laconic.experiment.BadInputException if the data or settings of a run cannot be used */
     public void run(List<Point> points) throws InterruptedException {
         synchronized (this) {
             open.addAll(points);
         }
         Path cache = directory.toAbsolutePath().getParent();
         if (!Files.exists(directory.resolve(points.get(0).name))) {
-            // Finds the optimum, which the others read where their problem is the same.
+            // Caches the optimum for the other runs of the same problem.
             Trial.of(experiments.apply(points.get(0)), cache).close();
         }
         Cores.map(points, point -> {
@@ -85,7 +81,7 @@ public final class Sweep {
         });
     }
 
-    /** The directory is there whole or not at all. */
+    /** The run directory appears atomically. */
     private void make(Point point, Path own, Path cache) throws IOException {
         Path aside = directory.resolve("." + point.name);
         delete(aside);
@@ -135,12 +131,11 @@ public final class Sweep {
                 .toList();
     }
 
-    /** How many runs have not ended. */
     public synchronized int left() {
         return open.size();
     }
 
-    /** How long the others will take: each as long as its kin did on average, or as all did; NaN before the first end. */
+    /** Estimates each open run by the mean duration of similar runs, or else of all runs; NaN before the first run ends. */
     public synchronized double secondsLeft() {
         double all = mean(seconds.values().stream().flatMap(List::stream));
         double sum = 0;

@@ -13,7 +13,7 @@ import laconic.report.Units;
 import laconic.report.page.Plot;
 import laconic.report.page.SweepPage;
 
-/** What a sweep has found so far: in a table, in sentences, and in a figure. */
+/** Presents a sweep's results so far as a table, summary sentences, JSON and plots. */
 public final class SweepResult {
 
     private final Study study;
@@ -22,11 +22,7 @@ public final class SweepResult {
     private final String obstacle;
     private final List<Found> found = new ArrayList<>();
 
-    /**
-     * What was found for a configuration.
-     *
-     * @param again the best with other seeds than those that chose it; null for none
-     */
+    /** One configuration's result: its tuning, its best combination, and that combination with the validation seeds (null for none). */
     private record Found(Study.Configuration configuration, Tuning tuning, Combination best, Combination again) {
 
         List<Combination> combinations() {
@@ -34,7 +30,6 @@ public final class SweepResult {
                     .toList();
         }
 
-        /** What is reported. */
         Combination result() {
             return again == null ? best : again;
         }
@@ -42,7 +37,7 @@ public final class SweepResult {
 
     /**
      * @param gap at which runs stop; negative where they do not
-     * @param obstacle why none is best; null if one may be
+     * @param obstacle why the runs cannot be ranked; null if they can
      */
     public SweepResult(Study study, List<RunOutcome> outcomes, RankingMetric by, double gap, String obstacle) {
         this.study = study;
@@ -87,7 +82,7 @@ public final class SweepResult {
         return all().stream().anyMatch(each -> !Double.isNaN(each.of(what)));
     }
 
-    /** The columns of the table, of which some are there where they are known only. */
+    /** The table's columns. Some appear only if the runs have values for them. */
     private List<RankingMetric> columns() {
         return Stream.concat(RankingMetric.USUAL.stream(), Stream.of(by))
                 .distinct()
@@ -141,7 +136,7 @@ public final class SweepResult {
         };
     }
 
-    /** The answer in sentences, and what is to be known about it. */
+    /** The conclusion and its caveats, as sentences. */
     public List<String> sentences() {
         List<String> sentences = new ArrayList<>();
         String what = by + (by.cost() ? " to a gap of " + Decimal.exact(gap) : "");
@@ -177,7 +172,6 @@ public final class SweepResult {
         return sentences;
     }
 
-    /** Each combination as a JSON object. */
     public List<Map<String, Object>> objects() {
         List<Map<String, Object>> objects = new ArrayList<>();
         for (Found each : found) {

@@ -10,20 +10,19 @@ import java.util.Map;
 import laconic.experiment.Decimal;
 
 /**
- * The search for the best values of some keys, for one configuration.
+ * Finds one configuration's best values of the tuned keys among the combinations tried so far.
  *
  * @param tried combinations of this configuration, at least one
  * @param keys that are tuned
- * @param by what is best
  */
 public record Tuning(List<Combination> tried, List<String> keys, RankingMetric by) {
 
     private static final MathContext DIGITS = new MathContext(12);
 
-    /** A key whose best value lies at the end of those tried, and the value that would come next. */
+    /** A key whose best value is the largest or smallest tried, and the next value to try. */
     public record Edge(String key, String value, boolean largest, Map<String, String> next) {}
 
-    /** The best combination; the one of the smallest values where all diverged. */
+    /** The best combination; if all diverged, the one with the smallest values. */
     public Combination best() {
         boolean none = tried.stream().allMatch(Combination::diverged);
         Comparator<Combination> smallest = Comparator.comparingDouble(
@@ -53,7 +52,7 @@ public record Tuning(List<Combination> tried, List<String> keys, RankingMetric b
         return edges;
     }
 
-    /** The combinations that differ from the best in one key at most, by its values. */
+    /** The combinations that differ from the best only in {@code key}, sorted by its value. */
     public List<Combination> along(String key) {
         Combination best = best();
         return tried.stream()
@@ -68,7 +67,7 @@ public record Tuning(List<Combination> tried, List<String> keys, RankingMetric b
         return rest;
     }
 
-    /** The number that a key has; NaN where it is none. */
+    /** A key's numeric value; NaN if it is no number. */
     public static double number(Combination each, String key) {
         try {
             return Double.parseDouble(each.values().get(key));

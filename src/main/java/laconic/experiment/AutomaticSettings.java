@@ -8,20 +8,19 @@ import com.typesafe.config.ConfigValue;
 import java.util.List;
 import laconic.process.calibration.AutomaticChoice;
 
-/** Completes an experiment that leaves its method to the run: that of a script without a method, or with {@code local.steps = auto}. */
+/** Fills in the automatic settings for a script's experiment that names no method, or has {@code local.steps = auto}. */
 final class AutomaticSettings {
 
-    /** Rounds are short, and an evaluation holds them up. A lost worker is not to shorten the others' steps. */
+    /** Evaluations are rare because they stall the short rounds. A lost worker must not shrink the others' steps. */
     private static final String KEYS =
             "local { steps = auto, delay = auto }, evaluate.every = 500, durability.every = 20, participation.lost = leave\n"
                     + AutomaticChoice.FIRST.method();
 
-    /** One worker has nobody to exchange with. */
+    /** A single worker exchanges nothing. */
     private static final String ALONE = "local.steps = 16, method.type = sgd";
 
     private AutomaticSettings() {}
 
-    /** The file's keys with those that it leaves to the run. */
     static ConfigObject completed(ConfigObject root, Place place) {
         Object steps = value(root, "local", "steps");
         boolean auto = "auto".equals(steps);
@@ -46,7 +45,7 @@ final class AutomaticSettings {
         long workers = root.containsKey("workers")
                 ? Hocon.as(ExperimentKeys.WORKERS.kind(), root.get("workers")).orElse(1L)
                 : 1;
-        if (workers == 1) { // Or the key is wrong, which reading it says.
+        if (workers == 1) { // Or the key is invalid; parsing reports that later.
             return parsed(ALONE).withFallback(file).root();
         }
         for (String key : List.of("participation.fraction", "participation.deadline", "mode")) {
@@ -72,7 +71,7 @@ final class AutomaticSettings {
                 keys, ConfigParseOptions.defaults().setOriginDescription("the automatic settings"));
     }
 
-    /** Null where the file has none. */
+    /** Null if the file has no such value. */
     private static Object value(ConfigObject root, String... path) {
         ConfigValue value = root;
         for (String key : path) {

@@ -1,8 +1,8 @@
 package laconic.experiment;
 
 /**
- * Input that cannot be used, found before any work; the message is one sentence that names file, line, key and value,
- * and says what is allowed. The program ends with exit code 2.
+ * Signals invalid user input, found before any work; the program exits with code 2. The message is one sentence that names file, line, key
+ * and value, and what is allowed.
  */
 public final class BadInputException extends RuntimeException {
 
@@ -23,12 +23,11 @@ public final class BadInputException extends RuntimeException {
         this.unknownKey = unknownKey;
     }
 
-    /** The same where what is wrong is a key that its section does not know. */
     BadInputException ofUnknown(String key) {
         return new BadInputException(getMessage(), getCause(), key);
     }
 
-    /** The key that its section does not know, such as {@code method.consensus-step}; null where something else is wrong. */
+    /** The unknown key, such as {@code method.consensus-step}; null for other errors. */
     public String unknownKey() {
         return unknownKey;
     }

@@ -40,7 +40,7 @@ import laconic.method.Optimiser;
 import laconic.method.StepSize;
 import laconic.method.TwoDirection;
 
-/** The catalogue's methods that compress both ways, or downlinks. */
+/** The catalogue entries of the methods that compress downlinks, or both directions. */
 final class BidirectionalMethods {
 
     private static final String QSGD_BOTH = "up { type = qsgd, levels = 4 }, down { type = qsgd, levels = 4 }";
@@ -68,7 +68,7 @@ final class BidirectionalMethods {
                     "double-squeeze",
                     "error feedback at workers and server",
                     "Tang, Yu, Lian, Zhang, Liu 2019, arXiv:1905.05957, algorithm 1",
-                    // Without defaults, so that a run without them can be told to members of earlier releases.
+                    // No defaults, so that members of earlier releases can read a run that omits these keys.
                     List.of(
                             STEP,
                             UP,
@@ -192,7 +192,7 @@ final class BidirectionalMethods {
         return new Dore(r.n(), r.x0(), r.givenSteps(), upMemoryRate(r), beta, eta, up, down, r.gradientStart());
     }
 
-    /** @param groups downlink memories; 0 for one that all hear of */
+    /** @param groups the number of downlink memories; 0 for one that all workers share */
     private static Method mcm(Recipe r, int groups) {
         Compressor up = r.unbiased(UP);
         Compressor down = r.any(DOWN);
@@ -221,7 +221,7 @@ final class BidirectionalMethods {
         return r.get(DOWN_MEMORY_INIT) == MethodKeys.DownInit.MODEL ? r.x0() : new double[r.x0().length];
     }
 
-    /** With a contractive downlink and rate 1, H is EF21-P's model, so that its rule for the step holds. */
+    /** With a contractive downlink and rate 1, H is EF21-P's model, so EF21-P's step size rule applies. */
     private static Optimiser preserved(Recipe r) {
         return r.isUnbiased(DOWN)
                 ? r.optimiser(

@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.Optional;
 import laconic.method.GossipMethod;
 
-/** Everything that an experiment file can name, for people and programs to look at. */
+/** Lists everything that an experiment file can name: methods, compressors, problems, topologies, schedules and built-in experiments. */
 public final class Catalogue {
 
-    /** A list of named parts. */
+    /** One list of the catalogue. */
     public enum Section {
         METHODS,
         COMPRESSORS,
@@ -23,24 +23,15 @@ public final class Catalogue {
         EXPERIMENTS
     }
 
-    /**
-     * A built-in experiment.
-     *
-     * @param name by which {@code run} and {@code simulate} know it
-     * @param summary one line
-     */
+    /** A built-in experiment: its name for {@code run} and {@code simulate}, and a one-line summary. */
     public record BuiltIn(String name, String summary) {
 
-        /**
-         * The checked experiment.
-         *
-         * @throws BadInputException if an override is not allowed
-         */
+        /** Reads and checks the experiment. Throws {@link BadInputException} if an override is not allowed. */
         public Experiment read(List<String> overrides) {
             return Experiment.parse(text(), name, Path.of("").toAbsolutePath(), overrides);
         }
 
-        /** Its file. */
+        /** The experiment file's text. */
         public String text() {
             try (InputStream in = Catalogue.class.getResourceAsStream("/laconic/" + name + ".conf")) {
                 return new String(in.readAllBytes(), StandardCharsets.UTF_8);
@@ -60,7 +51,7 @@ public final class Catalogue {
 
     private Catalogue() {}
 
-    /** The entries of a section, in the order in which to show them. */
+    /** The entries of a section, in display order. */
     public static List<? extends Entry<?>> entries(Section section) {
         return switch (section) {
             case METHODS -> Methods.entries();
@@ -85,11 +76,7 @@ public final class Catalogue {
         return entries;
     }
 
-    /**
-     * Overrides that put a method at its example settings into any experiment file, and take out what contradicts it.
-     *
-     * @param method its name
-     */
+    /** Overrides that put the named method with its example settings into any experiment file, and remove conflicting keys. */
     public static List<String> exampleOverrides(String method) {
         Entry<MethodMaker> entry = Methods.entries().stream()
                 .filter(each -> each.name().equals(method))
@@ -119,7 +106,7 @@ public final class Catalogue {
         return overrides;
     }
 
-    /** Overrides that give a method a problem of the only kind that it suits; none where it suits most of them. */
+    /** Overrides that select the only kind of problem that a method supports; none if it supports most problems. */
     public static List<String> problemOverrides(String method) {
         return switch (method) {
             case "choco-gossip" -> List.of("problem={ type = consensus }");
@@ -134,21 +121,13 @@ public final class Catalogue {
         return ExperimentKeys.ALL;
     }
 
-    /**
-     * The names of the built-in experiments.
-     *
-     * @deprecated {@link #entries} has them in {@link Section#EXPERIMENTS}
-     */
+    /** @deprecated use {@link #entries} with {@link Section#EXPERIMENTS} */
     @Deprecated
     public static List<String> builtIns() {
         return EXPERIMENTS.stream().map(BuiltIn::name).toList();
     }
 
-    /**
-     * Nothing: all that the file format names is built.
-     *
-     * @deprecated there is nothing to ask for
-     */
+    /** @deprecated always empty: everything that the file format names is implemented */
     @Deprecated
     public static List<String> planned(Section section) {
         return List.of();

@@ -12,7 +12,7 @@ import laconic.compress.Norm;
 import laconic.compress.Size;
 import laconic.compress.Sparsifier;
 
-/** The keys that compressors share, and what makes a compressor of its part. */
+/** Declares the configuration keys that compressors share, and builds a compressor from its settings. */
 final class CompressorKeys {
 
     private static final Kind<Long> BLOCK = Kind.whole(1, Integer.MAX_VALUE);
@@ -53,16 +53,16 @@ final class CompressorKeys {
     static final Key<Part<Function<Settings, Compressor>>> THEN =
             Key.optional("then", Part.kind(Compressors::entries, part -> {}), "compressor of the selected values");
 
-    /** What {@link #BLOCKS} are where each part of the model is one. */
+    /** The value of {@link #BLOCKS} that makes each layer one block. */
     private static final List<Long> LAYERS = List.of();
 
-    /** Those that have one scale for a block, to which layers of other magnitudes would lose; or one shape. */
+    /** Compressors with one scale or one shape per block. One scale for all layers would drown those of small magnitude. */
     private static final Set<String> SCALING =
             Set.of("qsgd", "tern-grad", "natural-dithering", "exponential-dithering", "scaled-sign", "power-sgd");
 
     private CompressorKeys() {}
 
-    /** A compressor that does layer by layer what it would otherwise do to all of a model at once, unless its blocks are said. */
+    /** Makes a {@link #SCALING} compressor work layer by layer, unless the file sets its blocks. */
     static Part<Function<Settings, Compressor>> byLayers(Part<Function<Settings, Compressor>> part) {
         return SCALING.contains(part.name()) && part.settings().get(BLOCKS) == null
                 ? part.with(part.settings().with(BLOCKS, LAYERS, null))
@@ -78,9 +78,9 @@ final class CompressorKeys {
     }
 
     /**
-     * The compressor that a part describes, with what it composes.
+     * Builds the compressor that a part describes, including nested compressors.
      *
-     * @param layers the sizes of the model's parts; empty where they are not known yet
+     * @param layers the layer sizes; empty if not known yet
      * @throws BadInputException if its settings contradict each other
      */
     static Compressor make(Part<Function<Settings, Compressor>> part, List<Integer> layers) {

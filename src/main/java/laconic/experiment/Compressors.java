@@ -37,7 +37,7 @@ import laconic.compress.SameRandK;
 import laconic.compress.ScaledSign;
 import laconic.compress.TopK;
 
-/** The catalogue's compressors. */
+/** The catalogue entries of all compressors: their names, keys and factories. */
 final class Compressors {
 
     private static final String BIASED = "Beznosikov et al. 2020, arXiv:2002.12410";
@@ -183,7 +183,6 @@ final class Compressors {
 
     private Compressors() {}
 
-    /** Those above, and those of extensions. */
     static List<Entry<Function<Settings, Compressor>>> entries() {
         return Stream.concat(ENTRIES.stream(), Extensions.all().compressors().stream())
                 .toList();

@@ -14,13 +14,13 @@ import java.util.stream.Stream;
 import laconic.data.ReadOptions;
 
 /**
- * Where samples come from: a file, or the seeded generator.
+ * The configured source of training samples: a data file, or the seeded generator.
  *
  * @param file as given; null for generated samples
- * @param options what is said of the file, by the keys of {@link #READING}; null for generated samples
+ * @param options the values of the {@link #READING} keys; null for generated samples
  * @param rows how many are generated
  * @param features of each generated row
- * @param classes of generated labels, where the problem tells more than two apart
+ * @param classes of generated labels, for a problem with more than two
  */
 public record DataSource(String file, Settings options, int rows, int features, int classes) {
 
@@ -57,7 +57,7 @@ public record DataSource(String file, Settings options, int rows, int features, 
             Kind.text("an array's name, or a number of features", "\\S(.*\\S)?"),
             "their array in .npz; their number in LIBSVM, by default the file's");
 
-    /** What can be said of a data file: keys of {@code data { file = … }}, and flags of {@code laconic data}. */
+    /** The options for reading a data file: keys of {@code data { file = … }}, and flags of {@code laconic data}. */
     public static final List<Key<?>> READING =
             List.of(LABEL, FEATURES_OF, HEADER, LEAVE_OUT, WORDS, MISSING, DECIMAL, ENCODING);
 
@@ -81,7 +81,7 @@ public record DataSource(String file, Settings options, int rows, int features, 
     }
 
     /**
-     * A file with what is said of it on the command line.
+     * A file with options from the command line.
      *
      * @param flags by the names of the keys of {@link #READING}
      * @throws BadInputException for a value that is not allowed
@@ -100,12 +100,10 @@ public record DataSource(String file, Settings options, int rows, int features, 
         return file != null;
     }
 
-    /** The same options for another file. */
     DataSource at(String other) {
         return new DataSource(other, options, rows, features, classes);
     }
 
-    /** What is said of the file. */
     public ReadOptions reading() {
         List<String> words = options.get(WORDS);
         ReadOptions.Missing missing = options.get(MISSING);
@@ -130,10 +128,10 @@ public record DataSource(String file, Settings options, int rows, int features, 
     }
 
     /**
-     * The file, relative to a directory.
+     * Resolves the file against a directory.
      *
-     * @param moved whether the experiment comes from another machine or directory: then a file of the same name in the directory
-     *     itself may stand for an absolute one that is not here, because the data's digest is known
+     * @param moved whether the experiment comes from another machine or directory. Then a file of the same name in the directory may
+     *     replace a missing absolute path, because the data's digest is checked
      */
     Path in(Path directory, boolean moved) {
         Path path = directory.resolve(file).normalize();
@@ -144,7 +142,7 @@ public record DataSource(String file, Settings options, int rows, int features, 
         return beside.toFile().exists() ? beside : path;
     }
 
-    /** HOCON of this source, in one line: the file's name where nothing else is said. */
+    /** This source as one line of HOCON; only the file name if it has no options. */
     public String text() {
         if (!isFile()) {
             return "{ type = synthetic, rows = " + rows + ", features = " + features + ", classes = " + classes + " }";

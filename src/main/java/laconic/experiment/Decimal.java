@@ -4,14 +4,14 @@ import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
 
-/** Numbers as decimal text that reads back to the bit, the same on every JDK and in every locale. */
+/** Formats doubles as decimal text that parses back exactly, identically on every JDK and in every locale. */
 public final class Decimal {
 
     private Decimal() {}
 
     /**
-     * The decimal text with the fewest of 15, 16 or 17 digits that reads back as {@code value} to the bit. Not
-     * {@code Double.toString}: its digits changed with JDK 19, and equal runs shall write equal files.
+     * The shortest text of 15, 16 or 17 digits that parses back to {@code value} exactly. {@code Double.toString} changed its digits in JDK
+     * 19, and equal runs must write equal files.
      */
     public static String exact(double value) {
         if (!Double.isFinite(value)) {

@@ -19,13 +19,13 @@ import laconic.node.gossip.CoordinatorNode;
 import laconic.process.Scripts;
 import laconic.trial.Trial;
 
-/** A checked experiment file; immutable. Data files are not opened yet: {@link Trial} does that. */
+/** A parsed and validated experiment file; immutable. Data files are opened later, by {@link laconic.trial.Trial}. */
 public final class Experiment {
 
-    /** Weights of n peers are an n × n matrix. */
+    /** The mixing weights of n peers are an n × n matrix. */
     private static final int PEERS_MAX = 5000;
 
-    /** Workers a round on average; a round in which nobody is drawn is drawn again. */
+    /** The minimum mean number of sampled workers per round. An empty sample is drawn again. */
     private static final double ASKED_LEAST = 0.01;
 
     private final Settings settings;
@@ -51,7 +51,7 @@ public final class Experiment {
     /**
      * Reads an experiment file.
      *
-     * @param overrides of the form {@code path=value}, each of which replaces what the file says at that path
+     * @param overrides of the form {@code path=value}; each replaces the file's value at that path
      * @throws BadInputException with one sentence, for the first mistake
      */
     public static Experiment read(Path file, List<String> overrides) {
@@ -69,7 +69,7 @@ public final class Experiment {
     /**
      * Reads an experiment from text.
      *
-     * @param source what it is called in messages
+     * @param source the text's name in error messages
      * @param directory that data files are relative to
      * @throws BadInputException with one sentence, for the first mistake
      */
@@ -159,7 +159,6 @@ public final class Experiment {
         }
     }
 
-    /** The same experiment with values that were found out. */
     public Experiment with(Settings changed) {
         return new Experiment(changed, directory);
     }
@@ -168,12 +167,12 @@ public final class Experiment {
         return settings;
     }
 
-    /** The experiment as a file that says every key; reading it gives an equal experiment. */
+    /** The experiment as a file with every key. Parsing it gives an equal experiment. */
     public String text() {
         return text(settings);
     }
 
-    /** The same for somebody who has the script: what ends the run may depend on that, where nobody has said it. */
+    /** Like {@link #text}, but omits default stop criteria: the receiver derives them from the script. */
     public String textForScript() {
         return text(
                 StopConfig.isGiven(settings.get(ExperimentKeys.STOP))
@@ -199,7 +198,7 @@ public final class Experiment {
         return settings.get(ExperimentKeys.SEED);
     }
 
-    /** What is minimised is drawn from it. */
+    /** The seed that generates the problem's data. */
     public long dataSeed() {
         Long own = settings.get(ExperimentKeys.DATA_SEED);
         return own == null ? seed() : own;
@@ -210,7 +209,7 @@ public final class Experiment {
         return settings.get(ExperimentKeys.WORKERS).intValue();
     }
 
-    /** Whether no round waits for anyone. */
+    /** Whether the mode is asynchronous: no round waits for a particular node. */
     public boolean asynchronous() {
         return ExperimentKeys.asynchronous(settings.get(ExperimentKeys.MODE));
     }
@@ -225,7 +224,7 @@ public final class Experiment {
         return ExperimentKeys.lagMax(settings.get(ExperimentKeys.MODE));
     }
 
-    /** What becomes of a graph that losses have divided. */
+    /** The policy for a graph that lost peers have disconnected. */
     public CoordinatorNode.Divided divided() {
         return settings.get(ExperimentKeys.MEMBERSHIP).get(ExperimentKeys.DIVIDED);
     }
@@ -235,7 +234,7 @@ public final class Experiment {
         return Methods.is(method().entry(), GossipMethod.class);
     }
 
-    /** Servers that share the coordinates; 0 where there is one, or none. */
+    /** The number of servers that share the coordinates; 0 for a single server, or none. */
     public int slices() {
         Long slices = settings.get(ExperimentKeys.SLICES);
         return slices == null ? 0 : slices.intValue();
@@ -247,12 +246,12 @@ public final class Experiment {
         return range == null ? 0 : range.intValue();
     }
 
-    /** Whether each evaluation sends a script's model to a worker, and its file back. Known once the experiment is assembled. */
+    /** Whether each evaluation sends a script's model to a worker and gets its file back. Known after assembly. */
     public boolean sendsModel() {
         return !Boolean.FALSE.equals(settings.get(ExperimentKeys.EVALUATE).get(ExperimentKeys.SEND_MODEL));
     }
 
-    /** The file of its script on this machine; null if it has none. */
+    /** The script's file on this machine; null if there is none. */
     public Path script() {
         return hasScript()
                 ? directory
@@ -261,7 +260,6 @@ public final class Experiment {
                 : null;
     }
 
-    /** The same experiment, whose script is another file. */
     public Experiment withScript(Path file) {
         Settings moved = problem().settings().with(ProcessProblem.SCRIPT, file.toString(), null);
         return with(settings.with(ExperimentKeys.PROBLEM, problem().with(moved), null));
@@ -287,7 +285,7 @@ public final class Experiment {
         return settings.get(ExperimentKeys.TOPOLOGY);
     }
 
-    /** Steps that a node takes in the place of each gradient; 0 for gradients, also where the method takes the steps itself. */
+    /** Local steps that replace each gradient; 0 for plain gradients, or if the method takes the steps itself. */
     public int localSteps() {
         Settings local = settings.get(ExperimentKeys.LOCAL);
         return local == null || LocalConfig.corrects(method().entry())
@@ -295,7 +293,7 @@ public final class Experiment {
                 : Math.max(1, local.get(LocalConfig.STEPS).intValue());
     }
 
-    /** Steps that a node goes on before it merges the answer; below 0 for as many as the answer takes. */
+    /** Steps between a node's uplink and the merge of the answer; negative for as many as the answer takes. */
     public int localDelay() {
         return LocalConfig.delay(settings.get(ExperimentKeys.LOCAL));
     }
@@ -310,7 +308,7 @@ public final class Experiment {
         return directory;
     }
 
-    /** Whether only a machine that runs its script can say what its model is like. */
+    /** Whether the script must be started to learn the model's layers. */
     public boolean needsScript() {
         return hasScript() && problem().settings().get(ProcessProblem.LAYERS) == null;
     }
@@ -320,17 +318,16 @@ public final class Experiment {
         return problem().name().equals(ProcessProblem.NAME);
     }
 
-    /** Whether its script has a training loop, which is known once the script has been started. */
+    /** Whether the script has a training loop. Known once the script has started. */
     public boolean hasLoop() {
         return hasScript() && Boolean.TRUE.equals(problem().settings().get(ProcessProblem.LOOP));
     }
 
-    /** Scripts that its user may run on this machine: those beside the file. */
+    /** The scripts that may run on this machine: those beside the experiment file. */
     public Scripts scripts() {
         return Scripts.beside(directory);
     }
 
-    /** Whether its problem has samples to test on. */
     public boolean hasTestSet() {
         return problem().settings().has(SampleKeys.TEST) && problem().settings().get(SampleKeys.TEST) != null;
     }
@@ -360,16 +357,12 @@ public final class Experiment {
         return stop;
     }
 
-    /** Models that stay besides the last one. */
+    /** Which models are retained besides the last one. */
     public ModelRetention keep() {
         return KeepConfig.of(settings.get(ExperimentKeys.KEEP));
     }
 
-    /**
-     * Refuses what only the simulator can do.
-     *
-     * @throws BadInputException naming it
-     */
+    /** Throws {@link BadInputException} for settings that only the simulator supports. */
     public void checkActors() {
         if (faults().serverCrashes() > 0) {
             throw settings.place(ExperimentKeys.FAULTS)
@@ -382,11 +375,7 @@ public final class Experiment {
         }
     }
 
-    /**
-     * When the hub keeps its state.
-     *
-     * @param usual where the experiment does not say
-     */
+    /** When the hub persists its state. {@code usual} applies if the experiment sets no mode. */
     public Durable.Policy durability(Durable.Mode usual) {
         return ExperimentKeys.durability(settings.get(ExperimentKeys.DURABILITY), usual);
     }
@@ -395,12 +384,12 @@ public final class Experiment {
         return settings.get(ExperimentKeys.OPTIMUM);
     }
 
-    /** What the text of an experiment sets, by path; nothing where somebody has made it unreadable. */
+    /** The values of an experiment's text by path; empty if the text cannot be parsed. */
     public static Map<String, String> values(String text) {
         return Hocon.values(text);
     }
 
-    /** A short hash of a text, by which experiments are told apart; the same on every machine. */
+    /** A short hash that identifies an experiment's text; the same on every machine. */
     public static String hash(String text) {
         try {
             byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));

@@ -11,7 +11,7 @@ import laconic.node.gossip.CoordinatorNode.Divided;
 import laconic.node.server.Participation;
 import laconic.process.ScriptSetup;
 
-/** The keys of the experiment file outside its typed parts. */
+/** Declares the experiment file's top-level keys and sections, with their defaults. */
 public final class ExperimentKeys {
 
     enum Mode {
@@ -150,7 +150,7 @@ public final class ExperimentKeys {
 
     private ExperimentKeys() {}
 
-    /** The experiment's settings without a bound on staleness that is always met; the note on {@link #MODE} says so. */
+    /** Removes a staleness bound that always holds, and records that in a note on {@link #MODE}. */
     static Settings suited(Settings experiment) {
         Settings mode = experiment.get(MODE);
         boolean met = asynchronous(mode)
@@ -195,12 +195,10 @@ public final class ExperimentKeys {
         return mode.get(MODE_TYPE) == Mode.ASYNCHRONOUS;
     }
 
-    /** Uplinks that close a round of the asynchronous mode. */
     static int buffer(Settings mode) {
         return mode.get(BUFFER) == null ? 1 : mode.get(BUFFER).intValue();
     }
 
-    /** Steps that a peer may be ahead of an edge's last exchange. */
     static int lagMax(Settings mode) {
         return mode.get(STALENESS_MAX) == null
                 ? LAG_MAX
@@ -213,7 +211,7 @@ public final class ExperimentKeys {
         return new Durable.Policy(mode, durability.get(DURABILITY_EVERY));
     }
 
-    /** What contradicts each other between a method's kind and the keys for the other kind. */
+    /** Refuses gossip keys in a server method's section, and the reverse. */
     static void checkKind(ConfigObject method, Place place) {
         ConfigValue type = method.get("type");
         Entry<MethodMaker> entry = type == null

@@ -8,16 +8,16 @@ import laconic.math.Randomness;
 import laconic.objective.Problem;
 
 /**
- * Parts from outside the program, which experiment files then name like those of the catalogue.
+ * The plug-in interface for custom methods, compressors and problems, which experiment files can then name like built-in ones.
  *
- * <p>A class with a public constructor without parameters, on the class path of every process that runs the experiment, and
- * named in a resource {@code META-INF/services/laconic.experiment.Extension} beside it. Parts are pure functions of what they
- * are given: no clock, no other chance than {@link Given#randomness}, so that a run is the same run everywhere.
+ * <p>A class with a public constructor without parameters, on the class path of every process that runs the experiment, and named in a
+ * resource {@code META-INF/services/laconic.experiment.Extension} beside it. Parts must be pure functions of their arguments, with no clock
+ * and no random numbers except {@link Given#randomness}, so that runs are reproducible.
  */
 public interface Extension {
 
     /**
-     * What a problem is made from besides its settings.
+     * The inputs of a problem besides its settings.
      *
      * @param workers n, the number of local functions
      * @param directory that data files are relative to
@@ -25,22 +25,21 @@ public interface Extension {
      */
     record Given(int workers, Path directory, Randomness randomness) {}
 
-    /** What makes a problem of its settings. */
+    /** A factory of problems. */
     @FunctionalInterface
     interface ProblemMaker {
 
         /**
-         * The problem, whose {@link Problem#type} is the entry's name.
+         * Creates the problem, whose {@link Problem#type} is the entry's name.
          *
-         * @throws IllegalArgumentException with what is wrong with the settings, which becomes a sentence to the user
+         * @throws IllegalArgumentException for invalid settings; the user sees its message
          */
         Problem make(Settings settings, Given given);
     }
 
     /**
-     * Compressors: what makes one of its settings. Each is a {@link Compressor.Unbiased} or a {@link Compressor.Contractive},
-     * and encodes through compressors of {@code laconic.compress}, whose bytes every receiver knows. The key {@code blocks} is
-     * added to their own.
+     * Compressor factories. Each result is a {@link Compressor.Unbiased} or a {@link Compressor.Contractive}, and encodes through
+     * compressors of {@code laconic.compress}, which every receiver can decode. The key {@code blocks} is added to their own.
      */
     default List<Entry<Function<Settings, Compressor>>> compressors() {
         return List.of();

@@ -19,10 +19,10 @@ import laconic.method.Method;
 import laconic.method.StreamRules;
 import laconic.objective.Problem;
 
-/** The parts of all extensions on the class path, as entries of the catalogue. */
+/** Loads the extensions on the class path and adds their methods, compressors and problems to the catalogue. */
 public final class Extensions {
 
-    /** What the program itself reads of a method's section, whoever has declared it. */
+    /** The keys that Laconic itself reads from any method's section. */
     private static final List<Key<?>> COMMON = List.of(
             MethodKeys.STEP,
             MethodKeys.CONSTANT_STEP,
@@ -34,7 +34,7 @@ public final class Extensions {
             MethodKeys.DOWN,
             MethodKeys.GOSSIP);
 
-    /** The comment by which a file that the program has written says where a type is from. */
+    /** The comment that names a type's extension in a generated experiment file. */
     private static final Pattern ORIGIN = Pattern.compile(" ?of the extension ([\\w.$]+)");
 
     private static Extensions found;
@@ -80,7 +80,7 @@ public final class Extensions {
         origins.put(entry, extension);
     }
 
-    /** Found once: extensions do not come and go. */
+    /** Loaded once per JVM. */
     public static synchronized Extensions all() {
         if (found == null) {
             try {
@@ -104,13 +104,12 @@ public final class Extensions {
         return methods;
     }
 
-    /** The comment on the type of an extension's part; empty for the catalogue's own. */
+    /** The comment that names the entry's extension; empty for a built-in entry. */
     String comment(Entry<?> entry) {
         String origin = origins.get(entry);
         return origin == null ? "" : "# of the extension " + origin + "\n";
     }
 
-    /** Whether an extension has this part. */
     public boolean has(Entry<?> entry) {
         return origins.containsKey(entry);
     }
@@ -124,7 +123,7 @@ public final class Extensions {
                 .distinct();
     }
 
-    /** The extension that a type is from, as its {@link #comment} says; null where there is none. */
+    /** The extension that a {@link #comment} names; null for none. */
     static String named(List<String> comments) {
         return comments.stream()
                 .map(ORIGIN::matcher)

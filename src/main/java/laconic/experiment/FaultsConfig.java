@@ -10,19 +10,13 @@ import java.util.stream.Stream;
 import laconic.node.Odds;
 
 /**
- * The faults that the hosts inject, the same in the simulator and in front of actors. Moments count from the run's
- * start.
+ * The experiment's section {@code faults}: the message faults, crashes, partitions and pauses to inject, in the simulator or on actors.
+ * Times count from the run's start.
  *
- * @param odds what may happen to every message
+ * @param odds the fault probabilities of each message
  * @param queue messages that a link holds at most, further ones are lost; 0 for no limit
- * @param crashes processes that die
- * @param partitions of the network
- * @param pauses processes that stand still for a while
- * @param slow workers all of whose messages are late
- * @param limits links that are narrow for a while
  * @param disk the server's
- * @param untilNanos from when on nothing happens to messages any more but what partitions do; {@link Long#MAX_VALUE} for
- *     never
+ * @param untilNanos when all message faults except partitions end; {@link Long#MAX_VALUE} for never
  */
 public record FaultsConfig(
         Odds odds,
@@ -35,11 +29,11 @@ public record FaultsConfig(
         Disk disk,
         long untilNanos) {
 
-    /** None. */
+    /** No faults. */
     public static final FaultsConfig NONE = new FaultsConfig(
             Odds.NONE, 0, List.of(), List.of(), List.of(), List.of(), List.of(), Disk.FAST, Long.MAX_VALUE);
 
-    /** In place of a worker's number: the server. */
+    /** The worker number that stands for the server. */
     public static final int SERVER = -1;
 
     /** Which messages a partition loses: both ways, those from its workers, or those to them. */
@@ -49,15 +43,10 @@ public record FaultsConfig(
         IN
     }
 
-    /**
-     * A partition: what some workers and everybody else send each other is lost for a while.
-     *
-     * @param workers their numbers
-     * @param backNanos when the network is whole again; {@link Long#MAX_VALUE} for never
-     */
+    /** Drops messages between {@code workers} and all other nodes until {@code backNanos} ({@link Long#MAX_VALUE} for ever). */
     public record Partition(List<Integer> workers, Way way, long atNanos, long backNanos) {
 
-        /** Whether it loses what node {@code from} sends to node {@code to} at a moment. */
+        /** Whether this partition drops a message from node {@code from} to node {@code to} at time {@code now}. */
         public boolean cuts(int from, int to, long now) {
             if (now < atNanos || now >= backNanos) {
                 return false;
@@ -67,54 +56,43 @@ public record FaultsConfig(
         }
     }
 
-    /**
-     * A process that stands still for a while and then goes on with all that has come for it.
-     *
-     * @param worker its number
-     */
+    /** A worker's process that pauses, and then handles all messages that arrived meanwhile. */
     public record Pause(int worker, long atNanos, long backNanos) {}
 
-    /**
-     * Workers all of whose messages are late.
-     *
-     * @param workers their numbers
-     * @param delayNanos by how much, &gt; 0
-     */
+    /** Workers whose messages are all delayed by {@code delayNanos} &gt; 0. */
     public record Slow(List<Integer> workers, long delayNanos) {}
 
     /**
-     * A process that dies and, perhaps, comes back without its memory.
+     * A process crash, with an optional restart that has lost its memory.
      *
      * @param worker its number, or {@link #SERVER}
-     * @param atNanos when it dies
      * @param backNanos when a new process starts; {@link Long#MAX_VALUE} for never
      */
     public record Crash(int worker, long atNanos, long backNanos) {
 
-        /** Whether it is the server that dies; it comes back with its disk. */
+        /** Whether the server crashes. It restarts with its disk. */
         public boolean ofServer() {
             return worker == SERVER;
         }
     }
 
     /**
-     * Links that are narrow for a while: those over which some workers are connected.
+     * A temporary bandwidth limit on the links of some workers.
      *
-     * @param workers their numbers
      * @param bitsPerSecond at most in each direction, &gt; 0
-     * @param backNanos when they are as wide as before; {@link Long#MAX_VALUE} for never
+     * @param backNanos when the limit ends; {@link Long#MAX_VALUE} for never
      */
     public record Limit(List<Integer> workers, double bitsPerSecond, long atNanos, long backNanos) {}
 
     /**
-     * The disk of a server that dies.
+     * The simulated disk of a server that crashes.
      *
      * @param latencyNanos mean time until what is written is durable
-     * @param torn probability that the crash leaves a record half-written, where one was under way
+     * @param torn probability that a crash leaves a record in progress half-written
      */
     public record Disk(long latencyNanos, double torn) {
 
-        /** Everything is durable at once. */
+        /** A disk whose writes are durable at once. */
         public static final Disk FAST = new Disk(0, 0);
     }
 
@@ -317,12 +295,12 @@ public record FaultsConfig(
         return ", " + said(AT, at) + (back < Long.MAX_VALUE ? ", " + said(BACK, back) : "");
     }
 
-    /** How often the server dies. */
+    /** The number of server crashes. */
     public int serverCrashes() {
         return (int) crashes.stream().filter(Crash::ofServer).count();
     }
 
-    /** Whether there are none. */
+    /** Whether no fault is configured. */
     public boolean none() {
         return odds.none()
                 && queue == 0
@@ -333,7 +311,7 @@ public record FaultsConfig(
                 && limits.isEmpty();
     }
 
-    /** By how much what a worker sends is late. */
+    /** The delay of a worker's messages. */
     public long slowNanos(int worker) {
         return slow.stream()
                 .filter(each -> each.workers.contains(worker))
@@ -341,11 +319,7 @@ public record FaultsConfig(
                 .sum();
     }
 
-    /**
-     * A partition.
-     *
-     * @deprecated its name is {@link Partition}
-     */
+    /** @deprecated use {@link Partition} */
     @Deprecated
     public record Cut(List<Integer> workers, Way way, long atNanos, long backNanos) {
 
@@ -354,7 +328,7 @@ public record FaultsConfig(
         }
     }
 
-    /** @deprecated their name is {@link #partitions} */
+    /** @deprecated use {@link #partitions} */
     @Deprecated
     public List<Cut> cuts() {
         return partitions.stream()
@@ -362,7 +336,7 @@ public record FaultsConfig(
                 .toList();
     }
 
-    /** When each of what they take away is back. */
+    /** The end time of each timed fault. */
     private LongStream returns() {
         return Stream.of(
                         crashes.stream().mapToLong(Crash::backNanos),
@@ -372,12 +346,12 @@ public record FaultsConfig(
                 .flatMapToLong(each -> each);
     }
 
-    /** When the last of what comes back is back. */
+    /** The latest end of a temporary fault; 0 if there is none. */
     public long lastReturnNanos() {
         return returns().filter(back -> back < Long.MAX_VALUE).max().orElse(0);
     }
 
-    /** The end of the last fault; {@link Long#MAX_VALUE} where there is none. */
+    /** The time when the last fault ends; {@link Long#MAX_VALUE} if one never does. */
     public long healedNanos() {
         boolean messages = !odds.none() || queue > 0 || !slow.isEmpty();
         return Math.max(messages ? untilNanos : 0, returns().max().orElse(0));

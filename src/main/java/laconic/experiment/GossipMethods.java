@@ -26,7 +26,7 @@ import laconic.method.Motef;
 import laconic.method.StepSize;
 import laconic.method.SummedGossip;
 
-/** The catalogue's methods without a server. */
+/** The catalogue entries of the gossip methods, which train without a server. */
 final class GossipMethods {
 
     static final List<Entry<MethodMaker>> ENTRIES = List.of(

@@ -22,23 +22,20 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/**
- * What people wrote, parsed, with overrides of the form {@code path=value} and with its substitutions; a mistake is a {@link
- * BadInputException} with file and line.
- */
+/** Parses HOCON text, applies {@code path=value} overrides and resolves substitutions. Errors become a {@link BadInputException}. */
 public final class Hocon {
 
-    /** What the parser makes of {@code step = 0,3}. */
+    /** The parser's error for a decimal comma, as in {@code step = 0,3}. */
     private static final Pattern COMMA = Pattern.compile("Key '(\\d+)' may not be followed by token");
 
-    /** How files are called that hold no experiment. */
+    /** The extensions of data files, which are no experiments. */
     private static final Pattern DATA = Pattern.compile("(?i)\\.(csv|tsv|txt|libsvm|svm|npz|gz)$");
 
-    /** Braces, dots, and what ends a key; and what may hold some that mean nothing. */
+    /** Braces, dots and key terminators; also strings and comments, in which these characters mean nothing. */
     private static final Pattern TOKEN =
             Pattern.compile("\"\"\"[\\s\\S]*?\"\"\"|\"(?:[^\"\\\\\n]|\\\\.)*+\"|#.*|//.*|[{}\\[\\].,=:\n]");
 
-    /** Sections within each other, of which the parser needs memory for each; experiments have six. */
+    /** The deepest nesting of sections; the parser needs memory for each level. Experiments have six. */
     private static final int DEPTH_MAX = 100;
 
     private static final Pattern UNCLOSED =
@@ -64,12 +61,10 @@ public final class Hocon {
         }
     }
 
-    /** @param source what the text is called in messages */
     static ConfigObject parse(String text, String source, List<String> overrides) {
         return resolved(() -> parsed(() -> ConfigFactory.parseString(text, options(source)), source, text), overrides);
     }
 
-    /** A value as it stands after a key. */
     public static ConfigValue value(String text, String source) {
         try {
             return parsed(() -> ConfigFactory.parseString("value = " + text, options(source)), source, text)
@@ -80,7 +75,7 @@ public final class Hocon {
         }
     }
 
-    /** A value as a kind has it; empty where it is not allowed. */
+    /** Parses a value as a kind; empty if it is not allowed. */
     static <T> Optional<T> as(Kind<T> kind, ConfigValue value) {
         try {
             return Optional.of(kind.parse(value, Place.of("", value.origin())));
@@ -89,7 +84,7 @@ public final class Hocon {
         }
     }
 
-    /** The parser does not notice that it gets too deep, and only at the end that a section does not. */
+    /** Adds two checks: the parser has no depth limit, and reports an unclosed section only at the end of the file. */
     private static Config parsed(Supplier<Config> parser, String source, String text) {
         checkDepth(text, source);
         try {
@@ -102,7 +97,7 @@ public final class Hocon {
         }
     }
 
-    /** What a file says; nothing where it cannot be read, which the parser explains. */
+    /** A file's text; empty if it is unreadable, which the parser then reports. */
     private static String text(Path file) {
         try {
             return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
@@ -169,7 +164,7 @@ public final class Hocon {
         }
     }
 
-    /** The line of the last { that nothing closes, of a text in which there is one. */
+    /** The line of the last unclosed brace. The text must have one. */
     private static int unclosed(String text) {
         ArrayDeque<Integer> open = new ArrayDeque<>();
         int line = 1;
@@ -194,7 +189,7 @@ public final class Hocon {
         try {
             List<String> keys = ConfigUtil.splitPath(path);
             ConfigValue value = text.isEmpty() ? ConfigValueFactory.fromAnyRef("", source) : value(text, source);
-            // Sections on the way to the value say where they come from, too.
+            // The enclosing sections get the override's origin, too.
             for (int k = keys.size() - 1; k >= 0; k--) {
                 value = ConfigValueFactory.fromMap(Map.of(keys.get(k), value), source);
             }
@@ -216,7 +211,7 @@ public final class Hocon {
         }
     }
 
-    /** A parser's message without the place that it begins with, in other words where it does not help. */
+    /** A parser's message without its leading location, reworded where it is unhelpful. */
     private static String lastPart(ConfigException e) {
         String message = e.getMessage().replaceAll("\\s+", " ");
         String prefix = e.origin() == null ? "" : e.origin().description() + ": ";

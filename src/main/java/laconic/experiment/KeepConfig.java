@@ -4,7 +4,7 @@ import java.util.List;
 import laconic.node.Measure;
 import laconic.node.ModelRetention;
 
-/** The section {@code keep}: what stays of a run besides its last model. */
+/** The experiment's section {@code keep}: which models and state a run retains besides its last model. */
 public final class KeepConfig {
 
     private static final Key<Long> EVERY = Key.optional(
@@ -20,12 +20,12 @@ public final class KeepConfig {
                     + "parameters are at most ten million. Not on a cluster");
     static final List<Key<?>> KEYS = List.of(EVERY, BEST, STATE);
 
-    /** Of which a state has some for each node, of eight bytes. */
+    /** The default limit for retaining the final state, which has several float64 values for each of these numbers. */
     private static final long NUMBERS_MAX = 10_000_000;
 
     private KeepConfig() {}
 
-    /** @param keep null where the experiment has none */
+    /** @param keep null if the section is absent */
     static void check(Settings keep, long evaluateEvery) {
         if (keep != null && keep.get(EVERY) != null && keep.get(EVERY) % evaluateEvery != 0) {
             throw keep.place(EVERY)
@@ -40,7 +40,7 @@ public final class KeepConfig {
                 : new ModelRetention(keep.get(EVERY) == null ? 0 : keep.get(EVERY), keep.get(BEST));
     }
 
-    /** Whether the state of the end stays, of so many numbers for each vector that all nodes have. */
+    /** Whether the final state is retained. {@code numbers} is the length of one vector, summed over all nodes. */
     public static boolean keepsEnd(Settings keep, long numbers) {
         return keep == null || keep.get(STATE) == null ? numbers <= NUMBERS_MAX : keep.get(STATE);
     }

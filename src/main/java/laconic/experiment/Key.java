@@ -3,14 +3,11 @@ package laconic.experiment;
 import com.typesafe.config.ConfigValue;
 
 /**
- * A key of the experiment file, or of a member's.
+ * A typed configuration key of an experiment file or a member's file, with its default and description.
  *
- * @param name within its section
- * @param kind of its value
  * @param required whether there is no default
  * @param fallback the default; null also stands for the word of {@link Kind#orWord}
- * @param meaning one line
- * @param <T> what its value is in the program
+ * @param meaning a one-line description
  */
 public record Key<T>(String name, Kind<T> kind, boolean required, T fallback, String meaning) {
 
@@ -24,17 +21,16 @@ public record Key<T>(String name, Kind<T> kind, boolean required, T fallback, St
         return new Key<>(name, kind, true, null, meaning);
     }
 
-    /** A key whose absence means that there is nothing, null in the program. */
+    /** A key whose value is null if it is absent. */
     public static <T> Key<T> optional(String name, Kind<T> kind, String meaning) {
         return new Key<>(name, kind, false, null, meaning);
     }
 
-    /** The same key with another default. */
     public Key<T> defaulting(T other) {
         return new Key<>(name, kind, false, other, meaning);
     }
 
-    /** The default in one line, as the file would say it; a dash where there is none. */
+    /** The default as one line of HOCON; a dash if there is none. */
     public String defaultText() {
         return required ? "required" : absent(fallback) ? "–" : inLine(kind.text(fallback));
     }
@@ -48,7 +44,6 @@ public record Key<T>(String name, Kind<T> kind, boolean required, T fallback, St
         return value == null && !(kind instanceof OrWord);
     }
 
-    /** The word, which stands for null, or a value of another kind. */
     record OrWord<T>(String word, Kind<T> other) implements Kind<T> {
 
         @Override

@@ -17,30 +17,22 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * A kind of value in a file that people write: what is allowed, how it is read, how it is written back.
- *
- * @param <T> what it is in the program; immutable
- */
+/** The type of a configuration value: what is allowed, how to parse it to an immutable {@code T}, and how to write it. */
 public interface Kind<T> {
 
     /** Bits, or bits per second, with their unit. */
     Pattern RATE = Pattern.compile("(\\d+\\.?\\d*(?:[eE][+-]?\\d+)?)\\s*([kMG]?)bit(?:/s)?");
 
-    /** What is allowed, in words that go after "it must be". */
+    /** The allowed values, as a phrase that follows "it must be". */
     String allowed();
 
-    /**
-     * The value.
-     *
-     * @throws BadInputException if it is not allowed
-     */
+    /** Parses a value. Throws {@link BadInputException} if it is not allowed. */
     T parse(ConfigValue value, Place place);
 
     /** HOCON that {@link #parse} turns into an equal value. */
     String text(T value);
 
-    /** The keys of a section; empty where the value is none. */
+    /** The keys of a section; empty if the value is no section. */
     default List<Key<?>> keys() {
         return List.of();
     }
@@ -50,11 +42,7 @@ public interface Kind<T> {
         return keys().stream().anyMatch(each -> each.name().equals(key));
     }
 
-    /**
-     * A kind whose values have no parts.
-     *
-     * @param reader gives null where the value is not allowed
-     */
+    /** A kind of scalar values. {@code reader} returns null for a value that is not allowed. */
     static <T> Kind<T> of(String allowed, Function<ConfigValue, T> reader, Function<T, String> writer) {
         return parsed(
                 allowed,
@@ -68,11 +56,7 @@ public interface Kind<T> {
                 writer);
     }
 
-    /**
-     * A kind whose parser says itself what is wrong.
-     *
-     * @param parser throws where the value is not allowed
-     */
+    /** A kind whose parser throws its own error for a value that is not allowed. */
     static <T> Kind<T> parsed(String allowed, BiFunction<ConfigValue, Place, T> parser, Function<T, String> writer) {
         return new Kind<>() {
             @Override
@@ -202,10 +186,8 @@ public interface Kind<T> {
     }
 
     /**
-     * The same.
-     *
      * @param planned names that are refused like all others
-     * @deprecated there are none
+     * @deprecated use {@link #choice(Class)}; {@code planned} is ignored
      */
     @Deprecated
     static <E extends Enum<E>> Kind<E> choice(Class<E> type, String... planned) {
@@ -216,12 +198,12 @@ public interface Kind<T> {
         return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** The word, which stands for null, or a value of another kind. */
+    /** Either {@code word}, which parses to null, or a value of another kind. */
     static <T> Kind<T> orWord(String word, Kind<T> other) {
         return new Key.OrWord<>(word, other);
     }
 
-    /** A number that theory can give: empty where it shall. */
+    /** A number, or the word {@code theory}, which parses to empty. */
     static Kind<OptionalDouble> orTheory(Kind<Double> number) {
         return of(
                 number.allowed() + ", or theory",
@@ -278,7 +260,7 @@ public interface Kind<T> {
         };
     }
 
-    /** A list of values of one kind; values without parts may be one text with commas, as the environment gives it. */
+    /** A list of one kind. Scalars may also be one comma-separated string, as from an environment variable. */
     static <T> Kind<List<T>> listOf(Kind<T> element) {
         String allowed = "a list of elements, each " + element.allowed();
         return parsed(
@@ -311,10 +293,7 @@ public interface Kind<T> {
         return value.valueType() != ConfigValueType.OBJECT && value.valueType() != ConfigValueType.LIST;
     }
 
-    /**
-     * The number that a value is, also where it is written as text (as substitutions from the environment are); else
-     * NaN.
-     */
+    /** The numeric value, also of a string, as environment substitutions are; else NaN. */
     private static double numberOf(ConfigValue value) {
         if (value.unwrapped() instanceof Number number) {
             return number.doubleValue();

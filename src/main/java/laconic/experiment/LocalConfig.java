@@ -5,12 +5,11 @@ import java.util.Locale;
 import laconic.method.Method;
 import laconic.process.LocalStepPlan;
 
-/** The section {@code local}: steps that a node takes on its own, which stand for each of its gradients. */
+/** The experiment's section {@code local}: the local optimizer steps that replace each gradient, and their delay. */
 public final class LocalConfig {
 
     private static final long STEPS_MAX = 1_000_000;
 
-    /** The value of {@code auto}. */
     static final long AUTO = LocalStepPlan.AUTO;
 
     static final Key<Long> STEPS = Key.required(
@@ -27,7 +26,7 @@ public final class LocalConfig {
             Key.optional("step", Kind.above(0), "size of a local step; not for problem type process");
     static final List<Key<?>> KEYS = List.of(STEPS, STEP, DELAY);
 
-    /** The share of the local steps' way below which a step is hardly meant so. */
+    /** A server step that applies less than this fraction of the local displacement is probably a mistake. */
     private static final double FOLLOWS = 0.5;
 
     private LocalConfig() {}
@@ -41,12 +40,11 @@ public final class LocalConfig {
                 value -> value == AUTO ? "auto" : number.text(value));
     }
 
-    /** τ of a section, which may be null; {@link #AUTO} for auto. */
+    /** The delay τ of a section, which may be null; {@link #AUTO} for auto. */
     static int delay(Settings local) {
         return local == null || local.get(DELAY) == null ? 0 : local.get(DELAY).intValue();
     }
 
-    /** Whether the run chooses its settings. */
     static boolean isAutomatic(Settings experiment) {
         Settings local = experiment.get(ExperimentKeys.LOCAL);
         return local != null && local.get(STEPS) == AUTO;
@@ -57,7 +55,6 @@ public final class LocalConfig {
         return how.has(RESIDUAL_IN_MODEL) && Boolean.TRUE.equals(how.get(RESIDUAL_IN_MODEL));
     }
 
-    /** What a script must know of an experiment's rounds. */
     public static LocalStepPlan rounds(Experiment experiment) {
         return new LocalStepPlan(
                 experiment.isAutomatic() ? LocalStepPlan.AUTO : experiment.localSteps(),
@@ -65,7 +62,7 @@ public final class LocalConfig {
                 hasResidualInModel(experiment.settings()));
     }
 
-    /** Refuses what only a script with a training loop can do. */
+    /** Refuses settings that need a script with a training loop. */
     public static void checkServed(Settings experiment) {
         Settings local = experiment.get(ExperimentKeys.LOCAL);
         if (isAutomatic(experiment)) {
@@ -91,7 +88,7 @@ public final class LocalConfig {
         }
     }
 
-    /** Whether a method takes local steps, or how far they led can stand for its gradients. */
+    /** Whether a method takes local steps itself, or accepts their displacement as its gradient. */
     public static boolean suits(Entry<MethodMaker> method) {
         return !Methods.is(method, Method.OfGradients.class);
     }
@@ -101,7 +98,7 @@ public final class LocalConfig {
         return Methods.is(method, Method.OfLocalSteps.class);
     }
 
-    /** The experiment's settings, whose method takes the answers as they are where the file does not say its step. */
+    /** With local steps, the method's step size defaults to 1. */
     static Settings suited(Settings experiment) {
         Part<MethodMaker> method = experiment.get(ExperimentKeys.METHOD);
         Settings how = method.settings();
@@ -113,7 +110,7 @@ public final class LocalConfig {
                         null);
     }
 
-    /** What to say where a method hardly follows the local steps, as with a step that was meant for gradients; null for nothing. */
+    /** A warning if the method applies little of the local displacement, as with a step size meant for gradients; else null. */
     public static String caution(Settings experiment) {
         Settings how = experiment.get(ExperimentKeys.METHOD).settings();
         if (experiment.get(ExperimentKeys.LOCAL) == null
@@ -133,7 +130,6 @@ public final class LocalConfig {
                 : null;
     }
 
-    /** Refuses what contradicts local steps, where the experiment has them. */
     static void check(Settings experiment) {
         Settings local = experiment.get(ExperimentKeys.LOCAL);
         if (local == null && hasResidualInModel(experiment)) {

@@ -7,7 +7,7 @@ import laconic.node.Column;
 import laconic.node.Measure;
 import laconic.objective.Problem;
 
-/** How a file names what a model is judged by: a column of {@code rounds.csv}, and which of its values are better where the name does not say it. */
+/** Parses and checks the metric that judges a model: a column of {@code rounds.csv}, and whether higher or lower is better. */
 public final class MeasureConfig {
 
     private MeasureConfig() {}
@@ -22,7 +22,7 @@ public final class MeasureConfig {
     /**
      * Refuses a column that no evaluation has.
      *
-     * @param section null where the experiment has none
+     * @param section null if absent
      * @param gap whether the optimum is known
      */
     public static void check(Settings section, Key<Measure> key, Problem problem, boolean gap, boolean gossips) {

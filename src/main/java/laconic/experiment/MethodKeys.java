@@ -9,7 +9,7 @@ import laconic.method.Artemis;
 import laconic.method.ChocoSgd;
 import laconic.method.DPsgd;
 
-/** The keys that methods share in an experiment file's section {@code method}. A method lists those that it reads, and its own. */
+/** The configuration keys that methods share, such as step size and compressors. A method lists those that it reads, and its own. */
 public final class MethodKeys {
 
     /** Where memories and estimates start. */
@@ -20,19 +20,15 @@ public final class MethodKeys {
         GRADIENT
     }
 
-    /** Where the downlink memory starts. */
     enum DownInit {
         ZERO,
         MODEL
     }
 
-    /**
-     * The step size γ, also {@code theory} or a schedule. It is read by {@link Recipe#optimiser}, {@link Recipe#steps} or {@link
-     * Recipe#givenSteps}.
-     */
+    /** The step size γ, {@code theory} or a schedule; read by {@link Recipe#optimiser}, {@link Recipe#steps}, {@link Recipe#givenSteps}. */
     public static final Key<StepConfig> STEP =
             Key.of("step", StepConfig.kind(true), StepConfig.THEORY, "step size; theory: the method's own rule");
-    /** The same without schedules, for methods with a constant step; {@link Recipe#step} reads it. */
+    /** Like {@link #STEP} without schedules; {@link Recipe#step} reads it. */
     public static final Key<StepConfig> CONSTANT_STEP =
             Key.of("step", StepConfig.kind(false), StepConfig.THEORY, "step size; theory: the method's own rule");
 
@@ -98,7 +94,7 @@ public final class MethodKeys {
             Artemis.Correction.PP2,
             "estimator under partial participation");
 
-    /** What a peer keeps of what its neighbours show. */
+    /** Which replicas of its neighbours' models a peer stores. */
     enum Replicas {
         PER_NEIGHBOUR,
         THREE_VECTORS
@@ -142,7 +138,7 @@ public final class MethodKeys {
 
     private MethodKeys() {}
 
-    /** Whether a method has step sizes. 2direction has not: its key {@code step} is 1/smoothness. */
+    /** Whether a method has step sizes. 2direction has none: its key {@code step} is 1/smoothness. */
     public static boolean takesSteps(Entry<MethodMaker> method) {
         return method.keys().stream().anyMatch(key -> key.kind() == STEP.kind() || key.kind() == CONSTANT_STEP.kind());
     }
@@ -153,7 +149,6 @@ public final class MethodKeys {
                 .toList();
     }
 
-    /** The momentum of a method's section; 0 where it has none. */
     static double momentum(Settings method) {
         return method.has(MOMENTUM) && method.get(MOMENTUM) != null ? method.get(MOMENTUM) : 0;
     }

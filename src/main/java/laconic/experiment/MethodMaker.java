@@ -6,7 +6,7 @@ import laconic.method.GossipMethod;
 import laconic.method.Method;
 
 /**
- * Makes a method from the section {@code method} of an experiment file.
+ * A factory that builds a training method from the section {@code method} of an experiment file.
  *
  * @param type the method's class; its interfaces say what the method can do
  * @param maker makes the method; it throws {@link Recipe#refuse} or an {@link IllegalArgumentException} if the settings are wrong
@@ -16,7 +16,6 @@ public record MethodMaker(Class<? extends Method> type, Function<Recipe, Method>
     /**
      * An entry of the catalogue.
      *
-     * @param type its class
      * @param name its name in experiment files: small letters, digits and dashes
      * @param summary one line
      * @param source the paper, with the number of its algorithm

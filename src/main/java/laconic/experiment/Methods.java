@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * All methods that an experiment file can name: for each, what makes it from its settings, and what {@code theory} stands for in them.
- * A method that is added to the catalogue needs its own file in {@code laconic.method} and one entry in one of the three lists.
+ * Lists all training methods that an experiment file can name, built-in or from extensions. A new built-in method needs a file in
+ * {@code laconic.method} and an entry in one of the three lists.
  */
 public final class Methods {
 
@@ -16,13 +16,11 @@ public final class Methods {
 
     private Methods() {}
 
-    /** Those of the catalogue, then those of extensions. */
     static List<Entry<MethodMaker>> entries() {
         return Stream.concat(ENTRIES.stream(), Extensions.all().methods().stream())
                 .toList();
     }
 
-    /** Whether a method's class is of a kind. */
     static boolean is(Entry<MethodMaker> method, Class<?> kind) {
         return kind.isAssignableFrom(method.builder().type());
     }

@@ -3,7 +3,7 @@ package laconic.experiment;
 import java.util.List;
 
 /**
- * The network that the simulator models.
+ * The experiment's section {@code network}: the latency, bandwidth, packet loss and compute time that the simulator models.
  *
  * @param latencyNanos one way, ≥ 0
  * @param up bits per second of a worker's or peer's own link towards others; infinite for no limit
@@ -24,15 +24,9 @@ public record NetworkConfig(
         double loss,
         Server server) {
 
-    /**
-     * The server's own link.
-     *
-     * @param up bits per second towards all workers together; infinite for no limit
-     * @param down bits per second from all workers together
-     */
+    /** The server's link in bits per second, shared by all workers: {@code up} to them, {@code down} from them; infinite for no limit. */
     public record Server(double up, double down) {
 
-        /** No limit. */
         public static final Server UNLIMITED = new Server(Double.POSITIVE_INFINITY, Double.POSITIVE_INFINITY);
     }
 
@@ -101,13 +95,13 @@ public record NetworkConfig(
         return rate == null ? Double.POSITIVE_INFINITY : rate;
     }
 
-    /** The same where every gradient takes so many steps. */
+    /** A copy whose compute time is multiplied by {@code steps}. */
     public NetworkConfig withSteps(double steps) {
         long nanos = Math.round(computeNanos * steps);
         return new NetworkConfig(latencyNanos, up, down, nanos, stragglerFraction, stragglerSlowdown, loss, server);
     }
 
-    /** What each of so many workers has of it where all use the server's link at once. */
+    /** Each worker's effective network when {@code workers} workers share the server's link. */
     public NetworkConfig shared(double workers) {
         return new NetworkConfig(
                 latencyNanos,
@@ -126,7 +120,7 @@ public record NetworkConfig(
         return straggles ? Math.round(computeNanos * stragglerSlowdown) : computeNanos;
     }
 
-    /** Whether nothing takes time, so that the virtual clock stands still. */
+    /** Whether nothing takes time, so that the virtual clock never advances. */
     public boolean instant() {
         return latencyNanos == 0
                 && computeNanos == 0

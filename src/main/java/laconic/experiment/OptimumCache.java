@@ -13,15 +13,12 @@ import laconic.objective.Problem;
 import laconic.objective.ReferenceOptimum;
 
 /**
- * Reference optima kept as small JSON files {@code .laconic-optimum-HASH.json} beside run directories, so that a
- * problem is solved once. The directory need not exist nor be writable: then nothing is kept.
+ * Computes a problem's optimum f* once and caches it in {@code .laconic-optimum-HASH.json} beside the run directories. If the directory is
+ * missing or not writable, nothing is cached.
  */
 public final class OptimumCache {
 
-    /**
-     * @param value f*, NaN where it is not known
-     * @param note one sentence: what was reached, or why it is not known
-     */
+    /** The optimum f*, NaN if unknown, with one sentence on what was reached or why it is unknown. */
     public record Found(double value, String note) {}
 
     private OptimumCache() {}
@@ -67,7 +64,7 @@ public final class OptimumCache {
             Files.writeString(aside, json);
             Files.move(aside, file, StandardCopyOption.REPLACE_EXISTING);
         } catch (IOException e) {
-            // A cache that cannot be written is no fault: the optimum is computed again next time.
+            // The cache is optional: the optimum is computed again next time.
         }
     }
 }

@@ -1,17 +1,11 @@
 package laconic.experiment;
 
-/**
- * What the gap is measured against.
- *
- * @param sought whether it is computed
- * @param value f*, NaN where it is not known
- */
+/** The experiment's key {@code optimum}: whether f*, the reference for the gap, is to be computed, or its value (NaN if unknown). */
 public record OptimumConfig(boolean sought, double value) {
 
     static final OptimumConfig AUTO = new OptimumConfig(true, Double.NaN);
     public static final OptimumConfig NONE = new OptimumConfig(false, Double.NaN);
 
-    /** Whether there is none and none is sought. */
     boolean none() {
         return !sought && Double.isNaN(value);
     }

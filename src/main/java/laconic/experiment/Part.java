@@ -8,17 +8,11 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/**
- * A part of the catalogue with its settings: a section whose {@code type} names the part.
- *
- * @param entry of the catalogue
- * @param settings of the entry's keys
- * @param <B> the type of builder
- */
+/** A catalogue entry, such as a method or compressor, with the settings from the section whose {@code type} names it. */
 public record Part<B>(Entry<B> entry, Settings settings) {
     private static final Kind<String> NAME = Kind.text("the name of a part", "[A-Za-z0-9-]+");
 
-    /** What the section says as its type. */
+    /** The section's {@code type}. */
     public String name() {
         return entry.name();
     }
@@ -32,12 +26,10 @@ public record Part<B>(Entry<B> entry, Settings settings) {
         return Extensions.all().comment(entry) + "type = " + entry.name() + "\n" + settings.text();
     }
 
-    /** The part at its defaults. */
     static <B> Part<B> plain(Entry<B> entry) {
         return new Part<>(entry, Settings.defaults(entry.keys(), entry.name()));
     }
 
-    /** A section whose type is one of the given parts. */
     static <B> Kind<Part<B>> kind(List<Entry<B>> entries) {
         return kind(() -> entries, part -> {}, "");
     }
@@ -45,7 +37,7 @@ public record Part<B>(Entry<B> entry, Settings settings) {
     /**
      * A section whose type is one of the given parts, to which extensions may add theirs.
      *
-     * @param parts asked for when needed, so that parts may have parts of their own list
+     * @param parts evaluated lazily, so that a part may nest parts of the same list
      * @param check throws where a part's settings contradict each other
      */
     static <B> Kind<Part<B>> kind(Supplier<List<Entry<B>>> parts, Consumer<Part<B>> check) {

@@ -7,24 +7,23 @@ import laconic.node.server.Participation;
 import laconic.node.server.Sampling;
 
 /**
- * Who is asked in a round, and when it closes.
+ * The experiment's section {@code participation}: how workers are sampled for a round, and its quorum and deadline.
  *
- * @param fraction of the workers that is asked, in (0, 1]
- * @param rule how they are drawn
- * @param quorum fraction of those asked, in (0, 1], below which the round is asked again
+ * @param fraction of the workers that is sampled, in (0, 1]
+ * @param quorum fraction of the sampled workers, in (0, 1], below which the round is retried
  * @param deadline when a round closes without everyone
- * @param lost what becomes of workers that are lost
+ * @param lost the policy for lost workers
  */
 public record ParticipationConfig(
         double fraction, Rule rule, double quorum, Participation.Deadline deadline, Plan.Lost lost) {
 
-    /** How workers are drawn. */
+    /** How workers are sampled. */
     public enum Rule {
-        /** Each with probability {@code fraction}, independently; drawn again while nobody is. */
+        /** Each worker independently with probability {@code fraction}; an empty sample is drawn again. */
         BERNOULLI,
-        /** max(1, round(fraction n)) of them. */
+        /** max(1, round(fraction n)) distinct workers. */
         FIXED,
-        /** max(1, round(fraction n)) times one of them, so that some come more than once. */
+        /** max(1, round(fraction n)) draws with replacement. */
         WITH_REPLACEMENT
     }
 
@@ -66,7 +65,6 @@ public record ParticipationConfig(
         return new ParticipationConfig(s.get(FRACTION), s.get(SAMPLING), s.get(QUORUM), s.get(DEADLINE), s.get(LOST));
     }
 
-    /** The rule for n workers. */
     public Participation of(int n, Randomness randomness) {
         return new Participation(sampling(n, randomness), quorum, deadline);
     }

@@ -6,7 +6,7 @@ import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueType;
 
 /**
- * Where a value stands: the path of its key, and the file and line (or the option) that it came from.
+ * The location of a configuration value, for error messages: its key's path, and its file and line or command-line option.
  *
  * @param path such as {@code method.up.levels}; empty for the whole file
  * @param source such as {@code a9a.conf, line 7}
@@ -14,7 +14,7 @@ import com.typesafe.config.ConfigValueType;
 public record Place(String path, String source) {
 
     private static final int SHOWN = 60;
-    /** How the library begins what it says of a section that several sources have written. */
+    /** The config library's prefix for the origin of a section that is merged from several sources. */
     private static final String MERGED = "merge of ";
 
     static Place of(String path, ConfigOrigin origin) {
@@ -44,17 +44,16 @@ public record Place(String path, String source) {
         return path.isEmpty() ? key : path + "." + key;
     }
 
-    /** The error of a value that is not allowed. */
     BadInputException refuse(ConfigValue value, String allowed) {
         return refuse("= " + shown(value) + " is not allowed; it must be " + allowed);
     }
 
-    /** The error whose sentence is the source, the path and {@code rest}. */
+    /** An exception whose message is the source, the path and {@code rest}. */
     public BadInputException refuse(String rest) {
         return new BadInputException(source + ": " + path + (path.isEmpty() ? "" : " ") + rest);
     }
 
-    /** A value as people wrote it, cut where it is long. */
+    /** A value as written, truncated if it is long. */
     static String shown(ConfigValue value) {
         String text = value.valueType() == ConfigValueType.STRING
                 ? (String) value.unwrapped()

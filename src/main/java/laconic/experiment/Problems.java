@@ -12,35 +12,29 @@ import laconic.process.LocalStepPlan;
 import laconic.process.ScriptModel;
 import laconic.process.Scripts;
 
-/** The catalogue's problems. */
+/** The catalogue entries of the optimization problems: their names, keys and factories. */
 public final class Problems {
 
     static final String COUNTEREXAMPLE = "counterexample";
     static final String CONSENSUS = "consensus";
     private static final int OPTIMUM_DIMENSION_MAX = 1024;
 
-    /**
-     * What makes a problem.
-     *
-     * @see Made
-     */
     public interface Builder {
         Made make(Settings settings, Given given);
     }
 
     /**
-     * What a problem is made from besides its settings.
+     * The inputs of a problem besides its settings.
      *
-     * @param workers n
-     * @param workersPlace where the file says so
+     * @param workersPlace where the file sets {@code workers}
      * @param directory that data files are relative to
      * @param seed of the run
-     * @param randomness of the problem, whatever the run's seed
+     * @param randomness of the problem, independent of the run's seed
      * @param peers whether there is no server, so that each node has a model of its own
-     * @param rounds the local steps in the place of each gradient
+     * @param rounds the local steps that replace each gradient
      * @param scripts that may be run here; null for none
      * @param range coordinates that are copied, stored or sent at a time
-     * @param sendsModel whether evaluations take a script's model there and back
+     * @param sendsModel whether evaluations send a script's model to a worker and back
      */
     public record Given(
             int workers,
@@ -55,10 +49,10 @@ public final class Problems {
             boolean sendsModel) {}
 
     /**
-     * A problem, and its settings with what was found out on the way.
+     * A problem, and its settings including computed values.
      *
-     * @param script what has the model, where it is not the problem itself and this machine runs it; else null
-     * @param rows of the samples that each worker has, in its order; null where the problem did not deal them out
+     * @param script the script's model, if this machine runs one; else null
+     * @param rows each worker's sample indices, in its order; null if the problem did not split them
      */
     public record Made(Problem problem, Settings settings, ScriptModel script, int[][] rows) {
 
@@ -69,7 +63,7 @@ public final class Problems {
 
     private static final Key<Long> DIMENSION = Key.of("dimension", Kind.whole(1, 1 << 20), 50L, "coordinates d");
 
-    /** Nobody holds more than the method does. */
+    /** For problems that need no memory beyond the method's vectors. */
     private static final Key<Long> LARGE_DIMENSION =
             Key.of("dimension", Kind.whole(1, 1_000_000_000), 1_000_000L, "coordinates d");
 
@@ -157,25 +151,24 @@ public final class Problems {
 
     private Problems() {}
 
-    /** Those above, and those of extensions. */
     static List<Entry<Builder>> entries() {
         return Stream.concat(ENTRIES.stream(), Extensions.all().problems().stream())
                 .toList();
     }
 
-    /** Whether the program's version says all about a problem's code. */
+    /** Whether the problem is built in, so that the program's version identifies its code. */
     public static boolean builtIn(Part<Builder> problem) {
         return ENTRIES.contains(problem.entry());
     }
 
-    /** What is wrong with settings on their own, before any data are read. */
+    /** Checks the settings before any data are read. */
     static void check(Part<Builder> problem) {
         SampleKeys.check(problem.settings());
     }
 
     /**
-     * Why the optimum is not sought, though it may exist: it would take longer than training does. A Newton step on softmax
-     * regression takes a product with all data for each of several thousand directions.
+     * Why the optimum is not computed although it may exist: that would take longer than training. A Newton step on softmax regression
+     * takes a product with all data for each of several thousand directions.
      */
     public static Optional<String> leavesOptimum(Problem problem) {
         if (problem.type().equals(ProcessProblem.NAME)) {

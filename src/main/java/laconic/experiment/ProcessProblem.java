@@ -25,7 +25,7 @@ import laconic.process.Scripts;
 import laconic.process.channel.ProcessException;
 import laconic.process.vector.StoredVector;
 
-/** The catalogue's problem {@code process}: its keys, and the start of the user's script that defines the model. */
+/** Defines the problem type {@code process}, whose model comes from a user's script: declares its keys and starts the script. */
 public final class ProcessProblem {
 
     public static final String NAME = "process";
@@ -133,7 +133,7 @@ public final class ProcessProblem {
             ModelDescription model = processes.begun().join();
             String name =
                     given.scripts().closed() ? s.get(SCRIPT) : script.file().toString();
-            // A cluster's run that a release without this key has begun has a hub that cannot talk to loops.
+            // In a cluster run begun by a release without this key, the hub cannot talk to loops.
             boolean earlier = given.scripts().closed() && s.get(LAYERS) != null && s.get(LOOP) == null;
             boolean loop = model.loop() && !earlier;
             String digest = digest(model, model.start());
@@ -193,7 +193,7 @@ public final class ProcessProblem {
         }
     }
 
-    /** What went wrong, and the last that the script has printed. */
+    /** The error message with the script's last output. */
     private static String sentence(Throwable e) {
         List<String> output = e instanceof ProcessException why ? why.output() : List.of();
         return output.isEmpty()
@@ -219,7 +219,7 @@ public final class ProcessProblem {
         return layers;
     }
 
-    /** Equal where members have the same model with the same start, and the same data. */
+    /** A hash of the model, its initial parameters and the data, which members compare. */
     private static String digest(ModelDescription model, StoredVector start) {
         return HexFormat.of()
                 .toHexDigits(SeededRandomness.mix(start.digest()) + HexFormat.fromHexDigitsToLong(model.digest()));
@@ -248,7 +248,7 @@ public final class ProcessProblem {
         return Problem.from(NAME, Collections.nCopies(given.workers(), local), new StartVector(local.dimension()));
     }
 
-    /** The experiment's settings with what suits such a model where the file does not say it. */
+    /** Applies the defaults for a script's model to keys that the file omits. */
     static Settings suited(Settings experiment) {
         Settings evaluate = experiment.get(ExperimentKeys.EVALUATE);
         if (!evaluate.given(ExperimentKeys.EVERY)) {
@@ -285,8 +285,8 @@ public final class ProcessProblem {
     }
 
     /**
-     * The experiment with its way to evaluate a script's model. A cluster's run that has its layers and does not say it was begun by an
-     * earlier release, whose members may still take part.
+     * Defaults {@link ExperimentKeys#SEND_MODEL} to false for a script. A cluster run with layers but without this key is left unchanged:
+     * an earlier release began it, and members of that release may still take part.
      */
     public static Experiment evaluating(Experiment experiment, Scripts scripts) {
         Settings evaluate = experiment.settings().get(ExperimentKeys.EVALUATE);

@@ -19,7 +19,7 @@ import laconic.topology.Mixing;
 import laconic.topology.MixingMatrix;
 
 /**
- * What a method is made from: its settings in the experiment file, and the problem with its constants. If the file leaves a number to
+ * A method's configuration: its settings from the experiment file, and the problem with its constants. If the file leaves a number to
  * {@code theory}, the method's rule computes it. The run's summary shows the rule with the constants that it has read.
  */
 public final class Recipe {
@@ -36,10 +36,9 @@ public final class Recipe {
 
     /**
      * @param mixing of gossip methods; null where there is a server
-     * @param fraction of the workers that a round asks
-     * @param asynchronous whether workers are asked at their own pace
+     * @param fraction of the workers that a round samples
+     * @param asynchronous whether workers run at their own pace
      * @param local the section of local steps; null for none
-     * @param script what is known of a script
      */
     public Recipe(
             String method,
@@ -60,7 +59,7 @@ public final class Recipe {
         this.mixing = mixing;
     }
 
-    /** The recipe with every number that was computed, for a part of the problem's coordinates. */
+    /** This configuration with all computed values, for a part of the problem's coordinates. */
     public Recipe of(Problem part) {
         return new Recipe(method, settings, part, mixing, fraction, asynchronous, local, script);
     }
@@ -93,7 +92,7 @@ public final class Recipe {
         return starts[0];
     }
 
-    /** Refuses a topology in which a peer does not reach every other at once, with equal weights. */
+    /** Refuses any topology but the complete graph with equal weights. */
     void requireComplete() {
         for (int j = 0; j < n(); j++) {
             if (graphChanges() || mixing.at(0).weight(0, j) == 0) {
@@ -107,17 +106,15 @@ public final class Recipe {
         return get(MethodKeys.INIT) == MethodKeys.Init.GRADIENT;
     }
 
-    /** Local steps a round of a method that takes them itself; without any, a gradient is one of size 1. */
+    /** Local steps per round, for a method that takes them itself. Without a section {@code local}: one step of size 1. */
     int localSteps() {
         return local == null ? 1 : local.get(LocalConfig.STEPS).intValue();
     }
 
-    /** The delay of the {@link #localSteps}. */
     int localDelay() {
         return LocalConfig.delay(local);
     }
 
-    /** Where the workers of double-squeeze keep their residuals. */
     DoubleSqueeze.Residual residual() {
         if (!Boolean.TRUE.equals(settings.get(LocalConfig.RESIDUAL_IN_MODEL))) {
             return DoubleSqueeze.Residual.BESIDE_MODEL;
@@ -125,17 +122,16 @@ public final class Recipe {
         return script.loop() ? DoubleSqueeze.Residual.IN_LOOP : DoubleSqueeze.Residual.IN_MODEL;
     }
 
-    /** The compressor that the run chooses itself, if it does. */
+    /** The automatically chosen compressor if there is one; else {@code given}. */
     Compressor chosenOr(Compressor given) {
         return script.calibration() == null ? given : script.calibration();
     }
 
-    /** The size of the {@link #localSteps}. */
     double localStep() {
         return local == null ? 1 : local.get(LocalConfig.STEP);
     }
 
-    /** Refuses a problem that has one mini-batch a round. */
+    /** Refuses a problem that has only one mini-batch per round. */
     void requireMiniBatches() {
         if (problem.type().equals(ProcessProblem.NAME)) {
             throw settings.place()
@@ -165,7 +161,6 @@ public final class Recipe {
         return matrix;
     }
 
-    /** Whether who mixes with whom depends on the tick. */
     boolean graphChanges() {
         return !(mixing instanceof MixingMatrix);
     }
@@ -175,7 +170,7 @@ public final class Recipe {
         return settings.get(key);
     }
 
-    /** The settings with every number that was computed. */
+    /** The settings including all computed values. */
     public Settings resolved() {
         return settings;
     }
@@ -189,7 +184,7 @@ public final class Recipe {
         return settings.place(key).refuse(rest);
     }
 
-    /** The same for the method as a whole. */
+    /** Like {@link #refuse(Key, String)}, for the method as a whole. */
     BadInputException refuse(String rest) {
         return settings.place().refuse("= " + method + " " + rest);
     }
@@ -224,12 +219,11 @@ public final class Recipe {
         return use("L_B", problem.constants().smoothnessB());
     }
 
-    /** The share of the workers that a round asks. */
     double fraction() {
         return use("r/n", fraction);
     }
 
-    /** The copies of an uncompressed model, for {@link laconic.method.Model#dense}: 1 if every round asks all workers, otherwise n. */
+    /** The copies of an uncompressed model, for {@link laconic.method.Model#dense}: 1 if every round samples all workers, otherwise n. */
     public int copies() {
         return fraction == 1 && !asynchronous ? 1 : n();
     }
@@ -357,7 +351,7 @@ public final class Recipe {
         return new Optimiser.Adam(steps(formula, rule), settings.get(MethodKeys.MOMENTUM), second);
     }
 
-    /** The same without Adam, for a method whose messages contain the step size. It does not read the key {@code second-momentum}. */
+    /** Like {@link #optimiser} without Adam, for a method whose messages contain the step size. It ignores {@code second-momentum}. */
     public Optimiser.Sgd sgd(String formula, DoubleSupplier rule) {
         double momentum = settings.get(MethodKeys.MOMENTUM);
         if (momentum > 0) {
@@ -374,7 +368,6 @@ public final class Recipe {
         }
     }
 
-    /** The key {@link MethodKeys#MOMENTUM}; 0 where it is absent. */
     double momentum() {
         return MethodKeys.momentum(settings);
     }
@@ -414,7 +407,7 @@ public final class Recipe {
         return noted(key, formula, () -> compute(key, formula, rule));
     }
 
-    /** Takes one over the number under a key, where there is one, for that under another, which must then be left out. */
+    /** If {@code key} is given, sets {@code other} to its reciprocal. Refuses a file that gives both. */
     void invert(Key<Double> key, Key<OptionalDouble> other) {
         Double given = settings.get(key);
         if (given == null) {

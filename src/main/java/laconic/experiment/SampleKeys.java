@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.stream.Stream;
 import laconic.objective.Regulariser;
 
-/** The keys that problems over samples share, and what contradicts each other in them. */
+/** Declares and checks the configuration keys that problems with a data set share, such as data file, split and batch size. */
 public final class SampleKeys {
 
-    /** How rows go to workers; the first three are those of {@link laconic.data.Split}. */
+    /** How rows are split among workers; the first three are those of {@link laconic.data.Split}. */
     enum Split {
         CONTIGUOUS,
         SHUFFLED,
@@ -56,7 +56,7 @@ public final class SampleKeys {
             Kind.text("16 hexadecimal digits", "[0-9a-f]{16}"),
             "expected hash of the rows in split-file; run directories contain it");
 
-    /** What workers count in f. */
+    /** How workers are weighted in f. */
     enum Weights {
         EQUAL,
         ROWS
@@ -104,7 +104,7 @@ public final class SampleKeys {
 
     private SampleKeys() {}
 
-    /** What is wrong with settings on their own, before any data are read. */
+    /** Checks the settings before any data are read. */
     static void check(Settings s) {
         if (!s.has(DATA)) {
             return;
@@ -121,12 +121,11 @@ public final class SampleKeys {
         checkOf(s, SPLIT, s.get(SPLIT) == Split.FILE, "file", SPLIT_FILE);
     }
 
-    /** Refuses a concentration without the split that needs it, and the other way about. */
     static void checkAlpha(Settings s, Key<?> split, boolean dirichlet) {
         checkOf(s, split, dirichlet, "dirichlet", DIRICHLET_ALPHA);
     }
 
-    /** Refuses a kind of split without the key that it needs, and the other way about. */
+    /** Refuses a split without the key that it needs, and that key without the split. */
     private static void checkOf(Settings s, Key<?> split, boolean is, String name, Key<?> key) {
         if (is && s.get(key) == null) {
             throw s.place(split)
@@ -138,7 +137,7 @@ public final class SampleKeys {
         }
     }
 
-    /** Samples of a gradient; 0 for all. */
+    /** The mini-batch size; 0 for all samples. */
     public static int batch(Settings s) {
         Long batch = s.has(BATCH) ? s.get(BATCH) : null;
         return batch == null ? 0 : batch.intValue();

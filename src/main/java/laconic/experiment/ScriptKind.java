@@ -3,9 +3,7 @@ package laconic.experiment;
 import laconic.process.calibration.Calibration;
 
 /**
- * What a method must know of the script that it trains.
- *
- * @param loop whether the script has a training loop
- * @param calibration that chooses the settings; null where the experiment says them, or the script runs elsewhere
+ * The facts about a user's script that a method needs: whether it has a training loop, and its calibration. The calibration chooses the
+ * automatic settings; it is null if the experiment sets them, or the script runs elsewhere.
  */
 public record ScriptKind(boolean loop, Calibration calibration) {}

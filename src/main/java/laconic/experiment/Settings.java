@@ -13,13 +13,13 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The checked values of a file or of one of its sections, with the places they came from; immutable. */
+/** The validated values of a configuration file or one of its sections, with their source locations; immutable. */
 public final class Settings {
 
-    /** So many names are all said, of more the nearest only. */
+    /** An error message lists up to this many names; of more, only the nearest. */
     static final int ALL_SAID = 10;
 
-    /** Keys of earlier releases that chose between one thing. They are accepted, and have no effect. */
+    /** Obsolete keys of earlier releases. They are accepted and ignored. */
     private static final Set<String> GONE = Set.of("evaluate.by");
 
     private final List<Key<?>> keys;
@@ -44,15 +44,15 @@ public final class Settings {
     /**
      * Reads a whole file, whose substitutions may come from the environment.
      *
-     * @param owner in messages, what these are the keys of: {@code a member}
-     * @throws BadInputException as a section does, and for a file that cannot be read or is no HOCON
+     * @param owner names the keys' owner in messages, such as {@code a member}
+     * @throws BadInputException for an invalid key or value, or a file that is unreadable or no HOCON
      */
     public static Settings read(Path file, List<Key<?>> keys, String owner) {
         ConfigObject root = Hocon.read(file, List.of());
         return read(root, Place.whole(root), keys, owner);
     }
 
-    /** The same for a text, which has this name in messages. */
+    /** Like {@link #read(Path, List, String)} for a text, which messages call {@code source}. */
     public static Settings parse(String text, String source, List<Key<?>> keys, String owner) {
         ConfigObject root = Hocon.parse(text, source, List.of());
         return read(root, Place.whole(root), keys, owner);
@@ -61,11 +61,11 @@ public final class Settings {
     /**
      * Reads a section.
      *
-     * @param owner in messages, what these are the keys of: {@code mcm}, {@code this section}
+     * @param owner names the keys' owner in messages, such as {@code mcm} or {@code this section}
      * @throws BadInputException for an unknown key, a value that is not allowed, or a required key that is missing
      */
     static Settings read(ConfigObject object, Place place, List<Key<?>> keys, String owner) {
-        // In order of the file, so that the first mistake in it is the one that is reported.
+        // In file order, so that the file's first mistake is reported.
         List<Map.Entry<String, ConfigValue>> given = object.entrySet().stream()
                 .filter(entry -> entry.getValue().valueType() != ConfigValueType.NULL)
                 .sorted(Comparator.comparingInt((Map.Entry<String, ConfigValue> entry) ->
@@ -100,7 +100,6 @@ public final class Settings {
         return new Settings(keys, place, values, places, Map.of());
     }
 
-    /** A section that is not there: every key at its default. */
     static Settings defaults(List<Key<?>> keys, String path) {
         return read(com.typesafe.config.ConfigFactory.empty().root(), new Place(path, "the defaults"), keys, path);
     }
@@ -122,7 +121,7 @@ public final class Settings {
                                 : "the nearest are " + nearest(name, names)));
     }
 
-    /** Those of the names that somebody may have meant by another. */
+    /** The suggestions for a misspelled name. */
     public static String nearest(String name, List<String> names) {
         return names.stream()
                 .sorted(Comparator.comparingInt(each -> distance(name, each)))
@@ -157,12 +156,12 @@ public final class Settings {
         return (T) values.get(key.name());
     }
 
-    /** Whether the file, not the default, says the value. */
+    /** Whether the file sets the value, rather than the default. */
     public boolean given(Key<?> key) {
         return places.containsKey(key.name());
     }
 
-    /** The keys in the file that have no effect any more, by their paths. */
+    /** The paths of the obsolete keys in the file. */
     public List<String> gone() {
         Stream<String> own = places.values().stream().map(Place::path).filter(GONE::contains);
         Stream<String> inside = values.values().stream()
@@ -171,12 +170,12 @@ public final class Settings {
         return Stream.concat(own, inside).toList();
     }
 
-    /** Whether this section has such a key at all. */
+    /** Whether this section declares the key. */
     public boolean has(Key<?> key) {
         return values.containsKey(key.name());
     }
 
-    /** Where the value stands; the section's own place where it is a default. */
+    /** The value's location; the section's location for a default. */
     public Place place(Key<?> key) {
         Place at = places.get(key.name());
         return at == null ? new Place(place.inside(key.name()), place.source()) : at;
@@ -186,7 +185,7 @@ public final class Settings {
         return place;
     }
 
-    /** The same settings with another value of a key, and a note on where it comes from (null for none). */
+    /** A copy with another value of a key, and a note on its origin (null for none). */
     public <T> Settings with(Key<T> key, T value, String note) {
         Map<String, Object> changed = new LinkedHashMap<>(values);
         changed.put(key.name(), value);
@@ -197,7 +196,6 @@ public final class Settings {
         return new Settings(keys, place, changed, places, noted);
     }
 
-    /** The same settings without a key, for writing. */
     Settings without(Key<?> key) {
         List<Key<?>> rest = keys.stream().filter(each -> each != key).toList();
         return new Settings(rest, place, values, places, notes);
@@ -208,7 +206,7 @@ public final class Settings {
         return notes;
     }
 
-    /** The value of a key as the file says it. */
+    /** A key's value as HOCON. */
     public String textOf(String name) {
         return keys.stream()
                 .filter(key -> key.name().equals(name))
@@ -221,7 +219,6 @@ public final class Settings {
         return key.kind().text(get(key));
     }
 
-    /** The lines of this section, every key with its value. */
     String text() {
         return keys.stream().flatMap(this::line).collect(Collectors.joining());
     }
@@ -237,7 +234,7 @@ public final class Settings {
                 + text + "\n");
     }
 
-    /** Settings as a value of a section above. */
+    /** The kind of a nested section with these keys. */
     public static Kind<Settings> kind(List<Key<?>> keys, String owner) {
         return new Kind<>() {
             @Override

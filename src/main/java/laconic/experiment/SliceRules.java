@@ -18,7 +18,6 @@ public final class SliceRules {
 
     private SliceRules() {}
 
-    /** Refuses settings that contradict slices. */
     static void check(Settings experiment) {
         Long slices = experiment.get(ExperimentKeys.SLICES);
         if (slices == null) {
@@ -35,12 +34,7 @@ public final class SliceRules {
         checkCompressors(experiment, "slices");
     }
 
-    /**
-     * Refuses a method or compressor that needs the whole vector.
-     *
-     * @param key that cuts it
-     * @param parts what the key's parts are called
-     */
+    /** Refuses a method or compressor that needs the whole vector, which {@code key} cuts. Messages call the pieces {@code parts}. */
     public static void checkCoordinatewise(Settings experiment, Key<Long> key, String parts) {
         checkMethod(experiment, key);
         checkCompressors(experiment, parts);

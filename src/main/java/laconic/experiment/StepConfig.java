@@ -4,11 +4,7 @@ import com.typesafe.config.ConfigObject;
 import java.util.function.Function;
 import laconic.method.StepSize;
 
-/**
- * A method's step sizes as a file states them: theory (size NaN), one number, or a schedule.
- *
- * @param schedule null where the step stays the same
- */
+/** A method's configured step size: {@code theory} (size NaN), a constant, or a schedule (null for the other two). */
 public record StepConfig(double size, Part<Function<Settings, StepSize>> schedule) {
     static final StepConfig THEORY = constant(Double.NaN);
 
@@ -20,19 +16,16 @@ public record StepConfig(double size, Part<Function<Settings, StepSize>> schedul
         return Double.isNaN(size) && schedule == null;
     }
 
-    /** Whether it is another one in other rounds. */
     public boolean changes() {
         return schedule != null;
     }
 
-    /** Of each round; not for theory. */
+    /** The step size of each round; not for {@code theory}. */
     public StepSize sizes() {
         return changes() ? StepSchedules.of(schedule) : StepSize.constant(size);
     }
 
-    /**
-     * @param mayChange whether the method takes steps that change
-     */
+    /** @param mayChange whether the method accepts a schedule */
     static Kind<StepConfig> kind(boolean mayChange) {
         Kind<Double> number = Kind.orWord("theory", Kind.above(0));
         Kind<Part<Function<Settings, StepSize>>> schedule = Part.kind(() -> StepSchedules.ENTRIES, StepSchedules::of);

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.function.Function;
 import laconic.method.StepSize;
 
-/** The catalogue's schedules: how a step size goes with the round t. */
+/** The catalogue entries of the step size (learning rate) schedules. */
 final class StepSchedules {
 
     private static final String KIND = "schedule";
@@ -53,7 +53,7 @@ final class StepSchedules {
 
     private StepSchedules() {}
 
-    /** The step sizes of a schedule with its beginning. */
+    /** A schedule's step sizes, including its warm-up. */
     static StepSize of(Part<Function<Settings, StepSize>> schedule) {
         StepSize sizes = schedule.entry().builder().apply(schedule.settings());
         long warmUp = schedule.settings().get(WARM_UP);

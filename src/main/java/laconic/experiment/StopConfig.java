@@ -4,13 +4,13 @@ import java.util.List;
 import laconic.node.Measure;
 import laconic.node.Stop;
 
-/** The keys of the stop criteria. */
+/** Declares and checks the experiment's section {@code stop}: the criteria that end a run. */
 public final class StopConfig {
 
     private static final long ROUNDS_DEFAULT = 500;
     private static final double NANOS = 1e9;
 
-    /** What helps where no optimum is known. */
+    /** A hint for messages about an unknown optimum. */
     public static final String LOSS_AS_GAP = "; with optimum = 0 the gap is the loss itself";
 
     private static final Key<Long> ROUNDS = Key.optional(
@@ -36,7 +36,7 @@ public final class StopConfig {
 
     static final List<Key<?>> KEYS = List.of(ROUNDS, GAP, METRIC, PATIENCE, UP_BITS, DOWN_BITS, TOTAL_BITS, SECONDS);
 
-    /** Criteria that may be out of reach. */
+    /** Criteria that may never be met. */
     private static final List<Key<?>> OPEN = List.of(GAP, METRIC, PATIENCE);
 
     private StopConfig() {}
@@ -49,7 +49,7 @@ public final class StopConfig {
         return OPEN.containsAll(given) ? s.with(ROUNDS, Stop.ROUNDS_MOST, null) : s;
     }
 
-    /** For a script whose training loop ends by itself: where nothing else is said, that ends the run. */
+    /** If the file gives no criterion, the end of the script's training loop ends the run. */
     public static Settings withScript(Settings s) {
         return isGiven(s) ? s : s.with(ROUNDS, Stop.ROUNDS_MOST, "the script ends the run");
     }

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** How much a file's substitutions add to it at most. The library would find that out by using all memory. */
+/** Refuses a HOCON file whose substitutions would expand too far, before the config library runs out of memory resolving them. */
 final class SubstitutionLimit {
 
     /** In characters. */
@@ -20,7 +20,7 @@ final class SubstitutionLimit {
 
     private static final String QUOTED = "\"(?:[^\"\\\\]|\\\\.)*+\"";
 
-    /** A text, or a substitution with its path. */
+    /** A quoted string, or a substitution with its path. */
     private static final Pattern TOKEN = Pattern.compile(QUOTED + "|\\$\\{\\??((?:" + QUOTED + "|[^}\"])*+)}");
 
     private final ConfigObject root;
@@ -59,7 +59,7 @@ final class SubstitutionLimit {
         return size;
     }
 
-    /** A substitution that leads back to itself means an earlier value, and so doubles it at most. */
+    /** A self-referential substitution means an earlier value, and so at most doubles the size. */
     private double substituted(ConfigValue value) {
         String text = value.render(ConfigRenderOptions.concise());
         double size = text.length();
@@ -78,7 +78,7 @@ final class SubstitutionLimit {
         return size * factor;
     }
 
-    /** The value at a path, or the one on the way to it that is not resolved yet; null for none. */
+    /** The value at a path, or its first unresolved ancestor; null for none. */
     private ConfigValue find(List<String> path) {
         ConfigValue value = root;
         for (String key : path) {

@@ -4,10 +4,10 @@ import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValueType;
 
 /**
- * What accuracy is measured on.
+ * The configured source of test samples: a separate file, or samples held out from the training file.
  *
  * @param file as given; null where samples of the training file are held out
- * @param held how many of its last samples are, in the order of the file; 0 with a file
+ * @param held the number of held-out samples, from the end of the training file; 0 with a test file
  */
 record TestSource(String file, int held) {
 

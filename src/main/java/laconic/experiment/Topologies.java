@@ -17,10 +17,9 @@ import laconic.topology.OnePeerExponential;
 import laconic.topology.RandomGraph;
 import laconic.topology.RandomMatching;
 
-/** The catalogue's graphs and their weights. */
+/** The catalogue entries of the gossip topologies: communication graphs and their mixing weights. */
 public final class Topologies {
 
-    /** How much a peer takes from each neighbour. */
     enum Weights {
         UNIFORM("1/(maximum degree + 1) on every edge", edges -> MixingMatrix.uniform(edges.graph())),
         METROPOLIS("Metropolis-Hastings: 1/(1 + max(deg_i, deg_j))", edges -> MixingMatrix.metropolis(edges.graph())),
@@ -59,15 +58,9 @@ public final class Topologies {
             Kind.text("a file of lines i j or i j weight", ".*\\S.*"),
             "edges; nodes count from 0, # starts a comment, the path is relative to the experiment file");
 
-    /**
-     * What a graph is made from besides its settings.
-     *
-     * @param n peers
-     * @param directory that files are relative to
-     */
+    /** The inputs of a graph besides its settings: the number of peers, and the directory that files are relative to. */
     public record Given(int n, Path directory, Randomness randomness) {}
 
-    /** What makes a topology. */
     interface Builder {
         Mixing make(Settings settings, Given given);
     }
@@ -180,7 +173,6 @@ public final class Topologies {
         }
     }
 
-    /** The topology that a part describes. */
     public static Mixing mixing(Part<Builder> topology, Given given) {
         try {
             return topology.entry().builder().make(topology.settings(), given);

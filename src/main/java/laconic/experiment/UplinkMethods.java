@@ -35,7 +35,7 @@ import laconic.method.Scaffnew;
 import laconic.method.Scaffold;
 import laconic.method.StepSize;
 
-/** The catalogue's methods that compress nothing, or uplinks only. */
+/** The catalogue entries of the methods that compress only uplinks, or nothing. */
 final class UplinkMethods {
 
     static final List<Entry<MethodMaker>> ENTRIES = List.of(

@@ -20,11 +20,11 @@ import laconic.node.Row;
 import laconic.report.directory.RoundsCsv;
 
 /**
- * A TensorBoard event file while a run writes it: one scalar per known value of an evaluated round, under the column's
- * name in {@code rounds.csv}, at the round's number as its step.
+ * Writes a TensorBoard event file during a run. Each known value of an evaluated round is one scalar, with its {@code rounds.csv} column as
+ * the name and the round as the step.
  *
- * <p>Its first round begins a session, at which TensorBoard drops what earlier files of the directory say of that round and later ones.
- * So a run that was resumed has every round once.
+ * <p>The first round begins a session, so TensorBoard drops that round and later ones from the directory's earlier files. So a run that was
+ * resumed has every round once.
  *
  * <p>Records are TFRecords (length, masked CRC-32C of the length, data, masked CRC-32C of the data; all little-endian),
  * each one {@code tensorflow.Event} in the protocol buffers' wire format. Values are float32, as TensorBoard keeps scalars.
@@ -41,7 +41,7 @@ final class EventFile implements Closeable {
 
     private final OutputStream out;
     private final Clock clock;
-    /** Time 0 of the rows, in seconds of the clock; NaN before the first. */
+    /** The wall-clock time of the rows' time 0, in seconds; NaN before the first row. */
     private double started = Double.NaN;
 
     private EventFile(OutputStream out, Clock clock) {
@@ -53,7 +53,7 @@ final class EventFile implements Closeable {
      * Starts {@code events.out.tfevents.SECONDS.laconic} in a run directory; TensorBoard reads all such files of a directory
      * as one run.
      *
-     * @param clock that says when the first row comes; the others follow by their own times
+     * @param clock dates the first row; later rows follow by their own times
      */
     static EventFile create(Path directory, Clock clock) throws IOException {
         Path file = directory.resolve("events.out.tfevents." + clock.instant().getEpochSecond() + ".laconic");
@@ -65,7 +65,7 @@ final class EventFile implements Closeable {
         return events;
     }
 
-    /** Appends one row; it is handed to the operating system at once. */
+    /** Appends one row, unbuffered. */
     void append(Row row) throws IOException {
         if (Double.isNaN(started)) {
             started = now() - row.get(Column.TIME_S);

@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import laconic.report.directory.Run;
 
-/** One line of what {@code --json} prints: a JSON object. */
+/** Formats one line of {@code --json} output as a JSON object. */
 public final class JsonLine {
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -18,7 +18,7 @@ public final class JsonLine {
         return JSON.writeValueAsString(fields);
     }
 
-    /** A run's summary with the directory that it lies in, {@code run_directory}. */
+    /** A run's summary with the added field {@code run_directory}. */
     public static String of(Run run, Path directory) throws JsonProcessingException {
         Map<String, Object> fields = new LinkedHashMap<>(run.summary());
         fields.put("run_directory", directory.toString());

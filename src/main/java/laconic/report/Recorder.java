@@ -35,8 +35,8 @@ import laconic.report.directory.Warning;
 import laconic.trial.Trial;
 
 /**
- * Writes the run directory while a run goes on: the experiment at once, rows as they come, model, summary and report
- * at the end, which may be an interruption. Threads may call it at any time.
+ * Writes the run directory from the nodes' reports. The experiment is written at once, rows as they arrive, and model, summary and report
+ * at the end or on an interruption. Thread-safe.
  */
 public final class Recorder implements Consumer<Report> {
 
@@ -64,11 +64,7 @@ public final class Recorder implements Consumer<Report> {
     private final ScriptRecord script;
     private boolean closed;
 
-    /**
-     * Begins a run directory.
-     *
-     * @param directory that exists and holds no run
-     */
+    /** Begins a run directory. The directory must exist and contain no run. */
     public Recorder(Path directory, Trial trial) throws IOException {
         this(directory, trial, begun(directory, trial), new SavedModels(directory, trial));
         if (recordsParticipation(trial)) {
@@ -107,23 +103,22 @@ public final class Recorder implements Consumer<Report> {
         for (String note : trial.notes()) {
             log(note);
         }
-        if (Double.isNaN(trial.optimum()) && !experiment.hasScript()) { // nobody expects that of a script's model
+        if (Double.isNaN(trial.optimum()) && !experiment.hasScript()) { // never known for a script's model
             warnings.add(new Warning("The optimum is not known: " + trial.optimumNote() + "."));
         }
     }
 
     /**
-     * Goes on with the directory of an interrupted run, or of one that has ended and is to have more rounds.
+     * Continues the directory of an interrupted run, or of a finished run that is extended.
      *
-     * @param round done when its state was kept; -1 to begin again. Rows of later rounds are dropped, and that of an end where none was
-     *     due
+     * @param round of the checkpoint; -1 to start again. Later rows are dropped, and so is a final row outside the evaluation schedule
      * @throws InvalidRunException if rows up to that round are missing
      */
     public static Recorder resume(Path directory, Trial trial, long round) throws IOException {
         return resume(directory, trial, round, due(trial, round));
     }
 
-    /** The same of a run that has gone on elsewhere, of which the rows after that round come. */
+    /** Like {@link #resume(Path, Trial, long)} for a run that continued on a cluster, which sends the rows after {@code round}. */
     public static Recorder follow(Path directory, Trial trial, long round) throws IOException {
         return resume(directory, trial, round, round);
     }
@@ -135,7 +130,7 @@ public final class Recorder implements Consumer<Report> {
     private static Recorder resume(Path directory, Trial trial, long round, long newest) throws IOException {
         Path file = directory.resolve("rounds.csv");
         SavedModels models = new SavedModels(directory, trial);
-        rows(file).forEach(models::saw); // of which the lost ones have left their models
+        rows(file).forEach(models::saw); // The models of dropped rows are still on disk.
         RoundsCsv rounds = RoundsCsv.continueAfter(file, newest);
         long due = due(trial, round);
         if (rounds.lastRound() != due && rounds.lastRound() != newest) {
@@ -147,7 +142,7 @@ public final class Recorder implements Consumer<Report> {
             IncidentMark.read(incidents).stream()
                     .filter(mark -> mark.round() < round)
                     .forEach(recorder.marks::add);
-            IncidentMark.write(incidents, recorder.marks); // What came later happens again, or does not.
+            IncidentMark.write(incidents, recorder.marks); // Later incidents may not happen again.
         }
         if (recordsParticipation(trial)) {
             recorder.participation =
@@ -181,7 +176,7 @@ public final class Recorder implements Consumer<Report> {
         }
     }
 
-    /** Writes TensorBoard's event file, too; said before the first report. */
+    /** Also writes TensorBoard's event file. Call before the first report. */
     public synchronized void recordEvents() throws IOException {
         events = EventFile.create(directory, Clock.systemUTC());
     }
@@ -197,9 +192,9 @@ public final class Recorder implements Consumer<Report> {
             }
             if (report instanceof Report.Evaluated evaluated) {
                 if (evaluated.row().round() <= rounds.lastRound()) {
-                    return; // a server that has restarted says again what may not have been heard
+                    return; // a restarted server resends rows that may have been lost
                 }
-                models.keep(evaluated.row()); // first: a row says that its model is there
+                models.keep(evaluated.row()); // first, because a row implies that its model exists
                 last = evaluated.row();
                 rounds.append(last);
                 if (events != null) {
@@ -219,7 +214,7 @@ public final class Recorder implements Consumer<Report> {
         }
     }
 
-    /** The faults of the experiment file are injected, and marked on the curves. */
+    /** Marks the experiment's injected faults on the curves. */
     public synchronized void injectsFaults() {
         marks.addAll(IncidentMark.of(trial.experiment().faults()));
     }
@@ -247,7 +242,7 @@ public final class Recorder implements Consumer<Report> {
         log.flush(); // The process may be killed.
     }
 
-    /** By the run's own clock, whenever this is written. */
+    /** Formats a time of the run's own clock. */
     private static String at(long nanos) {
         return String.format(Locale.ROOT, "%.3f s, ", nanos / 1e9);
     }
@@ -262,11 +257,7 @@ public final class Recorder implements Consumer<Report> {
         return trial.experiment().hasScript() ? models.round() : -1;
     }
 
-    /**
-     * Completes the directory of a run that was interrupted.
-     *
-     * @param newest gives a model that may be newer than the last evaluation's; null for none
-     */
+    /** Completes an interrupted run's directory. {@code newest} supplies a model that may be newer than the last row's; null for none. */
     public void interrupt(Supplier<Report.ModelFile> newest) throws IOException {
         Report.ModelFile model = finished() == null ? newest.get() : null;
         if (model != null && model.round() > modelRound()) {
@@ -275,17 +266,17 @@ public final class Recorder implements Consumer<Report> {
         close("interrupted");
     }
 
-    /** The last evaluated round; null where there is none. */
+    /** The last evaluated round; null if there is none. */
     public synchronized Row last() {
         return last;
     }
 
-    /** What loss and gap are those of, where there is no server and this is closed; else null. */
+    /** The peers' mean model of a gossip run, once this recorder is closed; else null. */
     public synchronized MeanModel mean() {
         return mean;
     }
 
-    /** The fields of the best model, as {@code summary.json} has them; null where none is kept. */
+    /** The best model's fields in {@code summary.json}; null if none is retained. */
     public synchronized Map<String, Object> best() {
         return models.best();
     }
@@ -295,7 +286,7 @@ public final class Recorder implements Consumer<Report> {
         return finished;
     }
 
-    /** What the reader of the result must know and neither the run's beginning nor its end has said, when this is closed. */
+    /** The warnings that neither the run's start nor its end has printed. Valid once this recorder is closed. */
     public synchronized List<Warning> unsaid() {
         return List.copyOf(warnings.subList(said, warnings.size()));
     }
@@ -305,11 +296,7 @@ public final class Recorder implements Consumer<Report> {
         return finished == null ? "" : finished.digest();
     }
 
-    /**
-     * Completes the directory; the second call does nothing.
-     *
-     * @param reason why the run ended, where the hub did not say
-     */
+    /** Completes the directory; a second call does nothing. {@code reason} says why the run ended if the hub reported no end. */
     public synchronized void close(String reason) throws IOException {
         if (closed) {
             return;
@@ -364,15 +351,12 @@ public final class Recorder implements Consumer<Report> {
                 RunDirectory.read(directory), RunDirectory.progress(directory), directory.resolve("report.html"));
     }
 
-    /**
-     * Whether a run that ended as planned has less than it should: a part was missing, or its loss is above the first. Known once this is
-     * closed.
-     */
+    /** Whether a run that ended as planned is degraded: a node was absent, or the loss is above the first. Valid once closed. */
     public synchronized boolean suffered() {
         return worse || !finished.absent().isEmpty();
     }
 
-    /** What is odd about how the run went, since its start, which may have been recorded before it was resumed. */
+    /** Adds warnings about the whole run, including rows from before it was resumed. */
     private void warnOfHistory() throws IOException {
         List<Row> rows = rows();
         if (rows.isEmpty()) {
@@ -422,7 +406,7 @@ public final class Recorder implements Consumer<Report> {
         }
     }
 
-    /** The marks of faults that were planned for a time after the end. */
+    /** Drops the marks of faults that were planned for a time after the end. */
     private void dropWhatNeverCame() {
         if (last == null) {
             return;

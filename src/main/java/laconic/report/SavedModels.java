@@ -11,7 +11,7 @@ import laconic.report.directory.AtomicFile;
 import laconic.report.directory.ModelFiles;
 import laconic.trial.Trial;
 
-/** The models of a run as files: the last one, and those that {@code keep} names. */
+/** Writes a run's model files: the last model, and the best or periodic ones that the section {@code keep} requests. */
 final class SavedModels {
 
     private static final String BEST = "model-best";
@@ -19,7 +19,7 @@ final class SavedModels {
     private final Path directory;
     private final Trial trial;
     private final ModelRetention keep;
-    /** Of the best model that is there; null for none. */
+    /** The row of the best saved model; null for none. */
     private Row best;
 
     private Report.ModelFile newest;
@@ -30,14 +30,14 @@ final class SavedModels {
         keep = trial.experiment().keep();
     }
 
-    /** A row that was recorded before, with its model. Returns whether it is the best so far. */
+    /** Registers a row whose model is already handled. Returns whether it is the best so far. */
     boolean saw(Row row) {
         boolean better = keep.best() != null && keep.best().isBetter(row, best);
         best = better ? row : best;
         return better;
     }
 
-    /** A model, whose row comes next. A script's is a file that it has written itself. */
+    /** Receives the model of the next row. A script's model is a file that the script wrote. */
     void take(Report.ModelFile model) throws IOException {
         newest = model;
         if (trial.experiment().hasScript()) {
@@ -50,7 +50,7 @@ final class SavedModels {
         return newest == null ? -1 : newest.round();
     }
 
-    /** Keeps the model of a row, if it is to be kept. */
+    /** Saves the row's model if the retention settings ask for it. */
     void keep(Row row) throws IOException {
         if (newest == null || newest.round() != row.round()) {
             return;
@@ -63,7 +63,7 @@ final class SavedModels {
         }
     }
 
-    /** The last model of a run. */
+    /** Saves the run's last model. */
     void end(Report.Finished end) throws IOException {
         if (!trial.experiment().hasScript()) {
             ModelFiles.write(directory, end.model(), trial.layers());
@@ -87,7 +87,7 @@ final class SavedModels {
         return name + (trial.experiment().hasScript() ? ".safetensors" : ".npz");
     }
 
-    /** Which model is the best, and how good it is; null where none is kept. */
+    /** The best model's round and score; null if none is retained. */
     Map<String, Object> best() {
         if (best == null) {
             return null;

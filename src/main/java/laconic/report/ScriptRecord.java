@@ -16,10 +16,10 @@ import laconic.report.directory.SummaryJson;
 import laconic.report.directory.Warning;
 import laconic.trial.Trial;
 
-/** What a run directory holds of its training loops: their output and progress, what Laconic has understood, warnings, and the exit code. */
+/** Records a run's training scripts in the run directory: their output, progress, detected setup, warnings and exit code. */
 final class ScriptRecord {
 
-    /** One a line, written at once, so that a resumed run still has them. */
+    /** One warning per line, written at once, so that a resumed run still has them. */
     private static final String WARNINGS = "warnings.txt";
 
     private static final int WARNINGS_MAX = 100;
@@ -36,7 +36,7 @@ final class ScriptRecord {
         if (Files.exists(directory.resolve(WARNINGS))) {
             warnings.addAll(Files.readAllLines(directory.resolve(WARNINGS)));
         }
-        Path summary = directory.resolve("summary.json"); // of an interruption
+        Path summary = directory.resolve("summary.json"); // left by an interruption
         if (trial.experiment().hasLoop() && !trial.runsScripts() && Files.exists(summary)) {
             understood = (String) SummaryJson.read(summary).get("script");
         }
@@ -78,7 +78,7 @@ final class ScriptRecord {
         return exitCode;
     }
 
-    /** Laconic's own, and those that Python has printed. */
+    /** Laconic's own warnings, and those that Python has printed. */
     List<Warning> warnings() throws IOException {
         List<Warning> all = new ArrayList<>(warnings.stream().map(Warning::new).toList());
         all.addAll(Warning.ofScript(directory));

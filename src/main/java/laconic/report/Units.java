@@ -2,7 +2,7 @@ package laconic.report;
 
 import java.util.Locale;
 
-/** Amounts as people read them. */
+/** Formats bit counts and durations with their units, for terminal output. */
 public final class Units {
 
     private static final String[] PREFIXES = {"", "k", "M", "G", "T", "P", "E"};

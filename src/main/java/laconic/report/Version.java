@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Properties;
 
-/** The program's version, as run directories state it. */
+/** Provides Laconic's version and build commit, which run directories record. */
 public final class Version {
 
     private Version() {}

@@ -1,2 +1,2 @@
-/** Records a run's results while it goes on. Begin with {@link laconic.report.Recorder}. */
+/** Records a run's results while it runs. Begin with {@link laconic.report.Recorder}. */
 package laconic.report;

@@ -21,20 +21,20 @@ import laconic.coding.StateWriter;
 import laconic.node.GlobalSnapshot;
 
 /**
- * The directory {@code checkpoint/} of a run in one JVM: the newest {@link GlobalSnapshot} of its nodes, in one file that is there whole
- * or not at all. Only its owner may read it. While it is open, no other process can open it.
+ * Stores and loads the checkpoint of a run in one JVM. The directory {@code checkpoint/} has the newest {@link GlobalSnapshot} in one file,
+ * which is replaced atomically. Only its owner may read it, and one process at a time can open it.
  *
- * <p>A cut is written in the background while the run goes on; until it is on the disk the hub's next ones are passed over. A
+ * <p>A snapshot is written in the background. Until it is on the disk, further snapshots are skipped. A
  * {@linkplain SavedState#borrowed borrowed} state is not copied: its node waits until it is written.
  */
 public final class Checkpoint implements Closeable {
 
     private static final String CUT = "cut";
 
-    /** After a cut for which the nodes have waited, the run goes on so many times as long before the next one. */
+    /** After a snapshot that paused the nodes, the run continues for this multiple of the pause before the next one. */
     private static final int PAUSE_FACTOR = 9;
 
-    /** For a node that does not give its state. */
+    /** The time-out for a node that does not deliver its state. */
     private static final long STATE_SECONDS = 30;
 
     private final OwnedDirectory directory;
@@ -48,7 +48,7 @@ public final class Checkpoint implements Closeable {
     private int missing;
     private final CompletableFuture<Void> afterWanted = new CompletableFuture<>();
     private volatile boolean wanted;
-    /** Whether the cut under way was begun because it is wanted. */
+    /** Whether the snapshot in progress was requested by {@link #awaitNext}. */
     private volatile boolean isNext;
 
     private volatile long round = -1;
@@ -66,10 +66,9 @@ public final class Checkpoint implements Closeable {
     }
 
     /**
-     * Makes the directory, or takes the one that is there.
+     * Opens the directory, and creates it if it is missing.
      *
-     * @param contract what a run must agree with to go on from here: the experiment, in a few words. Releases before 0.2 named
-     *     their version behind it
+     * @param contract identifies the experiment; a run must match it to resume. Releases before 0.2 appended their version
      * @param nodes of the run, the hub included
      * @throws CheckpointException if another process has it
      */
@@ -79,14 +78,14 @@ public final class Checkpoint implements Closeable {
         return new Checkpoint(owned, contract, nodes);
     }
 
-    /** Sets what must be on the disk before a cut may replace the last one. It may throw {@link UncheckedIOException}. */
+    /** Sets an action that makes other files durable before a snapshot replaces the last one. It may throw {@link UncheckedIOException}. */
     public Checkpoint after(Runnable durable) {
         beforeCommit = durable;
         return this;
     }
 
     /**
-     * The newest cut; empty where the run was interrupted before its first one.
+     * The newest snapshot; empty if the run was interrupted before its first one.
      *
      * @throws CheckpointException if it is damaged, or of another experiment
      */
@@ -98,7 +97,7 @@ public final class Checkpoint implements Closeable {
         try (RecordFile file = RecordFile.read(path)) {
             StateReader head = new StateReader(file.next("the head"));
             if (head.isBefore(3)) {
-                head.blob(); // what kind of file it is
+                head.blob(); // the file's type
             }
             String of = new String(head.blob(), StandardCharsets.UTF_8).replaceFirst(", laconic .*", "");
             if (!of.equals(contract)) {
@@ -127,12 +126,11 @@ public final class Checkpoint implements Closeable {
         }
     }
 
-    /** Sets what is told when the disk fails. */
     public void onFailure(Consumer<IOException> told) {
         failed = told;
     }
 
-    /** Begins a cut of which every node's state is due; false where the last one is not on the disk yet. */
+    /** Begins a snapshot that needs every node's state. Returns false if it is skipped, as when the last one is not on the disk yet. */
     public synchronized boolean begin(long round, long nanos) {
         if (missing > 0 || broken || !isWanted() && System.nanoTime() - notBefore < 0) {
             return false;
@@ -160,17 +158,16 @@ public final class Checkpoint implements Closeable {
         aside.append(new StateWriter().number(node).rest(state).saved());
     }
 
-    /** Has the nodes' states at the run's end kept, too. */
+    /** Requests a snapshot at the run's end, too. */
     public void untilEnd() {
         untilEnd = true;
     }
 
-    /** Whether these are wanted. */
     public boolean isUntilEnd() {
         return untilEnd;
     }
 
-    /** Keeps a whole cut, in the place of one that may be under way, when no node puts anything any more; it is on the disk then. */
+    /** Stores a complete snapshot durably, replacing any in progress. Call only when no node adds states any more. */
     public void keep(GlobalSnapshot cut) {
         write(() -> {
             if (aside != null) {
@@ -185,7 +182,7 @@ public final class Checkpoint implements Closeable {
         CompletableFuture.runAsync(() -> {}, disk).join();
     }
 
-    /** Adds a node's state to the cut that was begun. */
+    /** Adds a node's state to the snapshot in progress. */
     public void put(int node, SavedState state) {
         write(() -> {
             append(node, state);
@@ -199,9 +196,7 @@ public final class Checkpoint implements Closeable {
         }
     }
 
-    /**
-     * Adds the hub's state. If it is borrowed, the hub also waits for the other nodes: it would take their silence for lost messages.
-     */
+    /** Adds the hub's state. If it is borrowed, the hub also waits for the other nodes: it would take their silence for lost messages. */
     public void putHub(SavedState state) {
         long began = System.nanoTime();
         put(nodes - 1, state);
@@ -214,7 +209,7 @@ public final class Checkpoint implements Closeable {
         }
     }
 
-    /** Waits for the cut under way, as long as states come. */
+    /** Waits for the snapshot in progress, as long as states keep arriving. */
     private void awaitCommit() {
         for (int before = nodes + 1; left() < before && !committed.isDone(); ) {
             before = left();
@@ -249,21 +244,21 @@ public final class Checkpoint implements Closeable {
         }
     }
 
-    /** Waits until a cut that begins from now on is kept, at most so long. The hub begins it as soon as it {@link #isWanted}. */
+    /** Requests a new snapshot and waits for it, with a time-out. The hub begins it as soon as it {@link #isWanted}. */
     public void awaitNext(long seconds) {
         wanted = true;
         afterWanted.completeOnTimeout(null, seconds, TimeUnit.SECONDS).join();
         if (isNext) {
-            awaitCommit(); // A large model's takes longer.
+            awaitCommit(); // A large model's snapshot takes longer.
         }
     }
 
-    /** Whether somebody waits for the next cut. */
+    /** Whether a caller waits for the next snapshot. */
     public boolean isWanted() {
         return wanted && !afterWanted.isDone();
     }
 
-    /** Of the newest cut, as far as this object has read or written it; -1 for none. */
+    /** The round of the newest snapshot that this object has read or written; -1 for none. */
     public long round() {
         return round;
     }
@@ -315,7 +310,7 @@ public final class Checkpoint implements Closeable {
         }
     }
 
-    /** Waits for what is being written. What is kept stays. */
+    /** Waits for pending writes. The stored snapshot stays. */
     @Override
     public void close() throws IOException {
         settle();

@@ -2,7 +2,7 @@ package laconic.store;
 
 import java.io.IOException;
 
-/** Says in one sentence why a checkpoint cannot be used: the file, what is wrong in it. */
+/** Signals that a checkpoint cannot be used; the message is one sentence naming the file and the defect. */
 public class CheckpointException extends IOException {
 
     private static final long serialVersionUID = 1;

@@ -13,8 +13,8 @@ import java.util.List;
 import laconic.coding.Chunks;
 
 /**
- * A file whose bytes are read when they are needed, even if it has been deleted or replaced by then. The garbage collector closes it.
- * Any thread may read it.
+ * An open file handle that reads bytes on demand, even after the file is deleted or replaced. The garbage collector closes it. Any thread
+ * may read it.
  */
 public final class OpenFile implements Chunks.Spool {
 

@@ -12,17 +12,13 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 
-/** A directory of states that only its owner may read, and that no other process can open while this one has it open. */
+/** A locked directory for stored state: only its owner may read it, and one process at a time can open it. */
 record OwnedDirectory(Path path, FileChannel lockFile, FileLock lock) implements Closeable {
 
     private static final String LOCK = "lock";
     private static final String ASIDE = ".tmp";
 
-    /**
-     * Makes the directory, or takes the one that is there.
-     *
-     * @throws CheckpointException if another process has it
-     */
+    /** Opens and locks the directory, creating it if needed. Throws {@link CheckpointException} if another process has it. */
     static OwnedDirectory open(Path path) throws IOException {
         make(path);
         FileChannel lockFile =
@@ -31,7 +27,7 @@ record OwnedDirectory(Path path, FileChannel lockFile, FileLock lock) implements
         try {
             lock = lockFile.tryLock();
         } catch (OverlappingFileLockException e) {
-            // This process has it.
+            // This process holds the lock.
         }
         if (lock == null) {
             lockFile.close();
@@ -40,7 +36,6 @@ record OwnedDirectory(Path path, FileChannel lockFile, FileLock lock) implements
         return new OwnedDirectory(path, lockFile, lock);
     }
 
-    /** Makes a directory, where it is missing. */
     static void make(Path path) throws IOException {
         if (Files.isDirectory(path)) {
             return;
@@ -57,12 +52,12 @@ record OwnedDirectory(Path path, FileChannel lockFile, FileLock lock) implements
         return path.resolve(name);
     }
 
-    /** Begins a file that is to take the place of another with {@link #replace}. */
+    /** Begins a temporary file that {@link #replace} later renames to {@code name}. */
     RecordFile aside(String name) throws IOException {
         return RecordFile.create(file(name + ASIDE));
     }
 
-    /** The file that was begun aside, which is whole and on the disk, takes its place. */
+    /** Renames the temporary file to {@code name}. It must be complete and on the disk. */
     void replace(String name) throws IOException {
         Files.move(file(name + ASIDE), file(name), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         try (FileChannel names = FileChannel.open(path, StandardOpenOption.READ)) {
@@ -72,7 +67,7 @@ record OwnedDirectory(Path path, FileChannel lockFile, FileLock lock) implements
         }
     }
 
-    /** Removes what was begun aside. */
+    /** Deletes the temporary file. */
     void dropAside(String name) throws IOException {
         Files.deleteIfExists(file(name + ASIDE));
     }

@@ -18,10 +18,10 @@ import laconic.coding.Chunks;
 import laconic.coding.SavedState;
 
 /**
- * A file of records that only its owner may read; it begins with the name of its format. A record has as many parts as what it
- * keeps, and may be longer than an array can be: how many bytes its parts take in the file (8 bytes, little-endian) and a
- * checksum; then of each part its length (4 bytes), its bytes and a checksum. Each checksum (4 bytes) is the CRC-32C of the
- * record's number in the file and of all that is in the record before it, other checksums apart.
+ * An append-only file of checksummed records, for checkpoints and logs. Only its owner may read it. It begins with its format's name. A
+ * record has several parts, and may be longer than an array. Its layout: the parts' total size in the file (8 bytes, little-endian) and a
+ * checksum; then each part's length (4 bytes), bytes and checksum. Each checksum (4 bytes) is the CRC-32C of the record's number in the
+ * file and of the record's preceding bytes, without other checksums.
  *
  * <p>Files of the first format do not begin with its name. Their records have one part, shorter than an array: its length (4 bytes), a
  * checksum of that, its bytes, and a checksum of these. They are read and never written.
@@ -33,7 +33,7 @@ final class RecordFile implements Closeable {
     private static final int HEAD_BYTES = Long.BYTES + Integer.BYTES;
     private static final int HEAD_BYTES_FIRST = 2 * Integer.BYTES;
 
-    /** So much is read or written at a time: the JDK makes a copy of it outside the heap. */
+    /** Bytes that are read or written at a time: the JDK copies them to a buffer outside the heap. */
     private static final int CHUNK_BYTES = 1 << 16;
 
     /** The large parts of a longer record stay in the file until they are needed. */
@@ -55,7 +55,7 @@ final class RecordFile implements Closeable {
         this.channel = channel;
     }
 
-    /** A new file in the place of any there was. */
+    /** Creates a file, replacing any existing one. */
     static RecordFile create(Path path) throws IOException {
         Files.deleteIfExists(path);
         boolean posix = path.getFileSystem().supportedFileAttributeViews().contains("posix");
@@ -78,7 +78,7 @@ final class RecordFile implements Closeable {
     }
 
     /**
-     * A file that is there, to be read to its end with {@link #nextOrRepair} and then appended to.
+     * Opens an existing file, to be read to its end with {@link #nextOrRepair} and then appended to.
      *
      * @throws CheckpointException if it is of a later format, or of none
      */
@@ -109,7 +109,7 @@ final class RecordFile implements Closeable {
                         : path + " is not of Laconic, or damaged: it does not begin with \"" + FORMAT + "\"");
     }
 
-    /** Whether a file is of the first format: empty, or a length with its checksum stands at its begin. */
+    /** Whether a file is of the first format: it is empty, or begins with a length and its checksum. */
     private boolean beginsAsFirst() throws IOException {
         if (size() < HEAD_BYTES_FIRST) {
             return size() == 0;
@@ -121,7 +121,6 @@ final class RecordFile implements Closeable {
         return is;
     }
 
-    /** Appends one record. */
     void append(SavedState record) throws IOException {
         CRC32C crc = numbered();
         long length = record.length() + 2L * Integer.BYTES * record.parts().size();
@@ -170,7 +169,6 @@ final class RecordFile implements Closeable {
         return channel.position() == channel.size();
     }
 
-    /** Bytes of the file. */
     long size() throws IOException {
         return channel.size();
     }
@@ -178,7 +176,7 @@ final class RecordFile implements Closeable {
     /**
      * The next record.
      *
-     * @param what it is, for the message
+     * @param what names the record in error messages
      * @throws CheckpointException if the file is cut short or was changed
      */
     SavedState next(String what) throws IOException {
@@ -255,8 +253,8 @@ final class RecordFile implements Closeable {
     }
 
     /**
-     * The next record, or null at the end. A last record that was not written to its end is cut off: a crash explains it. What
-     * no crash explains, above all a damaged record with others behind it, stays an error.
+     * The next record, or null at the end. An unfinished last record is truncated, because a crash explains it. Other damage, such as a bad
+     * record with others behind it, is an error.
      */
     SavedState nextOrRepair(String what) throws IOException {
         long begin = channel.position();

@@ -10,13 +10,12 @@ import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 
 /**
- * What a run is, in the file {@code run} of its directory at the server; and in the file {@code term}, how many servers
- * have taken it up.
+ * A run's metadata in the file {@code run} at the server: session number, secret, experiment and contract. The file {@code term} counts the
+ * server's restarts.
  *
- * @param session the run's number
- * @param secret from which the keys of its nodes are made
+ * @param secret from which the nodes' keys are derived
  * @param membersMin with how many members it began
- * @param contract what the program made of the experiment, by name
+ * @param contract the values that members derived from the experiment and must agree on, by name
  */
 public record RunHead(
         long session, byte[] secret, String experiment, int membersMin, SortedMap<String, String> contract) {
@@ -24,7 +23,7 @@ public record RunHead(
     static final String RUN = "run";
     static final String TERM = "term";
 
-    /** Writes it; the last file of a new directory, by which a run is known. */
+    /** Written last in a new directory: this file marks the directory as a run's. */
     void write(OwnedDirectory directory) throws IOException {
         StateWriter out = new StateWriter().number(session).blob(secret);
         out.blob(utf8(experiment)).count(membersMin).count(contract.size());
@@ -37,7 +36,7 @@ public record RunHead(
         try (RecordFile file = RecordFile.read(directory.resolve(RUN))) {
             StateReader in = new StateReader(file.next("the head"));
             if (in.isBefore(3)) {
-                in.blob(); // what kind of file it is
+                in.blob(); // the file's type
             }
             long session = in.number();
             byte[] secret = in.blob();
@@ -52,7 +51,7 @@ public record RunHead(
         }
     }
 
-    /** How many servers have taken the run up: 0 while its first one has it. */
+    /** How many servers have taken the run over; 0 under its first server. */
     static int term(OwnedDirectory directory) throws IOException, DecodeException {
         try (RecordFile file = RecordFile.read(directory.file(TERM))) {
             StateReader in = new StateReader(file.next("the term"));

@@ -23,20 +23,19 @@ import laconic.coding.SavedState;
 import laconic.node.Durable;
 
 /**
- * What a run's server keeps of it on its disk, in a directory named by the run's session: what the run is, how often a server
- * has taken it up, the server's states and log entries, and what was reported of it. Only the owner may read it; one process at
- * a time has it open.
+ * The server's write-ahead log of one run, from which a restarted server recovers. Its directory is named by the session, and has the run's
+ * metadata, term, states, log entries and reports. Only the owner may read it; one process at a time opens it.
  *
  * <p>The file {@code log} holds a state, the entries after it and the reports among them. A state replaces the file whole,
  * unless the file is small. Reports that were in it move to the file {@code reports}, which grows as {@code rounds.csv} does.
  *
- * <p>An entry is on the disk when {@link #persist} returns, and so is the first state; states of a relaxed run are written in
- * the background, and while one is, the next are passed over. Used by one thread at a time.
+ * <p>An entry is on the disk when {@link #persist} returns, and so is the first state; states of a relaxed run are written in the
+ * background, and while one is, further ones are skipped. Used by one thread at a time.
  */
 public final class RunLog implements Closeable {
 
     /**
-     * What a successor goes on from.
+     * The state from which a restarted server continues.
      *
      * @param entries after the state, oldest first
      * @param round how many rounds or ticks were done
@@ -46,23 +45,19 @@ public final class RunLog implements Closeable {
     public record Recovered(SavedState state, List<SavedState> entries, long round, long nanos, long wireBytes) {}
 
     /**
-     * Something that was reported.
+     * One logged report.
      *
-     * @param done how many rounds or ticks are done in every state that it is true of
+     * @param done the number of completed rounds or ticks from which on the report is valid
      */
     public record LogRecord(long done, byte[] frame) {}
 
-    /**
-     * Everything that was reported.
-     *
-     * @param here how many of these since this log was created or opened
-     */
+    /** All logged reports, and how many of them were added since this log was created or opened. */
     public record History(List<LogRecord> told, long here) {}
 
-    /** What {@link LogRecord#done} is of the report that ends a run. */
+    /** The {@link LogRecord#done} of the report that ends a run. */
     public static final long END = Long.MAX_VALUE;
 
-    /** What it is of a report that belongs to no round: every server passes it on. */
+    /** The {@link LogRecord#done} of a report that belongs to no round. Every server passes it on. */
     public static final long ALWAYS = END - 1;
 
     static final List<String> FILES = List.of(RunHead.RUN, RunHead.TERM, RunRecords.LOG, RunRecords.REPORTS);
@@ -107,7 +102,7 @@ public final class RunLog implements Closeable {
     }
 
     /**
-     * Takes up a run, with a term above that of every server before, which is on the disk when this returns.
+     * Opens a run for recovery and raises its term. The new term is on the disk when this returns.
      *
      * @throws CheckpointException if there is none, another process has it, or a file is damaged
      */
@@ -142,7 +137,7 @@ public final class RunLog implements Closeable {
         ended = told.values().stream().anyMatch(each -> each.done == END);
         if (!ended) {
             kept = found.kept();
-            // What was reported of rounds that are lost will be reported again.
+            // The reports of lost rounds will be sent again.
             long done = kept == null ? -1 : kept.round;
             told.values().removeIf(each -> each.done > done && (each.done != ALWAYS || kept == null));
             models().retain(round -> round <= done);
@@ -150,7 +145,7 @@ public final class RunLog implements Closeable {
         compact();
     }
 
-    /** Brings both files to what is taken up. */
+    /** Rewrites both files to contain only the recovered state and reports. */
     private void compact() throws IOException {
         reports = directory.aside(RunRecords.REPORTS);
         for (Map.Entry<Long, LogRecord> one : told.entrySet()) {
@@ -163,7 +158,7 @@ public final class RunLog implements Closeable {
             return;
         }
         if (kept.state.format() < SavedState.FORMAT) {
-            return; // The file stays until the next server has a state of its own, in today's format.
+            return; // The file stays until the new server writes a state in the current format.
         }
         log = directory.aside(RunRecords.LOG);
         log.append(RunRecords.record(true, kept.round, kept.nanos, kept.wireBytes, kept.state));
@@ -182,7 +177,7 @@ public final class RunLog implements Closeable {
         return head;
     }
 
-    /** The members agree on this before the run begins. */
+    /** Stores the contract on which the members agreed before the run begins. */
     public void agree(SortedMap<String, String> contract) throws IOException {
         head = new RunHead(head.session(), head.secret(), head.experiment(), head.membersMin(), contract);
         FileTime begun = Files.getLastModifiedTime(directory.file(RunHead.RUN));
@@ -190,12 +185,12 @@ public final class RunLog implements Closeable {
         Files.setLastModifiedTime(directory.file(RunHead.RUN), begun);
     }
 
-    /** Whether the run had ended when this was opened: then there are reports, and nothing to go on from. */
+    /** Whether the run had ended when this log was opened. Then it has reports, but no state. */
     public boolean ended() {
         return ended;
     }
 
-    /** Everything that was reported so far. Any thread may ask. */
+    /** All reports so far. Any thread may call this. */
     public synchronized History history() throws IOException {
         List<LogRecord> all = RunRecords.reported(directory.file(RunRecords.REPORTS));
         all.addAll(recent);
@@ -207,14 +202,14 @@ public final class RunLog implements Closeable {
         return term;
     }
 
-    /** What was kept; null where the run had not begun. Given once, for it may be large. */
+    /** The recovered state; null if the run had not begun. Returned only once, because it may be large. */
     public Recovered takeRecovered() {
         Recovered all = kept;
         kept = null;
         return all;
     }
 
-    /** What was reported of these rounds, in order; given once. */
+    /** The reports of the recovered rounds, in order; returned only once. */
     public List<LogRecord> takeReports() {
         List<LogRecord> all = List.copyOf(told.values());
         told.clear();
@@ -233,7 +228,7 @@ public final class RunLog implements Closeable {
         return this;
     }
 
-    /** Sets what is told the file's size whenever something has become durable. */
+    /** Sets a listener that receives the file's size after each durable write. */
     public void onDurable(LongConsumer bytes) {
         durable = bytes;
     }
@@ -263,7 +258,7 @@ public final class RunLog implements Closeable {
     }
 
     /**
-     * Keeps a part of the hub's state.
+     * Stores a part of the hub's state.
      *
      * @throws UncheckedIOException if the disk fails, or has failed since the last call
      */
@@ -323,7 +318,7 @@ public final class RunLog implements Closeable {
         recent.clear();
     }
 
-    /** Keeps what was reported; it is durable with the next part. */
+    /** Logs a report. It becomes durable with the next part. */
     public void report(LogRecord one) {
         disk.execute(() -> tried(() -> {
             if (log != null) {
@@ -337,7 +332,7 @@ public final class RunLog implements Closeable {
     }
 
     /**
-     * The run has ended, as the last report says: what was reported stays, its state goes. It is still to be closed.
+     * Deletes the state of a run whose last report ended it. The reports stay. The log must still be closed.
      *
      * @throws IOException if that report could not be written: then the state stays, too
      */
@@ -354,7 +349,7 @@ public final class RunLog implements Closeable {
         Files.deleteIfExists(directory.file(RunRecords.LOG));
     }
 
-    /** Removes everything: the run has ended, and whoever wanted to know knows. It is still to be closed. */
+    /** Deletes everything, once the run has ended and its reports are delivered. The log must still be closed. */
     public void discard() throws IOException {
         settle();
         models().retain(round -> false);
@@ -380,7 +375,7 @@ public final class RunLog implements Closeable {
         reports.close();
     }
 
-    /** Waits for what is being written. What is kept stays. */
+    /** Waits for pending writes. The files stay. */
     @Override
     public void close() throws IOException {
         settle();

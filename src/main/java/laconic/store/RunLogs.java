@@ -16,11 +16,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import laconic.coding.DecodeException;
 
-/**
- * The runs that a server keeps, each as a {@link RunLog}.
- *
- * @param directory of theirs
- */
+/** Manages a server's state directory, which has one {@link RunLog} per run: lists, creates and prunes them. */
 public record RunLogs(Path directory) {
 
     /** What stays of a run that has ended. */
@@ -29,7 +25,7 @@ public record RunLogs(Path directory) {
     private static final Pattern NAME = Pattern.compile("[0-9a-f]{16}");
     private static final Object BEGINNING = new Object();
 
-    /** Makes the directory where it is missing, and sees that it can be written. */
+    /** Creates the directory if it is missing, and checks that it is writable. */
     public void prepare() throws IOException {
         if (directory.toAbsolutePath().getParent() != null) {
             Files.createDirectories(directory.toAbsolutePath().getParent());
@@ -40,7 +36,7 @@ public record RunLogs(Path directory) {
         }
     }
 
-    /** The runs that are kept with the times of their beginning, the oldest first. */
+    /** The stored runs with their start times, the oldest first. */
     public Map<Long, Instant> sessions() throws IOException {
         Map<Long, Instant> sessions = new LinkedHashMap<>();
         for (Path path : runs()) {
@@ -66,8 +62,8 @@ public record RunLogs(Path directory) {
     }
 
     /**
-     * Begins the log of a new run, and removes the oldest where there are more than {@code runsMax} then. One run after the other:
-     * the directory of one that is being made looks like what is left of one that was cut off.
+     * Begins a new run's log, and removes the oldest runs beyond {@code runsMax}. Runs are created one at a time, because a directory under
+     * construction looks like the remains of an interrupted one.
      */
     public RunLog begin(RunHead head, int runsMax) throws IOException {
         synchronized (BEGINNING) {
@@ -76,7 +72,7 @@ public record RunLogs(Path directory) {
         }
     }
 
-    /** Removes all but the newest runs, and what was left where making or removing one was cut off; none that a process has open. */
+    /** Removes all but the newest runs, and the remains of interrupted creations or removals. Skips runs that a process has open. */
     void forgetOldest(int runsMax) throws IOException {
         List<Path> runs = runs();
         List<Path> forgotten = new ArrayList<>(directories(path -> !Files.exists(path.resolve(RunHead.RUN))));
@@ -86,13 +82,13 @@ public record RunLogs(Path directory) {
                 new StoredModels(old).retain(round -> false);
                 own.delete(RunLog.FILES);
             } catch (CheckpointException inUse) {
-                // It goes on.
+                // The run is still active.
             }
         }
     }
 
     /**
-     * Reads a run that has ended, which somebody else may read or open meanwhile.
+     * Reads a finished run. Others may read or open it at the same time.
      *
      * @throws CheckpointException if there is none, it has not ended, or a file is damaged
      */
@@ -110,7 +106,6 @@ public record RunLogs(Path directory) {
         }
     }
 
-    /** The directory of a run that is kept. */
     Path existing(long session) throws CheckpointException {
         Path path = directory.resolve(name(session));
         if (!Files.exists(path.resolve(RunHead.RUN))) {
@@ -120,7 +115,6 @@ public record RunLogs(Path directory) {
         return path;
     }
 
-    /** The name of a run's directory. */
     static String name(long session) {
         return HexFormat.of().toHexDigits(session);
     }

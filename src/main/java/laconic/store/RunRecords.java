@@ -12,7 +12,7 @@ import laconic.coding.SavedState;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 
-/** The records of a run's files {@code log} and {@code reports}: how they are written, and what a successor reads in them. */
+/** Encodes the records of a run's files {@code log} and {@code reports}, and reads them back when a server recovers. */
 final class RunRecords {
 
     static final String LOG = "log";
@@ -29,7 +29,7 @@ final class RunRecords {
     private RunRecords() {}
 
     /**
-     * Reads both files, of which a crash may have left the last record unfinished: that is cut off.
+     * Reads both files, and truncates a last record that a crash left unfinished.
      *
      * @throws CheckpointException if a file is damaged before its end
      */
@@ -75,13 +75,13 @@ final class RunRecords {
         }
     }
 
-    /** Where one file has just become two, a report may be in both. */
+    /** A report that was being moved may be in both files. */
     private void takeReport(StateReader in) throws DecodeException {
         told.put(in.count(), new RunLog.LogRecord(in.number(), in.blob()));
         in.end();
     }
 
-    /** What was reported, by its number. */
+    /** The reports by number. */
     SortedMap<Long, RunLog.LogRecord> told() {
         return told;
     }
@@ -120,7 +120,6 @@ final class RunRecords {
                 .saved();
     }
 
-    /** The same for {@code log}. */
     static SavedState reportInLog(long number, RunLog.LogRecord one) {
         return new StateWriter().count(REPORT).rest(report(number, one)).saved();
     }

@@ -10,7 +10,7 @@ import java.util.function.LongPredicate;
 import laconic.coding.Chunks;
 import laconic.coding.SavedState;
 
-/** The model files of a run in its directory at the server, each named by its round. Any thread may read them. */
+/** Stores a run's model files in its directory at the server, one per round. Any thread may read them. */
 public record StoredModels(Path directory) {
 
     private static final String PREFIX = "model-";
@@ -33,11 +33,7 @@ public record StoredModels(Path directory) {
                 StandardCopyOption.REPLACE_EXISTING);
     }
 
-    /**
-     * The model after a round; null if it is not kept.
-     *
-     * @throws CheckpointException if its file is damaged
-     */
+    /** The model after a round; null if it is not stored. Throws {@link CheckpointException} if its file is damaged. */
     public Chunks get(long round) throws IOException {
         try (RecordFile file = RecordFile.read(file(round))) {
             return file.next("the model").chunks();

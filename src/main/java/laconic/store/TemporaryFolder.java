@@ -19,8 +19,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * This JVM's private folders for temporary files. It holds a lock in each of them. A folder whose lock is free belongs to a process that
- * was killed, and the next JVM removes it.
+ * Creates this JVM's private temporary folders and removes those of killed processes. A JVM holds a lock in each of its folders, so a free
+ * lock marks a folder for removal.
  */
 public final class TemporaryFolder {
 
@@ -33,12 +33,11 @@ public final class TemporaryFolder {
     private static final long ROOM = 1L << 30;
 
     private static final Map<Path, Path> FOLDERS = new HashMap<>();
-    /** The garbage collector would close them. */
+    /** Held here so that the garbage collector does not close them. */
     private static final List<FileChannel> LOCKS = new ArrayList<>();
 
     private TemporaryFolder() {}
 
-    /** In the system's temporary folder. */
     public static Path onDisk() throws IOException {
         return in(Path.of(System.getProperty("java.io.tmpdir")));
     }
@@ -90,7 +89,7 @@ public final class TemporaryFolder {
                     || !Files.getOwner(folder).equals(Files.getOwner(own))) {
                 return;
             }
-            if (!Files.exists(folder.resolve(LOCK))) { // Its JVM has ended with files in it, or is just making it.
+            if (!Files.exists(folder.resolve(LOCK))) { // Its JVM left files behind, or is just creating it.
                 if (Files.getLastModifiedTime(folder)
                         .toInstant()
                         .isBefore(Instant.now().minus(MAKING))) {

@@ -14,10 +14,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The folders in which a member's workers keep their checkpoints and the states of their training loops: one for each run, named by its
- * number. Only their owner may read them. Members may share them.
+ * Manages the folders for the checkpoints and training loop states of a member's workers, one per run. Each is named by the run's session.
+ * Only their owner may read them. Members may share them.
  *
- * @param root null if nothing is kept
+ * @param root null if nothing is stored
  */
 public record WorkerFolders(Path root) {
 
@@ -40,7 +40,7 @@ public record WorkerFolders(Path root) {
         return new WorkerFolders(directory.toAbsolutePath().resolve("workers"));
     }
 
-    /** Makes a run's folder. Null if that fails, which the log says. */
+    /** Creates a run's folder. On failure, logs it and returns null. */
     public Path of(long session) {
         if (root == null) {
             return null;
@@ -74,7 +74,6 @@ public record WorkerFolders(Path root) {
         }
     }
 
-    /** The run has ended. */
     public void remove(long session) {
         if (root != null) {
             remove(root.resolve(RunLogs.name(session)));
@@ -85,7 +84,7 @@ public record WorkerFolders(Path root) {
         try {
             TemporaryFolder.remove(folder);
         } catch (IOException | UncheckedIOException e) {
-            // The run has needed none, or another member is removing it, too.
+            // The run needed no folder, or another member is removing it, too.
         }
     }
 

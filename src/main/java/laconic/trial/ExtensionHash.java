@@ -18,7 +18,7 @@ import laconic.experiment.Experiment;
 import laconic.experiment.Extension;
 import laconic.experiment.MethodMaker;
 
-/** The classes of an extension: its own, and all that these refer to in the same jar or directory. */
+/** Hashes an extension's bytecode, to detect differing code: its own class, and all classes it references in the same jar or directory. */
 final class ExtensionHash {
 
     /** A class's name in a constant, alone or as {@code Lname;} in a signature. */
@@ -26,7 +26,6 @@ final class ExtensionHash {
 
     private ExtensionHash() {}
 
-    /** Equal where these classes have the same bytes. */
     static String hash(Class<?> extension) {
         String own = extension.getName().replace('.', '/');
         String url = String.valueOf(extension.getClassLoader().getResource(own + ".class"));

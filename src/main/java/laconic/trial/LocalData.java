@@ -7,8 +7,8 @@ import laconic.node.Gradients;
 import laconic.objective.Objective;
 
 /**
- * One node's gradients: full, or over a mini-batch of b rows drawn uniformly with replacement, row ⌊u_j m⌋ for the j-th
- * uniform at (BATCH, node, round); the round's h-th mini-batch has those from h·b on.
+ * Computes one node's gradients on its share of the data, in full or on a random mini-batch. A mini-batch has b rows, drawn uniformly with
+ * replacement: row ⌊u_j m⌋ for the j-th uniform at (BATCH, node, round). The round's h-th mini-batch starts at j = h·b.
  */
 public final class LocalData implements Gradients {
 

@@ -8,7 +8,7 @@ import laconic.method.Oracle;
 import laconic.node.Gradients;
 import laconic.replica.Local;
 
-/** A node's local steps in the place of its gradient, see {@link LocalDescent}. */
+/** Takes a node's local SGD steps and returns their displacement in place of a gradient; see {@link LocalDescent}. */
 public final class LocalSteps implements Gradients {
 
     private final LocalData data;
@@ -53,7 +53,7 @@ public final class LocalSteps implements Gradients {
         first = 0;
     }
 
-    /** Every answer has mini-batches of its own. */
+    /** The round's h-th gradient uses its own mini-batches. */
     @Override
     public void batch(int h) {
         first = h * steps;

@@ -22,7 +22,7 @@ import laconic.replica.Stream;
 import laconic.topology.Mixing;
 
 /**
- * The memory that the nodes of a script's model need, computed from the method's vectors and messages.
+ * Estimates the memory that the nodes need for a script's model, and refuses runs that do not fit the machine.
  *
  * @param server a server, or the coordinator of peers; with slices, all of them together
  */
@@ -47,15 +47,15 @@ record MemoryPlan(int dimension, int slices, int n, boolean ranged, Need server,
         static final Scripts NONE = new Scripts(0, 0);
     }
 
-    /** What the JVM takes besides the vectors: a share of them, and a fixed amount. */
+    /** The JVM's overhead: a factor on the vectors, and a fixed amount. */
     private static final double OVERHEAD = 1.08;
 
     private static final long JVM_BYTES = 300_000_000L;
 
-    /** Of a script's memory, so much may be libraries that all scripts share. */
+    /** Up to this much of a script's memory may be libraries that all scripts share. */
     private static final long SHARED_BYTES = 500_000_000L;
 
-    /** Of that, the scratch arrays of ranges, and the program's own objects. */
+    /** The heap for the scratch arrays of ranges and the program's own objects. */
     private static final long SCRATCH_BYTES = 200_000_000L;
 
     private static final int SAMPLE = 4096;
@@ -155,7 +155,6 @@ record MemoryPlan(int dimension, int slices, int n, boolean ranged, Need server,
         return (long) (OVERHEAD * dimension * perParameter(need -> need.planned(alone), hub, workers)) + JVM_BYTES;
     }
 
-    /** The share of a machine's need that is no state. */
     double transientShare(boolean hub, int workers, boolean alone) {
         double planned = perParameter(need -> need.planned(alone), hub, workers);
         return planned == 0 ? 1 : 1 - perParameter(Need::least, hub, workers) / planned;
@@ -178,11 +177,10 @@ record MemoryPlan(int dimension, int slices, int n, boolean ranged, Need server,
      *
      * @param heap bytes that Java may take
      * @param machine bytes of the machine or container
-     * @throws BadInputException that says what would fit
+     * @throws BadInputException whose message says what would fit
      */
     void check(boolean hub, int workers, boolean alone, Scripts scripts, long heap, long machine) {
-        // With ranges the plan is exact. Without them it is an upper estimate, which must not refuse a run that would
-        // work.
+        // With ranges the plan is exact. Otherwise it is an upper bound, which must not refuse a run that fits.
         ToDoubleFunction<Need> certain = need -> ranged ? need.inOneJvm : need.least;
         double each = perParameter(certain, hub, workers);
         long own = Math.max(0, scripts.bytes - SHARED_BYTES);

@@ -14,21 +14,18 @@ import laconic.method.ServerMethod;
 import laconic.objective.Problem;
 import laconic.process.ScriptSetup;
 
-/** Decides whether an experiment's model is computed range by range, and makes the method for that. */
+/** Decides whether a large model is processed in ranges of coordinates to save memory, and builds the method for a range. */
 final class RangeRules {
 
     /** Parameters of a script's model above which a new run has ranges. */
     static final int LARGE = 10_000_000;
 
-    /** Of one increment, one range's state, or a model file in one message. */
+    /** The size limit of one increment, one range's state, or a model file in one message. */
     private static final long ARRAY_BYTES_MAX = 2_000_000_000L;
 
     private RangeRules() {}
 
-    /**
-     * The experiment with a range where it needs one. An experiment that has its layers is a run directory's: without the key, that run had
-     * no ranges.
-     */
+    /** Adds a range if the model needs one. An experiment with layers is from a run directory: without the key, that run had none. */
     static Experiment suited(Experiment experiment, int dimension) {
         Settings settings = experiment.settings();
         boolean wanted =
@@ -94,11 +91,7 @@ final class RangeRules {
         }
     }
 
-    /**
-     * The method for the coordinates {@code from} … {@code to} − 1.
-     *
-     * @param recipe with every number that was computed
-     */
+    /** The method for the coordinates {@code from} … {@code to} − 1. The recipe must include all computed values. */
     static ServerMethod method(Experiment experiment, Recipe recipe, Problem problem, int from, int to) {
         if (!applies(experiment, problem.dimension())) {
             return whole(experiment, recipe, problem.part(from, to));

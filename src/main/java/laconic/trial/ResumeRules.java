@@ -10,7 +10,7 @@ import laconic.experiment.MethodKeys;
 import laconic.method.StepSize;
 import laconic.node.Stop;
 
-/** What may change when a run goes on: when it ends, what is kept of it, and the steps of rounds that are still to come. */
+/** Checks which settings may change when a run is resumed: stop criteria, retention, and the step sizes of future rounds. */
 public final class ResumeRules {
 
     private static final String CHANGING = "(stop|keep)(\\..*)?";
@@ -19,10 +19,10 @@ public final class ResumeRules {
     private ResumeRules() {}
 
     /**
-     * Refuses changes with which the run would not be the one that it would have been with them from the start.
+     * Refuses changes under which the resumed run would differ from a run that had them from the start.
      *
-     * @param done rounds
-     * @param ended the criterion by which the run has ended, as its summary says it; empty where it has not
+     * @param done completed rounds
+     * @param ended the stop reason in the run's summary; empty if the run has not ended
      * @throws BadInputException with one sentence
      */
     public static void check(Experiment before, Experiment after, long done, String ended) {

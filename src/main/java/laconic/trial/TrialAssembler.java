@@ -40,18 +40,18 @@ import laconic.process.Scripts;
 import laconic.topology.Mixing;
 import laconic.topology.MixingMatrix;
 
-/** Makes a {@link Trial} of an experiment, and refuses what can be seen only then: with the data, the method and the graph. */
+/** Builds a {@link Trial} from an experiment: loads the data, creates method and topology, and refuses combinations that do not fit. */
 final class TrialAssembler {
 
     private static final long RETRY_LEAST_NANOS = 50_000_000L;
 
-    /** After which an answer is asked for again where time is real; nothing is lost there in the normal case. */
+    /** The base retry time-out in real time, where messages are normally not lost. */
     private static final long RETRY_NANOS = 2_000_000_000L;
 
-    /** After which it is asked for again even where answers take for ever: connections that break are noticed at once. */
+    /** The longest retry time-out, however slow replies are. Broken connections are detected at once. */
     private static final long RETRY_MOST_NANOS = 600_000_000_000L;
 
-    /** At 10 Mbit/s. */
+    /** One bit's time at 10 Mbit/s. */
     private static final long SLOW_BIT_NANOS = 100;
 
     private TrialAssembler() {}
@@ -237,8 +237,8 @@ final class TrialAssembler {
     }
 
     /**
-     * Where time is real, nodes learn how long answers take; the first ones have the time that two whole vectors need on a slow link.
-     * Where the experiment loses messages on purpose, a repeat is no mere safety net.
+     * In real time, nodes adapt their time-outs. The first time-out allows two whole vectors on a slow link. With injected message loss,
+     * retries are routine, so the time-outs are short.
      */
     private static RetryBounds retry(Problem problem, FaultsConfig faults) {
         if (faults.odds().loss() + faults.odds().corrupt() > 0) {
@@ -248,17 +248,13 @@ final class TrialAssembler {
         return new RetryBounds(RETRY_NANOS, Math.min(timeoutNanos, RETRY_MOST_NANOS), RETRY_MOST_NANOS);
     }
 
-    /** What f depends on, as text. */
+    /** Everything that f depends on, as text. */
     private static String identity(Experiment experiment, Part<Problems.Builder> problem) {
         String text = problem.text() + "workers = " + experiment.workers() + "\nseed = " + experiment.dataSeed();
         return text.replaceAll("\\s+", " ");
     }
 
-    /**
-     * The slices of an experiment; null for none.
-     *
-     * @param recipe that the method for all coordinates was made from
-     */
+    /** The experiment's slices; null for none. {@code recipe} is that of the method for all coordinates. */
     private static Slices slices(Experiment experiment, Recipe recipe, Problem problem) {
         if (experiment.slices() == 0) {
             return null;

@@ -20,7 +20,7 @@ import laconic.objective.Problem;
 import laconic.process.ScriptModel;
 import laconic.replica.Stream;
 
-/** What people are told of a {@link Trial} before it runs, in sentences. */
+/** Writes the notes and warnings that are printed before a {@link Trial} runs, such as computed step sizes and memory needs. */
 final class TrialNotes {
 
     private TrialNotes() {}

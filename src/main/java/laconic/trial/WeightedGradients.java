@@ -6,11 +6,7 @@ import laconic.method.Oracle;
 import laconic.node.Gradients;
 import laconic.node.WatchedGradients;
 
-/**
- * A node's answers times what the node counts in f.
- *
- * @param weight 1 on average over the nodes
- */
+/** Multiplies a node's gradients by its weight in the objective. The weights average 1 over the nodes. */
 record WeightedGradients(double weight, Gradients source) implements WatchedGradients {
 
     @Override

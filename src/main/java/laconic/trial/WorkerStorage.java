@@ -10,16 +10,16 @@ import laconic.node.WorkerDisk;
 import laconic.store.WorkerFolders;
 
 /**
- * Where the workers of a run keep what their next processes need.
+ * Provides the disks and the folder in which a run's workers store state for recovery after a restart.
  *
  * @param disks of each worker, for its checkpoints in a run in slices
- * @param folder makes the folder for the states of training loops; it gives null if there is none
+ * @param folder creates the folder for the states of training loops; returns null if there is none
  */
 public record WorkerStorage(IntFunction<WorkerDisk> disks, Supplier<Path> folder) {
 
     static final WorkerStorage NONE = new WorkerStorage(worker -> WorkerDisk.NONE, () -> null);
 
-    /** All of it in a folder, which is made only for a run that needs it. */
+    /** Storage in one folder, which is created only if the run needs it. */
     public static WorkerStorage in(Supplier<Path> folder) {
         return new WorkerStorage(worker -> WorkerFolders.disk(folder.get(), worker), folder);
     }

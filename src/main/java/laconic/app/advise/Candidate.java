@@ -7,25 +7,19 @@ import java.util.ArrayList;
 import java.util.List;
 import laconic.experiment.Experiment;
 
-/**
- * A configuration that may be run instead of the file's own.
- *
- * @param name for people
- * @param overrides of the experiment file, of the form {@code path=value}
- */
+/** A method and compressor configuration that {@code laconic advise} tries, as {@code path=value} overrides of the experiment. */
 public record Candidate(String name, List<String> overrides) {
 
-    /** The file as it is. */
     public static final Candidate OWN = new Candidate("the file's own", List.of());
 
-    /** The same problem with messages that are not compressed, and the file's step. */
+    /** The uncompressed baseline, with the file's step size. */
     public static Candidate dense(Experiment experiment) {
         return experiment.gossips()
                 ? of("d-psgd, dense", "d-psgd", "", step(experiment))
                 : of("gd, dense", "gd", "", step(experiment));
     }
 
-    /** What is tried where nothing else is said; all with the file's step. */
+    /** The default candidates, all with the file's step size. */
     public static List<Candidate> usual(Experiment experiment) {
         String step = step(experiment);
         List<Candidate> candidates = new ArrayList<>(List.of(OWN, dense(experiment)));
@@ -54,7 +48,7 @@ public record Candidate(String name, List<String> overrides) {
         return new Candidate(name, List.of("method={ type = " + type + ", step = " + step + ", " + keys + " }"));
     }
 
-    /** The step as the file says it; theory where the method has none. */
+    /** The file's step size as text; {@code theory} if the method has none. */
     private static String step(Experiment experiment) {
         Config method = ConfigFactory.parseString(experiment.text()).getConfig("method");
         return method.hasPath("step") ? method.getValue("step").render(ConfigRenderOptions.concise()) : "theory";

@@ -12,19 +12,18 @@ import laconic.replica.Stream;
 import laconic.trial.Trial;
 
 /**
- * The work of one round or tick on its longest path, in seconds: what happens on one machine after another, not what all
- * machines do together.
+ * The compute time on the critical path of one round or tick, in seconds, split into gradient, encoding, decoding and other work.
  *
  * @param gradient a worker's or peer's gradients of one step
  * @param encode compressing and encoding, at the server and at one worker; at one peer without a server
  * @param decode checking, decoding and adding: one worker's downlinks and all uplinks at the server; a peer's neighbours
- * @param other what else the nodes do with their vectors, and what hands messages on
+ * @param other the nodes' other vector operations, and message passing
  */
 public record Costs(double gradient, double encode, double decode, double other) {
 
     /**
-     * What a small message takes from one member's node to another's beside the link: frames, sockets, and threads that wake up. The time
-     * between the steps of a server and two workers, each a process, on two cores.
+     * Seconds that a small message takes between two members, excluding the link: framing, sockets and thread wake-ups.
+     * Measured with a server and two workers, each a process, on two cores.
      */
     public static final double HOP = 0.8e-3;
 
@@ -32,16 +31,14 @@ public record Costs(double gradient, double encode, double decode, double other)
     private static final long REPEAT_NANOS = 2_000_000;
     private static final double NANOS = 1e9;
 
-    /** Everything together. */
     public double work() {
         return gradient + encode + decode + other;
     }
 
     /**
-     * Measures the codecs of a probe's streams on this machine, on a worker's gradient at the starting point. The rest is what the
-     * probe took.
+     * Times the codecs of a probe's streams on this machine, on a worker's initial gradient. The other times come from the probe.
      *
-     * @param hop {@link #HOP}, or 0 where the link's latency has it
+     * @param hop {@link #HOP}, or 0 if the link's latency includes it
      */
     public static Costs measure(Probe probe, double hop) {
         Trial trial = probe.trial();
@@ -65,7 +62,7 @@ public record Costs(double gradient, double encode, double decode, double other)
                 gradient, encode, decode, hops + Math.max(0, probe.pathSeconds() - gradient - encode - decode));
     }
 
-    /** One message: seconds at its two ends, the writer's own copy included. */
+    /** Seconds to encode and to decode one message, including the update of the writer's own replica. */
     private record Codec(double encode, double decode) {
 
         static Codec measure(Trial trial, Stream stream) {
@@ -98,7 +95,7 @@ public record Costs(double gradient, double encode, double decode, double other)
         }
     }
 
-    /** The least time of one call, over repeats of about two milliseconds: the others wait for compilers and other programs. */
+    /** The minimum time of one call over repeats of about 2 ms. Slower repeats include JIT compilation and other programs. */
     private static double seconds(Runnable work) {
         double least = Double.POSITIVE_INFINITY;
         for (int i = 0; i < REPEATS; i++) {

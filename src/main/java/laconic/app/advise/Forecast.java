@@ -6,13 +6,13 @@ import laconic.experiment.NetworkConfig;
 import laconic.node.Row;
 
 /**
- * What a configuration will take to its target on a link. A round is two latencies, its work, one downlink and one uplink; a
- * tick of peers one latency, its work, and a message to each peer that the busiest one meets. Lost packets add their mean wait. Bits beyond the probe grow
- * as they did within it.
+ * Predicts the rounds, bits and time that a configuration needs to reach a target loss on a network link. A round takes two latencies, its
+ * work, one downlink and one uplink. A tick takes one latency, its work, and one message for each neighbour of the busiest peer. Lost
+ * packets add their mean delay. Bits are extrapolated from the probe.
  */
 public final class Forecast {
 
-    /** Of every message, as the simulator charges it. */
+    /** The header of each message, as the simulator counts it. */
     private static final double HEADER_BITS = 8 * 28;
 
     private final OptionalDouble rounds;
@@ -27,7 +27,7 @@ public final class Forecast {
         this(probe, costs, link, loss, probe.rounds(loss));
     }
 
-    /** The same where the probe's rate goes on falling. */
+    /** The pessimistic forecast, in which the probe's convergence rate keeps falling. */
     public static Forecast atMost(Probe probe, Costs costs, Link link, double loss) {
         OptionalDouble least = probe.rounds(loss);
         OptionalDouble most =
@@ -79,10 +79,10 @@ public final class Forecast {
     }
 
     /**
-     * The rounds of this forecast, which is of uncompressed gradients, where n workers add these up in a ring, as float32 and without a
-     * server: 2 (n − 1) messages of d / n numbers one after the other, each way at a time.
+     * Converts this uncompressed forecast to a ring all-reduce of n workers in float32: 2 (n − 1) consecutive messages of d / n numbers,
+     * sent and received at the same time.
      *
-     * @param own of each worker, which it shares with nobody
+     * @param own each worker's unshared link
      */
     public Forecast inRing(int n, int d, double gradientSeconds, Link own) {
         double r = rounds.orElse(Double.NaN);
@@ -94,7 +94,7 @@ public final class Forecast {
                 r * bits * Math.max(1, own.downInUp()));
     }
 
-    /** Rounds to the target; empty where it is not in sight. */
+    /** Rounds to the target; empty if it is out of reach. */
     public OptionalDouble rounds() {
         return rounds;
     }
@@ -116,20 +116,16 @@ public final class Forecast {
         return upBits() + downBits() + gossipBits();
     }
 
-    /** To the target; infinite where it is not in sight. */
+    /** Seconds to the target; infinite if it is out of reach. */
     public double seconds() {
         return rounds.isEmpty() ? Double.POSITIVE_INFINITY : fixedSeconds + linkBits / link.up();
     }
 
-    /** Of one round. */
     public double roundSeconds() {
         return seconds() / rounds.orElse(Double.NaN);
     }
 
-    /**
-     * This configuration against another, to the target: bits over one worker's link, downlinks in the time of uplinks, and the
-     * seconds that no link shortens, further rounds included.
-     */
+    /** Compares with a baseline: bits over one worker's link (downlinks scaled to uplink time), and extra time that no bandwidth saves. */
     public Payoff against(Forecast dense) {
         return new Payoff(dense.linkBits, linkBits, fixedSeconds - dense.fixedSeconds);
     }

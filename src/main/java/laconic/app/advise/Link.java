@@ -6,37 +6,36 @@ import laconic.experiment.Experiment;
 import laconic.experiment.NetworkConfig;
 
 /**
- * The link of every worker or peer.
+ * The bandwidth, latency and packet loss of each worker's or peer's network link.
  *
- * @param up bits per second towards others, &gt; 0; infinite for no limit, as in {@code down}
- * @param down bits per second towards it
+ * @param up outgoing bits per second, &gt; 0; infinite for no limit, as in {@code down}
+ * @param down incoming bits per second
  * @param latencySeconds one way, &ge; 0
  * @param loss the probability that a message loses a packet
  */
 public record Link(double up, double down, double latencySeconds, double loss) {
 
-    /** A message that is lost more often than this does not count. */
+    /** More losses of one message than this are ignored. */
     private static final int LOSSES_MAX = 30;
 
-    /** TCP's longest wait before it sends a packet again. */
+    /** TCP's longest retransmission time-out. */
     private static final double WAIT_MAX_SECONDS = 60;
 
-    /** The link that an experiment's network block describes. */
     public static Link of(NetworkConfig network) {
         return new Link(network.up(), network.down(), network.latencyNanos() / 1e9, network.loss());
     }
 
-    /** What each worker, or peer, has of the links of a file where all that take part in a round use the server's at once. */
+    /** Each worker's or peer's effective link when all participants of a round share the server's link. */
     public static Link of(Experiment file) {
         double asked = Math.max(1, file.workers() * file.participation().fraction());
         return of(file.gossips() ? file.network() : file.network().shared(asked));
     }
 
     /**
-     * The mean time that lost packets add to the slowest of several paths. A packet is sent again after a round trip, and after twice as long
-     * each further time.
+     * The mean delay that lost packets add to the slowest of several paths. A packet is resent after a round trip, with exponential
+     * back-off.
      *
-     * @param messages of each path, one after the other
+     * @param messages consecutive messages on each path
      */
     double lostSeconds(double paths, int messages) {
         Map<Double, Double> delays = Map.of(0.0, 1.0);

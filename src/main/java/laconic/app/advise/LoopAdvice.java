@@ -7,14 +7,14 @@ import laconic.process.calibration.AutomaticChoice;
 import laconic.trial.Trial;
 
 /**
- * What the automatic settings would choose for a training loop on a link.
+ * The local steps and compression that the automatic settings would choose for a training loop on a given link.
  *
  * @param step seconds of the script's step
- * @param exchange seconds of an exchange with the choice
+ * @param exchange seconds of one exchange with the chosen settings
  */
 public record LoopAdvice(AutomaticChoice choice, double step, double exchange) {
 
-    /** What to probe where the experiment leaves its settings to the run. */
+    /** The overrides for probing an experiment that has automatic settings. */
     public static final List<String> PROBED = List.of(
             "local={ steps = 4 }",
             AutomaticChoice.FIRST.method().replaceFirst(" ", "="),
@@ -34,12 +34,10 @@ public record LoopAdvice(AutomaticChoice choice, double step, double exchange) {
         return new LoopAdvice(choice, step, fixed + perBit * AutomaticChoice.bits(choice.ratio()));
     }
 
-    /** A sentence, and the keys of an experiment. */
     public String text() {
         return "the automatic settings here: " + choice.explained(step, exchange) + "\n" + choice.keys();
     }
 
-    /** The fields of its line of JSON. */
     public Map<String, Object> fields() {
         return new TreeMap<>(
                 Map.of("local_steps", choice.steps(), "ratio", choice.ratio(), "step_s", step, "exchange_s", exchange));

@@ -20,17 +20,16 @@ import laconic.sim.PlainLoop;
 import laconic.trial.Trial;
 
 /**
- * The beginning of a run without a network: what a synchronous run does to the loss and how many bits it takes is the same on
- * every link, so a few hundred rounds in a plain loop tell what any link will do.
+ * A short run without a network, which measures convergence, bits and compute time for {@code laconic advise}. A synchronous run's loss and
+ * bits are the same on every link, so a few hundred rounds predict any link.
  *
- * @param trial that was run
  * @param rows the evaluated rounds, at least one
- * @param openings rounds before round 0, which are no rows: a dense one where the method begins with it
+ * @param openings rounds before round 0, which have no rows: a dense one if the method begins with it
  * @param asked participants of all rounds together
  * @param answered uplinks that counted, of all rounds together
  * @param gradientSeconds of one worker's or peer's step, as measured here
- * @param pathSeconds of a round from one node to the next: a worker's part and the server's, or a peer's; evaluations excluded
- * @param diverged whether it left the finite numbers
+ * @param pathSeconds of a round's critical path: one worker's part and the server's, or one peer's; evaluations excluded
+ * @param diverged whether values became infinite or NaN
  */
 public record Probe(
         Trial trial,
@@ -42,13 +41,13 @@ public record Probe(
         double pathSeconds,
         boolean diverged) {
 
-    /** Of rounds, in those of the probe, up to which the rate is trusted. */
+    /** The rate is extrapolated to at most this multiple of the probe's rounds. */
     private static final double HORIZON = 100;
 
-    /** Of a rate, in the one before: above it does not fall. */
+    /** A rate above this fraction of the previous rate counts as constant. */
     private static final double STEADY = 0.98;
 
-    /** Gradients' times: nodes of the loop run one after another. */
+    /** Times gradients. The loop runs its nodes one after another. */
     private static final class Stopwatch {
 
         private final LongStream.Builder nanos = LongStream.builder();
@@ -86,7 +85,7 @@ public record Probe(
             };
         }
 
-        /** Gradients of a step at their median, which a busy machine hardly moves. */
+        /** The gradient time of one step, from the median, which is robust on a busy machine. */
         double secondsPerStep(long steps) {
             return median(nanos.build()) * count / steps;
         }
@@ -98,7 +97,7 @@ public record Probe(
         return sorted.length == 0 ? 0 : sorted[sorted.length / 2] / 1e9;
     }
 
-    /** The time of rounds, and of the workers' parts in them. */
+    /** Times rounds and the workers' parts of them. */
     private static final class Ways {
 
         private final List<Long> rounds = new ArrayList<>();
@@ -127,7 +126,7 @@ public record Probe(
             };
         }
 
-        /** A round has closed, or what follows it has been evaluated: then the next begins. */
+        /** The next round's time starts when a round closes or its evaluation ends. */
         void see(Report report) {
             long now = System.nanoTime();
             if (report instanceof Report.RoundClosed closed) {
@@ -139,12 +138,12 @@ public record Probe(
             began = now;
         }
 
-        /** All nodes of the loop run one after another, and the workers of a server side by side. */
+        /** The loop runs all nodes one after another, but real workers run in parallel. */
         double seconds(int n, boolean gossips) {
             return gossips ? warm(rounds) / n : warm(rounds) - (n - 1) * warm(workers);
         }
 
-        /** The median of the second half, for which the code has been compiled. */
+        /** The median of the second half, after JIT compilation. */
         private static double warm(List<Long> nanos) {
             return median(nanos.stream().skip(nanos.size() / 2).mapToLong(Long::longValue));
         }
@@ -189,15 +188,14 @@ public record Probe(
                 history.finished().outcome() != Report.Outcome.STOPPED);
     }
 
-    /** The last evaluated round. */
     public Row last() {
         return rows.get(rows.size() - 1);
     }
 
     /**
-     * Rounds until f is at most {@code loss}: those of the first such row; beyond the last row, where the optimum is known, those
-     * that the last quarter's rate of log(gap) foretells, which are the least, because that rate falls as the fast directions are
-     * done; empty where the gap does not fall, or takes more than a hundred times the probe.
+     * Rounds until f is at most {@code loss}. Beyond the last row, if the optimum is known, the last quarter's rate of log(gap) is
+     * extrapolated. That is a lower bound, because the rate falls once the fast directions have converged. Empty if the gap does not fall,
+     * or needs more than {@link #HORIZON} times the probe's rounds.
      */
     OptionalDouble rounds(double loss) {
         if (diverged) {
@@ -216,10 +214,10 @@ public record Probe(
     }
 
     /**
-     * Rounds that it takes at most where the rate goes on falling as it did: as a power of the rounds does, but to no less than
-     * 2 γ μ, with which the slowest direction of a strongly convex f goes on.
+     * An upper bound on the rounds. The gap is assumed to fall as a power of the rounds, but at a rate of at least 2 γ μ, that of the
+     * slowest direction of a strongly convex f.
      *
-     * @param least what {@link #rounds} says
+     * @param least the result of {@link #rounds}
      */
     double roundsAtMost(double loss, double least) {
         double late = rate(0.75, 1);
@@ -235,7 +233,7 @@ public record Probe(
         return Math.max(least, Math.ceil(slowest > 0 ? Math.min(most, last().round() + way / slowest) : most));
     }
 
-    /** How fast log(gap) falls in a round between two shares of the rows. */
+    /** The decrease of log(gap) per round between two positions, given as fractions of the rows. */
     private double rate(double from, double to) {
         Row first = rows.get((int) (from * (rows.size() - 1)));
         Row second = rows.get((int) (to * (rows.size() - 1)));
@@ -243,7 +241,7 @@ public record Probe(
                 / (second.round() - first.round());
     }
 
-    /** How many others the peer that meets most meets in a tick, on average; 0 where there is a server. */
+    /** The busiest peer's mean number of neighbours per tick; 0 with a server. */
     static double degree(Trial trial) {
         return trial.mixing() == null
                 ? 0

@@ -1,5 +1,2 @@
-/**
- * What a link, a machine and a short probe say about a run before it is made. Begin with {@link
- * laconic.app.advise.Costs}.
- */
+/** Predicts a run's time from a link, this machine and a short probe run. Begin with {@link laconic.app.advise.Costs}. */
 package laconic.app.advise;

@@ -6,13 +6,13 @@ import java.util.Locale;
 import laconic.node.LoopProgress;
 import laconic.node.LoopProgress.Field;
 
-/** Training loops in a few words, for the terminal. */
+/** Formats the progress of training loops (step, epoch, throughput) for the terminal. */
 public final class LoopText {
 
     private LoopText() {}
 
     /**
-     * What is known, such as {@code step 120}, {@code epoch 1.20} and {@code 350 tokens/s}.
+     * The known values, such as {@code step 120}, {@code epoch 1.20} and {@code 350 tokens/s}.
      *
      * @param loops one line for each worker
      * @param loss of the last evaluation; NaN for none

@@ -16,8 +16,8 @@ import laconic.node.Stop;
 import laconic.report.Units;
 
 /**
- * Shows how a run goes: on a terminal one line that changes, elsewhere a line now and then. It says round, loss, gap,
- * bits, speed and the time that is left; of training loops, what {@link LoopText} says.
+ * Prints a run's progress: round, loss, gap, bits, speed and remaining time, or {@link LoopText} for training loops. On a terminal one line
+ * is updated in place; elsewhere lines are printed periodically.
  */
 public final class ProgressLine implements Consumer<Report> {
 
@@ -27,7 +27,7 @@ public final class ProgressLine implements Consumer<Report> {
     private static final double NANOS = 1e9;
     private static final double RECENT_SECONDS = 30;
     private static final double RECENT_SHARE = 0.02;
-    /** Of the way to the stop, below which no time is foretold. */
+    /** Below this fraction of the run no remaining time is estimated. */
     private static final double LEAST_SHARE = 1e-3;
 
     private static final String CLEAR = "\r\u001b[K";
@@ -38,11 +38,11 @@ public final class ProgressLine implements Consumer<Report> {
     private final StopProgress approach;
     private final String terms;
     private final boolean virtual;
-    /** When the first report came: before that it waits for others. */
+    /** When the first report arrived. Before that the run waits for members. */
     private long started;
 
     private long rowCame;
-    /** Speed and the time that is left are reckoned from the older one, which the newer replaces after a while. */
+    /** Speed and remaining time are computed from this mark. {@link #newer} replaces it periodically. */
     private Mark from;
 
     private Mark newer;
@@ -58,16 +58,12 @@ public final class ProgressLine implements Consumer<Report> {
     private boolean said;
     private boolean over;
 
-    /**
-     * How far a run was.
-     *
-     * @param done its share of the way to the stop
-     */
+    /** A run's progress at one time. {@code done} is the completed fraction. */
     private record Mark(double seconds, long round, double done) {}
 
     /**
-     * @param terms what has a round wait for answers; empty where there are no rounds
-     * @param virtual whether the run's clock is no real one
+     * @param terms the end of the message about a waiting round; empty if there are no rounds
+     * @param virtual whether the run uses virtual time
      */
     public ProgressLine(PrintWriter out, boolean terminal, Stop stop, String terms, boolean virtual) {
         this.terms = terms;
@@ -85,7 +81,7 @@ public final class ProgressLine implements Consumer<Report> {
             return false;
         }
         try {
-            // Newer JDKs have a console also where there is no terminal, and a method that tells.
+            // Newer JDKs have a console even without a terminal, and a method to distinguish them.
             return (boolean) Console.class.getMethod("isTerminal").invoke(console);
         } catch (ReflectiveOperationException e) {
             return true;
@@ -126,12 +122,12 @@ public final class ProgressLine implements Consumer<Report> {
         }
     }
 
-    /** By the run's own clock, so that a run that is followed later has its own pace. */
+    /** Uses the run's own clock, so that a run that is followed later shows its true speed. */
     private double seconds(long now) {
         return virtual || row == null ? (now - started) / NANOS : row.get(Column.TIME_S) + (now - rowCame) / NANOS;
     }
 
-    /** A round that nothing closes is said, where no other line has been for a while. */
+    /** Prints that a round is stalled, unless another line was printed recently. */
     private void waits(Report.Incident incident) {
         long now = System.nanoTime();
         if (now - Math.max(shown, closed) >= PLAIN_LEAST_NANOS) {
@@ -142,7 +138,7 @@ public final class ProgressLine implements Consumer<Report> {
         }
     }
 
-    /** Lines that stay come more seldom the longer a run takes. */
+    /** The interval between permanent lines grows with the run's duration. */
     private long interval(long now) {
         return terminal
                 ? TERMINAL_NANOS
@@ -213,18 +209,17 @@ public final class ProgressLine implements Consumer<Report> {
         return new Mark(seconds, approach.round(), approach.nearest(seconds).share());
     }
 
-    /** Since the run has begun. */
     public synchronized double seconds() {
         return started == 0 ? 0 : seconds(System.nanoTime());
     }
 
-    /** Prints something else in place of the changing line, which then begins anew. */
+    /** Clears the progress line to print something else. The line then reappears. */
     public synchronized void interrupt(Runnable print) {
         clear();
         print.run();
     }
 
-    /** Takes the changing line away, for good. */
+    /** Removes the progress line permanently. */
     public synchronized void close() {
         over = true;
         clear();
@@ -238,7 +233,7 @@ public final class ProgressLine implements Consumer<Report> {
         }
     }
 
-    /** Prints what a waiting person wants to know. */
+    /** A printer of status messages. */
     public static Consumer<String> notices(boolean quiet, PrintWriter err) {
         return notice -> {
             if (!quiet) {

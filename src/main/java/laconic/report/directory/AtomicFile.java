@@ -11,11 +11,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
-/** A file that appears complete or not at all: written aside, made durable, then renamed over the target. */
+/** Writes a file atomically: writes a temporary file, syncs it to disk, then renames it over the target. */
 public final class AtomicFile {
     private AtomicFile() {}
 
-    /** Something that can be written to a stream. */
     @FunctionalInterface
     public interface Content {
         void writeTo(OutputStream out) throws IOException;
@@ -50,7 +49,7 @@ public final class AtomicFile {
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         } catch (IOException unsupported) {
-            // The file is complete either way; only the moment at which its name survives a power cut differs.
+            // The file is complete either way; only its name may not survive a power cut yet.
         }
     }
 }

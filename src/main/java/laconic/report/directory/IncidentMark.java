@@ -16,12 +16,12 @@ import laconic.experiment.FaultsConfig;
 import laconic.node.Report;
 
 /**
- * Something that happened to a run and is marked on its curves: a line of {@code incidents.csv}.
+ * One line of {@code incidents.csv}: an event such as a crash or lost peer, which is marked on the run's plots.
  *
  * @param round in which it happened; NaN where only the time is known
  * @param timeS seconds since the start; NaN where only the round is known
  * @param kind such as peer_lost, joined, crash
- * @param node to whom; -1 for nobody in particular
+ * @param node the affected node; -1 for none
  */
 public record IncidentMark(double round, double timeS, String kind, int node) {
 
@@ -29,7 +29,7 @@ public record IncidentMark(double round, double timeS, String kind, int node) {
     private static final String HEADER = "round,time_s,kind,node\n";
     private static final List<String> BEGINNINGS = List.of("crash", "partition", "pause");
 
-    /** An incident, or null where it is an everyday one that would hide the others. */
+    /** An incident's mark; null for routine incidents, which would hide the others. */
     public static IncidentMark of(Report.Incident incident) {
         return switch (incident.kind()) {
             case LATE, ASKED_AGAIN -> null;
@@ -59,7 +59,7 @@ public record IncidentMark(double round, double timeS, String kind, int node) {
         return marks;
     }
 
-    /** Whether a fault begins with it. */
+    /** Whether this marks the start of a fault. */
     public boolean begins() {
         return BEGINNINGS.contains(kind);
     }
@@ -74,13 +74,13 @@ public record IncidentMark(double round, double timeS, String kind, int node) {
         return cell(round) + "," + cell(timeS) + "," + kind + "," + node + "\n";
     }
 
-    /** Adds a line to the file, which a process that is killed leaves behind. */
+    /** Appends a line at once, so that it survives a killed process. */
     public static void append(Path file, IncidentMark mark) throws IOException {
         String text = (Files.exists(file) ? "" : HEADER) + mark.line();
         Files.writeString(file, text, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     }
 
-    /** Writes the file, whole or not at all. */
+    /** Writes the file atomically. */
     public static void write(Path file, Collection<IncidentMark> marks) throws IOException {
         StringBuilder text = new StringBuilder(HEADER);
         marks.forEach(mark -> text.append(mark.line()));

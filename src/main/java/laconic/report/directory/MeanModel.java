@@ -7,27 +7,26 @@ import laconic.node.Row;
 import laconic.objective.Problem;
 
 /**
- * The mean of the peers' models, of which a run without a server has its loss and gap, though no peer has this model.
+ * Describes how far the peers of a gossip run are from their mean model, on which loss and gap are measured.
  *
- * @param distance of the peers' own models from it, the root of the mean square
- * @param gapOfPeers the most that the gaps of their own models can be on average; empty where it is not known
+ * @param distance the root mean square distance of the peers' models from the mean
+ * @param gapOfPeers an upper bound on the mean gap of the peers' own models; empty if unknown
  */
 public record MeanModel(double distance, OptionalDouble gapOfPeers) {
 
     /** The field of {@code summary.json} that has {@link #gapOfPeers}. */
     public static final String FIELD = "peers_gap_max";
 
-    /** What peers may be apart, as a share of how far they have come, both squared. */
+    /** The largest squared distance that counts as agreement, as a fraction of the mean's squared distance from the start. */
     private static final double APART_MOST = 0.1;
 
-    /** That of a run's last row; null where there is a server. */
+    /** From a run's last row; null if the run has a server. */
     public static MeanModel of(Row end, Problem problem) {
         double squared = end.get(Column.CONSENSUS_DISTANCE);
         if (!Double.isFinite(squared)) {
             return null;
         }
-        // f(x_i) <= f(x) + f'(x) (x_i - x) + L/2 |x_i - x|^2, of which the middle terms add up to 0 where x is the
-        // mean.
+        // f(x_i) <= f(x) + f'(x) (x_i - x) + L/2 |x_i - x|^2. The middle terms sum to 0, because x is the mean.
         double smoothness = Double.isFinite(end.gap()) ? problem.constants().smoothness() : Double.NaN;
         boolean known = smoothness > 0 && Double.isFinite(smoothness);
         return new MeanModel(
@@ -35,7 +34,7 @@ public record MeanModel(double distance, OptionalDouble gapOfPeers) {
                 known ? OptionalDouble.of(end.gap() + smoothness * squared / 2) : OptionalDouble.empty());
     }
 
-    /** What must be said beside a loss and a gap that are this model's. */
+    /** The caveat to print beside the mean model's loss and gap. */
     public String sentence() {
         return "this is the mean of the peers' models; their own are " + NumberText.number(distance, 2)
                 + " away from it"
@@ -44,11 +43,7 @@ public record MeanModel(double distance, OptionalDouble gapOfPeers) {
                         : ", with a gap of at most " + NumberText.number(gapOfPeers.getAsDouble(), 2) + " on average");
     }
 
-    /**
-     * That the peers have come less far than they are apart; null where they agree.
-     *
-     * @param moved how far this model is from the start, squared
-     */
+    /** A warning if the peers disagree; else null. {@code moved} is the mean's squared distance from the start. */
     public Warning warning(double moved) {
         return distance * distance <= APART_MOST * moved
                 ? null

@@ -19,9 +19,8 @@ import java.util.zip.ZipOutputStream;
 import laconic.objective.Layer;
 
 /**
- * The final model as {@code model.npz} (for numpy) and {@code model.safetensors}: one float64 array per layer under its
- * name, little-endian, in row-major order; a model without layers is one vector named {@code x}. Equal models give equal
- * bytes.
+ * Writes a model as {@code model.npz} (NumPy) and {@code model.safetensors}. Each layer is one named float64 array, little-endian and
+ * row-major. A model without layers is one vector named {@code x}. Equal models give equal bytes.
  */
 public final class ModelFiles {
     private static final int CHUNK = 1 << 13;
@@ -29,7 +28,7 @@ public final class ModelFiles {
     private ModelFiles() {}
 
     /**
-     * Writes both files into {@code directory}, each whole or not at all.
+     * Writes both files into {@code directory}, each atomically.
      *
      * @param layers the parts of x, which cover it without gaps; those of one row become vectors, the others matrices
      */

@@ -6,7 +6,7 @@ import java.math.RoundingMode;
 import java.util.Locale;
 import laconic.experiment.Decimal;
 
-/** Numbers as text, in one way on every JDK and in every locale. */
+/** Formats numbers, quantities and durations for display, identically on every JDK and in every locale. */
 public final class NumberText {
     private static final String[] PREFIXES = {"", "k", "M", "G", "T", "P", "E"};
 

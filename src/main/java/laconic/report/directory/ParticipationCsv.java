@@ -19,12 +19,11 @@ import java.util.stream.Collectors;
 import laconic.node.Report;
 
 /**
- * {@code participation.csv}: the rounds in which not everybody who was asked counted, before whose end a worker had lost its
- * memory, or from which on a worker is lost. In all others everybody counted, so that method, seed and this file give the run again.
+ * Writes and reads {@code participation.csv}: the rounds in which a sampled worker did not count, or a worker restarted or was lost. In all
+ * other rounds every sampled worker counted, so method, seed and this file reproduce the run.
  */
 public final class ParticipationCsv implements Closeable {
 
-    /** The file's name in a run directory. */
     public static final String NAME = "participation.csv";
 
     private static final String HEADER = "round,responders,joined,lost";
@@ -33,8 +32,8 @@ public final class ParticipationCsv implements Closeable {
      * One row.
      *
      * @param responders whose uplinks counted, ascending, possibly with repeats
-     * @param joined who had lost its memory
-     * @param lost who could not be reached any more when it closed
+     * @param joined the workers that had lost their state
+     * @param lost the workers that were unreachable when the round closed
      */
     public record Round(int[] responders, List<Integer> joined, List<Integer> lost) {}
 
@@ -50,13 +49,12 @@ public final class ParticipationCsv implements Closeable {
         out = new BufferedWriter(Channels.newWriter(channel, StandardCharsets.UTF_8));
     }
 
-    /** A new file with its header. */
     public static ParticipationCsv create(Path file) throws IOException {
         return new ParticipationCsv(file, List.of(HEADER));
     }
 
     /**
-     * The file of an interrupted run that goes on after {@code round}: later rows are dropped.
+     * Reopens an interrupted run's file to continue after {@code round}. Later rows are dropped.
      *
      * @throws InvalidRunException if there is no such file, or a line that stays is not a row
      */
@@ -71,7 +69,6 @@ public final class ParticipationCsv implements Closeable {
         channel.force(true);
     }
 
-    /** Takes note of what a run reports. */
     public void append(Report report) throws IOException {
         if (report instanceof Report.Incident incident && incident.kind() == Report.Incident.Kind.JOINED) {
             joined.add(incident.node());

@@ -26,9 +26,8 @@ import laconic.node.Column;
 import laconic.node.Row;
 
 /**
- * The file {@code rounds.csv} while a run writes it: the header appears at once and complete, then one line per
- * evaluated round, handed to the operating system row by row, so that a killed process keeps every finished row.
- * Columns that the problem brings follow those of the table; the header has them from the first row that does.
+ * Writes and reads {@code rounds.csv}, which has one line of metrics per evaluated round. The header appears atomically, and each row is
+ * flushed, so a killed process loses no finished row. The problem's own columns follow the standard ones, from the first row that has them.
  */
 public final class RoundsCsv implements Closeable {
     private static final List<String> TABLE =
@@ -88,8 +87,7 @@ public final class RoundsCsv implements Closeable {
     }
 
     /**
-     * Opens the file of an interrupted run to go on after {@code round}: later rows, and a last line cut short by the
-     * interruption, are dropped.
+     * Reopens an interrupted run's file to continue after {@code round}. Later rows and a truncated last line are dropped.
      *
      * @throws InvalidRunException if a line that stays is not a row
      */
@@ -120,7 +118,7 @@ public final class RoundsCsv implements Closeable {
         return new RoundsCsv(file, List.of(lines.get(0).split(",")), last);
     }
 
-    /** Adds columns that the file lacks; they are empty in the rows so far. Who forces the file waits. */
+    /** Adds missing columns, which are empty in earlier rows. Blocks {@link #force} meanwhile. */
     private synchronized void widen(List<String> names) throws IOException {
         out.close();
         List<String> lines = new ArrayList<>(Files.readAllLines(file));
@@ -217,7 +215,7 @@ public final class RoundsCsv implements Closeable {
     }
 
     private static void checkHeader(List<String> header, String where) throws InvalidRunException {
-        for (Column column : Column.ALL.subList(0, Column.LIVE_PEERS.ordinal())) { // Older files lack what follows.
+        for (Column column : Column.ALL.subList(0, Column.LIVE_PEERS.ordinal())) { // Older files lack later columns.
             if (!header.contains(column.key())) {
                 throw new InvalidRunException(where + ": column " + column.key() + " is missing; needed are " + HEADER);
             }

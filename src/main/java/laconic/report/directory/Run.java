@@ -13,16 +13,13 @@ import laconic.node.Column;
 import laconic.node.Row;
 
 /**
- * A finished run as its directory tells it.
+ * A finished run as read from its directory: evaluated rounds, summary, experiment text and incidents.
  *
- * @param name the experiment's name
- * @param method the method's name
- * @param seed the experiment's seed
  * @param rounds those that were evaluated, at least one
  * @param summary the fields of {@code summary.json} in file order
  * @param experiment the resolved experiment file, empty where there is none
- * @param marks what happened to it, in no order
- * @param peers who mixes with whom; null where there is a server or it is not known
+ * @param marks its incidents, in no order
+ * @param peers the gossip topology; null with a server, or if unknown
  */
 public record Run(
         String name,
@@ -40,18 +37,17 @@ public record Run(
 
     private static final Pattern SCRIPT = Pattern.compile("\\btype = process\\b");
 
-    /** A run to which nothing happened, and of whose peers nothing is known. */
+    /** A run without incidents and topology. */
     public Run(
             String name, String method, long seed, List<Row> rounds, Map<String, Object> summary, String experiment) {
         this(name, method, seed, rounds, summary, experiment, List.of(), null);
     }
 
-    /** The same run under another name. */
     public Run named(String other) {
         return new Run(other, method, seed, rounds, summary, experiment, marks, peers);
     }
 
-    /** What is left of it where only its end is kept. */
+    /** A copy with only the last row and the summary. */
     public Run ended() {
         return new Run(name, method, seed, List.of(rounds.get(rows() - 1)), summary, "");
     }
@@ -61,7 +57,7 @@ public record Run(
         return rounds.stream().mapToDouble(row -> row.get(column)).toArray();
     }
 
-    /** The column of this key, of the table, further, or one that pages compute. */
+    /** The values of a standard, problem-specific or derived column. */
     public double[] column(String key) {
         Column column = Column.of(key);
         IntStream all = IntStream.range(0, rows());
@@ -78,17 +74,15 @@ public record Run(
         return column == null ? rounds.stream().mapToDouble(row -> row.get(key)).toArray() : column(column);
     }
 
-    /** The names of the columns that the problem brought. */
+    /** The names of the problem-specific columns. */
     public Set<String> further() {
         return rounds.get(rows() - 1).further().keySet();
     }
 
-    /** Whether its model is a script's. */
     public boolean hasScript() {
         return SCRIPT.matcher(experiment).find();
     }
 
-    /** The number of evaluated rounds. */
     public int rows() {
         return rounds.size();
     }
@@ -147,7 +141,7 @@ public record Run(
         return summary.get(key) instanceof Number number ? number.doubleValue() : Double.NaN;
     }
 
-    /** The texts of the warnings of the summary; directories of earlier builds have texts alone. */
+    /** The texts of the summary's warnings. Earlier builds stored them as plain strings. */
     public List<String> warnings() {
         return summary.get("warnings") instanceof List<?> list
                 ? list.stream()

@@ -8,7 +8,7 @@ import java.util.Map;
 import laconic.node.LoopProgress;
 import laconic.node.Row;
 
-/** The reader of run directories. */
+/** Reads a run's output directory into a {@link Run}, and names its files. */
 public final class RunDirectory {
 
     /** What a script prints; of training loops, what worker 0 prints. */
@@ -23,7 +23,7 @@ public final class RunDirectory {
         return Files.exists(directory.resolve("experiment.conf")) && !Files.exists(directory.resolve("summary.json"));
     }
 
-    /** Of the run's training loops; without lines for any other run. */
+    /** The progress of the run's training loops; without lines for any other run. */
     public static LoopProgress progress(Path directory) throws IOException {
         Path file = directory.resolve(PROGRESS);
         return Files.exists(file) ? LoopProgress.parse(Files.readString(file)) : LoopProgress.NONE;

@@ -20,9 +20,9 @@ import laconic.node.Column;
 import laconic.node.Row;
 
 /**
- * The file {@code summary.json}: the last row of a run under the names of {@code rounds.csv}, then what holds for the
- * whole run; {@code docs/run-directory.md} says what each field means. Unknown values are {@code null}; values that are
- * not finite are the strings {@code "NaN"}, {@code "Infinity"} and {@code "-Infinity"}.
+ * Writes and reads {@code summary.json}: a run's last row under the column names of {@code rounds.csv}, then facts about the whole run.
+ * {@code docs/run-directory.md} explains each field. Unknown values are {@code null}. Non-finite values are the strings {@code "NaN"},
+ * {@code "Infinity"} and {@code "-Infinity"}.
  */
 public final class SummaryJson {
 
@@ -45,7 +45,7 @@ public final class SummaryJson {
         return fields;
     }
 
-    /** Writes the file, whole or not at all, without numbers and lists that are empty. */
+    /** Writes the file atomically, omitting empty numbers and lists. */
     public static void write(Path file, Map<String, Object> fields) throws IOException {
         Map<String, Object> known = new LinkedHashMap<>(fields);
         known.values()
@@ -56,7 +56,7 @@ public final class SummaryJson {
         AtomicFile.write(file, JSON.writeValueAsString(known) + "\n");
     }
 
-    /** The data's labels of the classes, as numbers where all are. */
+    /** The class labels, as numbers if all are numeric. */
     public static List<?> labels(List<String> classes) {
         boolean numbers = classes.stream().allMatch(label -> label.matches("[-0-9.E]+"));
         return numbers ? classes.stream().map(BigDecimal::new).toList() : classes;

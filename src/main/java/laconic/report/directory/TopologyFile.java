@@ -12,7 +12,7 @@ import java.util.List;
 import laconic.topology.Mixing;
 
 /**
- * Who mixes with whom in a gossip run: the file {@code topology.json}.
+ * The file {@code topology.json}: the communication graph of a gossip run and its spectral gap.
  *
  * @param n peers
  * @param edges pairs i &lt; j that meet at some tick
@@ -22,7 +22,6 @@ public record TopologyFile(int n, List<int[]> edges, double spectralGap) {
 
     private static final int SPECTRUM_N_MAX = 512;
 
-    /** Of the matrices of a run. */
     public static TopologyFile of(Mixing mixing) {
         List<int[]> edges = new ArrayList<>();
         for (int i = 0; i < mixing.n(); i++) {

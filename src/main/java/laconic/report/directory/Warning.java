@@ -17,27 +17,21 @@ import laconic.node.Plan;
 import laconic.node.Report;
 import laconic.trial.Trial;
 
-/**
- * Something that the reader of a run's result must know.
- *
- * @param text for people
- * @param nodes that have not counted to the end, where it is about such
- */
+/** A warning about a run's result, for the terminal and the summary. {@code nodes} lists the absent nodes that it concerns, if any. */
 public record Warning(String text, List<Report.Absent> nodes) {
 
     private static final int NAMED_MAX = 10;
     private static final int PRINTED_MAX = 1 << 20;
-    /** Those of which a user can do something; others are about the age of libraries. */
+    /** The Python warnings that a user can act on. Other categories concern outdated libraries. */
     private static final Pattern OF_PYTHON = Pattern.compile("(?m)^\\S.*:\\d+: (?:User|Runtime)Warning: (.*)$");
 
     private static final int OF_PYTHON_MAX = 3;
 
-    /** About the run as a whole. */
     public Warning(String text) {
         this(text, List.of());
     }
 
-    /** That nodes have not counted to the end, what that means for the trial's method, and what helps. */
+    /** Warns of nodes that dropped out before the end, with the effect on the trial's method and a remedy. */
     public static Warning absent(Trial trial, List<Report.Absent> nodes) {
         String kind = trial.experiment().gossips() ? "peer" : "worker";
         String named = nodes.stream()
@@ -50,10 +44,10 @@ public record Warning(String text, List<Report.Absent> nodes) {
     }
 
     /**
-     * That nodes were asked for a step or an evaluation and had none.
+     * Warns that nodes declined a step or an evaluation.
      *
      * @param count how often
-     * @param last the last time, which stands for all
+     * @param last the last such incident, shown as the example
      */
     public static Warning declined(Trial trial, long count, Report.Incident last) {
         String kind = trial.experiment().gossips() ? "Peer " : "Worker ";
@@ -62,7 +56,7 @@ public record Warning(String text, List<Report.Absent> nodes) {
                 + last.detail().replaceFirst("\\.$", "") + ".");
     }
 
-    /** What Python warned a script's author of, who does not see it otherwise: in the files to which a run's processes print. */
+    /** Collects Python's warnings from the scripts' output files, where the author would miss them. */
     public static List<Warning> ofScript(Path directory) throws IOException {
         Map<String, Path> warned = new TreeMap<>();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "script*.txt")) {

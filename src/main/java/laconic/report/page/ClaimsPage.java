@@ -7,11 +7,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Checked claims on one page that needs nothing but itself: a table of verdicts, then each claim with its figure. */
+/** Writes the self-contained HTML page of {@code laconic reproduce}: a table of verdicts, then each paper's claim with its figure. */
 public final class ClaimsPage {
 
     /**
-     * A claim and what became of it.
+     * A claim and its verdict.
      *
      * @param source the paper
      * @param verdict holds, fails or skipped
@@ -28,7 +28,7 @@ public final class ClaimsPage {
 
     private ClaimsPage() {}
 
-    /** Writes the page, whole or not at all. */
+    /** Writes the page atomically. */
     public static void write(List<Exhibit> exhibits, Path file) throws IOException {
         StringBuilder body = new StringBuilder("<header>\n<p class=\"eyebrow\">Laconic reproduction</p>\n<h1>")
                 .append(exhibits.size())

@@ -18,13 +18,13 @@ import laconic.node.Column;
 import laconic.report.directory.NumberText;
 import laconic.report.directory.Run;
 
-/** Several runs side by side: one page with their curves overlaid, and a table for the terminal. */
+/** Compares several runs: writes an HTML page with their curves overlaid, and formats a table for the terminal. */
 public final class Comparison {
     private static final String TIME = "time";
     private static final String ENDED = "ended";
-    /** Directories of earlier builds do not say. */
+    /** The dash stands for directories of earlier builds, which record no outcome. */
     private static final Set<String> ENDS_AS_ASKED = Set.of("stopped", "–");
-    /** What least values of one function may differ in. */
+    /** The tolerance within which two optima count as those of the same objective. */
     private static final double SAME = 1e-6;
 
     /** The columns of the table of runs, shared by the page and the terminal. */
@@ -44,13 +44,13 @@ public final class Comparison {
 
     private Comparison() {}
 
-    /** stopped where a run came to its end; else diverged, interrupted or failed. */
+    /** The run's outcome: stopped, diverged, interrupted or failed. */
     private static String end(Run run) {
         boolean interrupted = run.text("stop_reason").equals("interrupted");
         return interrupted ? "interrupted" : run.text("outcome");
     }
 
-    /** Those of some runs: without the time where none is modelled. */
+    /** The table's columns for these runs; without time if none is modelled. */
     private static Map<String, Function<Run, String>> fields(List<Run> runs) {
         Map<String, Function<Run, String>> fields = new LinkedHashMap<>(FIELDS);
         if (!Tables.timed(runs)) {
@@ -63,7 +63,7 @@ public final class Comparison {
     }
 
     /**
-     * Writes the page, whole or not at all; it needs nothing but itself to be read.
+     * Writes the self-contained page atomically.
      *
      * @throws IllegalArgumentException if there is no run
      */
@@ -76,7 +76,7 @@ public final class Comparison {
     }
 
     /**
-     * Writes a page of runs side by side that begins in its own way.
+     * Writes a comparison page with a custom head.
      *
      * @param head as HTML, up to what goes first within {@code main}
      * @param plots of the figures in it
@@ -111,7 +111,7 @@ public final class Comparison {
             targets.put("gap <= " + target, run -> reached(run, Double.parseDouble(target), Tables.timed(runs)));
         }
         boolean gaps = runs.stream().anyMatch(run -> run.knows(Column.GAP));
-        // A terminal may know nothing beyond ASCII.
+        // A terminal may support only ASCII.
         String remark = gaps ? remark(runs) : "";
         return (aligned(rows(runs, labels, fields(runs)))
                         + (gaps ? "\n" + aligned(rows(runs, labels, targets)) : "")
@@ -119,7 +119,7 @@ public final class Comparison {
                 .replace('–', '-');
     }
 
-    /** That gaps are of different functions; empty where they are not. */
+    /** A warning that the gaps are of different objectives; else empty. */
     public static String remark(List<Run> runs) {
         double[] optima = runs.stream()
                 .mapToDouble(run -> run.number("optimum"))
@@ -145,10 +145,7 @@ public final class Comparison {
         return Math.abs(one - other) <= SAME * Math.max(1, Math.abs(one));
     }
 
-    /**
-     * The runs' names, with the methods where one name has several; and these alone where all runs have one name. Settings tell
-     * the rest apart.
-     */
+    /** The runs' names, with methods or settings added where names repeat. If all runs share one name, their methods replace it. */
     static List<String> names(List<Run> runs) {
         List<String> names = runs.stream().map(Run::name).toList();
         List<String> methods = runs.stream().map(Run::method).toList();
@@ -167,7 +164,7 @@ public final class Comparison {
         return distinguished(labels, i -> "no. " + (i + 1));
     }
 
-    /** Adds something to labels that repeat, where it differs among them. */
+    /** Appends {@code by} to duplicate labels where it distinguishes them. */
     private static List<String> distinguished(List<String> labels, IntFunction<String> by) {
         return IntStream.range(0, labels.size())
                 .mapToObj(i -> {

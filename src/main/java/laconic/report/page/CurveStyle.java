@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 import laconic.experiment.Catalogue;
 
 /**
- * What a curve looks like. Its colour, marker and dashes follow from its number, all in cycles of their own, so that curves of one
- * colour differ in their markers. Pages have the same ones.
+ * The colour, marker and dash pattern of a plotted curve. Each cycles separately with the curve's number, so curves of one colour differ in
+ * their markers. The HTML pages use the same styles.
  *
  * @param number at least 0
  * @param own a colour {@code #rrggbb} in place of the number's; null for none
@@ -24,7 +24,7 @@ public record CurveStyle(int number, String own) {
     static final List<String> COLOURS =
             List.of("#0072b2", "#d55e00", "#009e73", "#cc79a7", "#e69f00", "#56b4e9", "#1b1f24", "#882255", "#999933");
 
-    /** The corners of each marker around its middle, to the right and down. */
+    /** The corners of each marker relative to its centre; x to the right, y down. */
     static final double[][][] MARKERS = {
         circle(),
         {{-1, -1}, {1, -1}, {1, 1}, {-1, 1}},
@@ -38,12 +38,12 @@ public record CurveStyle(int number, String own) {
         {{1.3, 0}, {-1, -1.2}, {-1, 1.2}}
     };
 
-    /** In widths of a line. */
+    /** Dash patterns, in line widths. */
     static final double[][] DASHES = {
         {}, {5, 2}, {1.2, 1.8}, {6, 1.8, 1.2, 1.8}, {10, 2.4}, {2.6, 1.6}, {6, 1.6, 1.2, 1.6, 1.2, 1.6}
     };
 
-    /** As many numbers have different pairs of a colour and a marker. */
+    /** The number of distinct pairs of a colour and a marker. */
     private static final int PAIRS = COLOURS.size() * MARKERS.length;
 
     private static final int APART = 13;
@@ -52,7 +52,7 @@ public record CurveStyle(int number, String own) {
         this(number, null);
     }
 
-    /** One for each of some curves, by their methods: as far as colours allow, a method has the same in every figure. */
+    /** One style per curve. As far as colours allow, a method has the same style in every figure. */
     static List<CurveStyle> ofMethods(List<String> methods) {
         List<String> all = Catalogue.entries(Catalogue.Section.METHODS).stream()
                 .map(each -> each.name())
@@ -63,10 +63,7 @@ public record CurveStyle(int number, String own) {
                 .toList());
     }
 
-    /**
-     * What some curves look like together: no two have one colour as long as there are colours, and then one colour with one marker.
-     * The first that wants a colour gets it, unless it is another's own.
-     */
+    /** Makes styles distinct: by colour while colours last, then by colour and marker. Explicit colours win, then earlier curves. */
     public static List<CurveStyle> apart(List<CurveStyle> wanted) {
         Set<String> colours = new HashSet<>();
         wanted.stream().filter(each -> each.own != null).forEach(each -> colours.add(each.colour()));

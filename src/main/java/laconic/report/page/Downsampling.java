@@ -8,9 +8,8 @@ import laconic.node.Column;
 import laconic.report.directory.Run;
 
 /**
- * The choice of rows that a page carries of a long run: in each of some buckets of rows the first, the last, and where
- * each plotted column is least and greatest, so that no spike is lost. Half of the buckets are equally long, half grow
- * geometrically, so that the beginning is fine enough for a logarithmic axis.
+ * Selects the rows of a long run to plot without losing spikes. Each bucket of rows retains its first and last row, and each plotted
+ * column's minimum and maximum. Half of the buckets are equally long. Half grow geometrically, for a logarithmic axis.
  */
 public final class Downsampling {
     private static final int BUCKETS_MAX = 500;
@@ -35,7 +34,7 @@ public final class Downsampling {
         }
     }
 
-    /** What is plotted and may go up and down. */
+    /** The plotted columns that are not monotonic. */
     private static List<double[]> watched(Run run) {
         return Stream.concat(
                         Page.yAxes(List.of(run)).stream(),
@@ -69,7 +68,7 @@ public final class Downsampling {
         return starts;
     }
 
-    /** About {@code most} of n places at most, the first and the last among them, denser at the beginning. */
+    /** At most about {@code most} of n indices, including the first and the last, denser at the beginning. */
     public static int[] places(int n, int most) {
         BitSet places = starts(n, most / 2);
         places.clear(n);

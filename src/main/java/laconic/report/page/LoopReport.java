@@ -10,7 +10,7 @@ import laconic.node.LoopProgress;
 import laconic.node.LoopProgress.Field;
 import laconic.report.directory.NumberText;
 
-/** The part of a run's report about its training loops. All of it is empty for a run without them. */
+/** Builds the section of a run's HTML report on its training loops; empty for a run without them. */
 final class LoopReport {
 
     private static final int POINTS_MAX = 2000;

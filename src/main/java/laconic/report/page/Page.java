@@ -22,9 +22,8 @@ import laconic.report.directory.Run;
 import laconic.report.directory.SummaryJson;
 
 /**
- * One self-contained HTML page: a body of text and tables, the runs' columns as JSON, and the style and script that
- * draw every {@code figure.chart} of the body from them. The page forbids itself every request and every script but
- * its own.
+ * Writes a self-contained HTML page with text, tables, the runs' data as JSON, and the script that draws each {@code figure.chart}. The
+ * page's security policy forbids all requests and all other scripts.
  */
 public final class Page {
     /** Rows of data that a page carries at most; keeps the file below about 2 MB. */
@@ -33,7 +32,7 @@ public final class Page {
     /** Marks that a page carries of a run. */
     private static final int MARKS_MAX = 1_000;
 
-    /** What papers write on an axis, where it is not the column's label. */
+    /** Axis labels for papers, where they differ from the column's label. */
     private static final Map<Column, String> WRITTEN = Map.of(
             Column.GAP, "f(x) − f*",
             Column.LOSS, "f(x)",
@@ -48,11 +47,11 @@ public final class Page {
     private Page() {}
 
     /**
-     * Writes a page, whole or not at all.
+     * Writes a page atomically.
      *
      * @param labels of the runs
      * @param plots of the figures of class plot, in the order of their numbers
-     * @param first what the explorer is open on: the key of the quantity to plot against
+     * @param first the key of the explorer's initial x axis
      */
     static void write(
             Path file, String title, String body, List<Run> runs, List<String> labels, List<Plot> plots, String first)
@@ -139,7 +138,6 @@ public final class Page {
         return html.append("</div>\n").toString();
     }
 
-    /** A figure that shows one of the page's plots. */
     static String plot(int number) {
         return "<figure class=\"plot\" data-plot=\"" + number + "\"></figure>\n";
     }
@@ -205,7 +203,7 @@ public final class Page {
         return text.toString().replace("<", "\\u003c");
     }
 
-    /** What is written on the axis of a quantity: a column of the table, one that a problem brings, or one of those above. */
+    /** The axis of a standard, problem-specific or derived column. */
     public static Plot.Axis axis(String key) {
         Column column = Column.of(key);
         return column != null

@@ -3,14 +3,10 @@ package laconic.report.page;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 
-/**
- * A figure as data: curves over one pair of axes.
- *
- * @param curves at least one
- */
+/** The data of a line chart: a title, two axes and at least one curve. */
 public record Plot(String title, Axis x, Axis y, List<Curve> curves) {
 
-    /** The style of a curve: its own, or that of its place. */
+    /** The curve's own style, or the default for its index. */
     public CurveStyle style(int curve) {
         CurveStyle own = curves.get(curve).style;
         return own != null ? own : new CurveStyle(curve);
@@ -24,7 +20,6 @@ public record Plot(String title, Axis x, Axis y, List<Curve> curves) {
      */
     public record Axis(String label, String unit, boolean log) {
 
-        /** An axis without a unit. */
         public Axis(String label, boolean log) {
             this(label, "", log);
         }
@@ -38,13 +33,12 @@ public record Plot(String title, Axis x, Axis y, List<Curve> curves) {
      * Points (x_k, y_k) in the order in which they are joined, and a band around them.
      *
      * @param low the band's lower end at each point; empty for no band, as {@code high}
-     * @param style null for that of its place among the curves
+     * @param style null for the default of its index
      */
     public record Curve(String label, double[] x, double[] y, double[] low, double[] high, CurveStyle style) {
 
         private static final double[] NONE = {};
 
-        /** A curve without a band. */
         public Curve(String label, double[] x, double[] y) {
             this(label, x, y, NONE, NONE, null);
         }
@@ -58,7 +52,6 @@ public record Plot(String title, Axis x, Axis y, List<Curve> curves) {
         }
     }
 
-    /** One curve of numbers that are taken from a list. */
     public static <T> Curve curve(String label, List<T> points, ToDoubleFunction<T> x, ToDoubleFunction<T> y) {
         return new Curve(
                 label,

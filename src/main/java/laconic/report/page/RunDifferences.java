@@ -14,10 +14,10 @@ import java.util.stream.IntStream;
 import laconic.experiment.Experiment;
 import laconic.report.directory.Run;
 
-/** Tells runs of one name apart by the fewest of their settings. */
+/** Labels runs that share a name with the few settings that distinguish them. */
 final class RunDifferences {
 
-    /** What does not describe an experiment, or follows from the rest of it. */
+    /** Keys that do not describe an experiment, or follow from its other keys. */
     private static final Set<String> PASSED_OVER = Set.of("name", "seed", "optimum");
 
     /** Digests, and numbers of more digits than a person writes. */
@@ -30,7 +30,7 @@ final class RunDifferences {
 
     private RunDifferences() {}
 
-    /** The names, with settings behind those that stand for different experiments. */
+    /** The names, with settings appended where one name stands for different experiments. */
     static List<String> added(List<Run> runs, List<String> names) {
         List<String> told = new ArrayList<>(names);
         for (String name : Set.copyOf(names)) {
@@ -53,7 +53,7 @@ final class RunDifferences {
         return told;
     }
 
-    /** An experiment without the numbers that notes say were computed. */
+    /** An experiment's text without the values that notes mark as computed. */
     static String said(String experiment) {
         return NOTED.matcher(experiment).replaceAll("");
     }
@@ -65,7 +65,7 @@ final class RunDifferences {
         return settings;
     }
 
-    /** One setting after another, each of which tells most of those apart that the ones before do not. */
+    /** Greedily picks the settings that distinguish the most remaining runs. */
     private static List<String> telling(List<Map<String, String>> settings) {
         Set<String> keys = settings.stream()
                 .flatMap(each -> each.keySet().stream())

@@ -17,16 +17,15 @@ import laconic.report.directory.NumberText;
 import laconic.report.directory.Run;
 import laconic.report.directory.TopologyFile;
 
-/** The page {@code report.html} of one run: its numbers, its curves, its summary and its experiment file. */
+/** Writes {@code report.html} for one run: its key numbers, curves, summary and experiment file. */
 public final class RunReport {
     private RunReport() {}
 
-    /** Writes the page, whole or not at all; it needs nothing but itself to be read. */
+    /** Writes the self-contained page atomically. */
     public static void write(Run run, Path file) throws IOException {
         write(run, LoopProgress.NONE, file);
     }
 
-    /** The same for a run that may have training loops. */
     public static void write(Run run, LoopProgress progress, Path file) throws IOException {
         List<Run> runs = List.of(run);
         LoopReport loops = new LoopReport(progress);
@@ -143,7 +142,7 @@ public final class RunReport {
         return !Double.isNaN(LoopProgress.evaluatedLoss(run.rounds().get(run.rows() - 1)));
     }
 
-    /** Who mixes with whom; the picture is drawn by the page's script. */
+    /** The topology's section; the page's script draws the graph. */
     private static String peers(Run run) {
         TopologyFile peers = run.peers();
         if (peers == null) {

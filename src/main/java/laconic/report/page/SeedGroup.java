@@ -7,15 +7,15 @@ import java.util.Map;
 import laconic.report.directory.Run;
 
 /**
- * Runs of one experiment that differ in nothing but the seed.
+ * A group of runs that differ only in their seed, and so share one curve or table row.
  *
- * @param label what to call them together; different from any other group's
- * @param members their places in the list of runs, ascending, at least one
+ * @param label unique among the groups
+ * @param members their indices in the list of runs, ascending, at least one
  * @param style of their curve
  */
 public record SeedGroup(String label, List<Integer> members, CurveStyle style) {
 
-    /** The groups of some runs, in the order of their first members. A run that was repeated is no further seed, and counts once. */
+    /** Groups runs, in order of first appearance. A repeated run with the same seed counts once. */
     public static List<SeedGroup> of(List<Run> runs) {
         Map<String, List<Integer>> members = new LinkedHashMap<>();
         for (int i = 0; i < runs.size(); i++) {

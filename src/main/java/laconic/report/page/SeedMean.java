@@ -5,11 +5,10 @@ import java.util.Set;
 import laconic.node.Column;
 
 /**
- * The mean of a number over several seeds, and its confidence interval of 95 % by Student's t. Figures, tables and sweeps all have
- * this one.
+ * The mean of a metric over several seeds, with its 95 % confidence interval by Student's t. Figures, tables and sweeps all use it.
  *
- * <p>What falls by powers of ten ({@link #isGeometric}) has the geometric mean: that of the logarithms, with their interval. So no
- * interval goes below zero, and one seed that lags does not decide alone. All else has the arithmetic mean.
+ * <p>Metrics that fall by powers of ten ({@link #isGeometric}) use the geometric mean and the interval of the logarithms. So no interval
+ * goes below zero, and one seed that lags does not decide alone. All else has the arithmetic mean.
  *
  * @param low NaN for a single number, as {@code high}
  */
@@ -31,7 +30,6 @@ public record SeedMean(double value, double low, double high) {
         return GEOMETRIC.contains(column);
     }
 
-    /** The mean of a column's values. */
     public static SeedMean of(String column, double... values) {
         return isGeometric(column) ? geometric(values) : arithmetic(values);
     }

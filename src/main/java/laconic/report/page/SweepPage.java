@@ -8,21 +8,16 @@ import java.util.List;
 import java.util.stream.Stream;
 import laconic.report.directory.Run;
 
-/** The page of a sweep: every combination in a table, the result against what was tuned, and the best runs side by side. */
+/** Writes a sweep's HTML page: a table of all combinations, the result against each tuned key, and the best runs compared. */
 public final class SweepPage {
 
-    /**
-     * A row of the table.
-     *
-     * @param cells the name first
-     * @param best whether it is marked
-     */
+    /** A table row. The first cell is the name; the best rows are highlighted. */
     public record Line(List<String> cells, boolean best) {}
 
     private SweepPage() {}
 
     /**
-     * Writes the page, whole or not at all.
+     * Writes the page atomically.
      *
      * @param remarks sentences on the result
      * @param heads of the table's columns

@@ -13,9 +13,9 @@ import laconic.node.Column;
 import laconic.report.directory.NumberText;
 import laconic.report.directory.Run;
 
-/** The parts that both pages share: tiles, the table of targets, experiment files. */
+/** Builds the HTML fragments that the report and comparison pages share: number tiles, the table of targets, and experiment files. */
 public final class Tables {
-    /** Gaps whose first reaching is told. */
+    /** The target gaps for which the tables show the cost. */
     static final List<String> TARGETS = List.of("1e-2", "1e-4", "1e-6");
 
     private static final String SEEDS_NOTE = "<p class=\"note\">Of several seeds: their mean, ± half of its confidence"
@@ -42,8 +42,8 @@ public final class Tables {
     /**
      * A table.
      *
-     * @param rows the names of the columns, then rows that begin with theirs
-     * @param best which rows are marked, from 0 below the names
+     * @param rows the header, then rows that begin with their name
+     * @param best which rows are highlighted, counted from 0 below the header
      */
     static String table(List<List<String>> rows, IntPredicate best) {
         StringBuilder html = new StringBuilder("<div class=\"scroll\"><table>\n<thead><tr>");
@@ -59,12 +59,12 @@ public final class Tables {
         return html.append("</tbody></table></div>").toString();
     }
 
-    /** Whether time is modelled or real in any run; else it stands at 0. */
+    /** Whether any run has modelled or real time; otherwise all times are 0. */
     public static boolean timed(List<Run> runs) {
         return runs.stream().anyMatch(run -> run.everPositive(Column.TIME_S));
     }
 
-    /** For each run and target: rounds, bits and time until the gap is first at most it; the least is marked. */
+    /** For each run and target gap: the rounds, bits and time to reach it. The minimum is highlighted. */
     static String targets(List<Run> runs, List<String> labels) {
         if (runs.stream().noneMatch(run -> run.knows(Column.GAP))) {
             return "";
@@ -113,7 +113,7 @@ public final class Tables {
                 .toString();
     }
 
-    /** The mean over the seeds of one experiment, ± half a confidence interval of 95 % in per cent of it; or how many get there. */
+    /** The mean over a group's seeds ± half its 95 % confidence interval, in per cent; or how many seeds reach the target. */
     private static String seeds(SeedGroup group, List<Run> runs, boolean timed) {
         int count = group.members().size();
         StringBuilder html = new StringBuilder("<tr class=\"seeds\"><th scope=\"row\">%s, mean of %d seeds</th>"

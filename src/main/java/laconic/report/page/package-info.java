@@ -1,5 +1,2 @@
-/**
- * HTML pages of runs. Begin with {@link laconic.report.page.RunReport} for one run, and {@link laconic.report.page.Comparison} for
- * several.
- */
+/** HTML pages. Begin with {@link laconic.report.page.RunReport} for one run, and {@link laconic.report.page.Comparison} for several. */
 package laconic.report.page;

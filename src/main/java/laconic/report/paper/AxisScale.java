@@ -8,14 +8,14 @@ import laconic.report.directory.NumberText;
 import laconic.report.page.Plot;
 
 /**
- * Where the values of an axis lie, and what is written beside it.
+ * Maps values to positions on a linear or logarithmic plot axis, and chooses its ticks and label.
  *
- * @param low the lower end in the axis's own measure, which is the logarithm on a logarithmic one
- * @param zero whether the lower end of a logarithmic axis stands for 0, behind a gap of {@link #ZERO_SHARE}, because values are there
+ * @param low the lower end; its logarithm on a logarithmic axis
+ * @param zero whether a logarithmic axis has zero values, drawn at its lower end behind a break of {@link #ZERO_SHARE}
  */
 public record AxisScale(Plot.Axis axis, double low, double high, boolean zero) {
 
-    /** Of the axis. */
+    /** The fraction of the axis that the break at zero takes. */
     public static final double ZERO_SHARE = 0.08;
 
     private static final double[] STEPS = {1, 2, 5, 10};
@@ -23,9 +23,9 @@ public record AxisScale(Plot.Axis axis, double low, double high, boolean zero) {
     private static final double EDGE = 1e-9;
 
     /**
-     * A mark with its number.
+     * A tick with its label.
      *
-     * @param place in the axis's own measure
+     * @param place the value, or its logarithm on a logarithmic axis
      * @param raised an exponent; empty for none
      */
     public record Tick(double place, String text, String raised) {}
@@ -48,7 +48,7 @@ public record AxisScale(Plot.Axis axis, double low, double high, boolean zero) {
         return new AxisScale(axis, begin, high + space, zero);
     }
 
-    /** A number below zero, which rounding leaves, is taken for zero. */
+    /** On a logarithmic axis a negative value, which rounding can cause, counts as zero. */
     private double place(double value) {
         return !axis.log() ? value : value > 0 ? Math.log10(value) : zero ? low : Double.NaN;
     }
@@ -58,7 +58,7 @@ public record AxisScale(Plot.Axis axis, double low, double high, boolean zero) {
         return (place(value) - low) / (high - low);
     }
 
-    /** About so many marks. */
+    /** About {@code count} ticks. */
     public List<Tick> ticks(int count) {
         List<Tick> ticks = axis.log() ? logarithmic(count) : linear(count);
         if (zero) {
@@ -121,7 +121,6 @@ public record AxisScale(Plot.Axis axis, double low, double high, boolean zero) {
         return new Unit(new String[] {"", "k", "M", "G", "T", "P", "E"}[power], Math.pow(10, 3 * power));
     }
 
-    /** What the axis shows, with its unit. */
     String label() {
         String unit = unit().prefix + axis.unit();
         boolean said =

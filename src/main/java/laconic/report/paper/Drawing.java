@@ -6,18 +6,18 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A picture that stands alone, in points of 1/72 inch from its upper left corner. Every shape says its own colour and size, so
- * that all programs draw the same.
+ * A vector drawing of paths and text, in points of 1/72 inch from its upper left corner. Every shape has an explicit colour and size, so
+ * that all viewers draw the same.
  *
  * @param shapes in the order in which they are painted
  */
 record Drawing(double width, double height, List<Shape> shapes) {
 
-    /** What is drawn. Colours are {@code #rrggbb}. */
+    /** Colours are {@code #rrggbb}. */
     sealed interface Shape permits Path, Text {}
 
     /**
-     * Joined points.
+     * A polyline or filled polygon.
      *
      * @param closed whether it is filled; else it is a line
      * @param opacity in (0, 1]
@@ -32,7 +32,7 @@ record Drawing(double width, double height, List<Shape> shapes) {
         }
     }
 
-    /** Which point of a text its place is. */
+    /** Which point of a text its coordinates refer to. */
     enum Anchor {
         START,
         MIDDLE,
@@ -48,7 +48,7 @@ record Drawing(double width, double height, List<Shape> shapes) {
     record Text(double x, double y, Anchor anchor, double size, String text, String raised, boolean upwards)
             implements Shape {
 
-        /** The size of an exponent in that of its text, and how far it is raised. */
+        /** An exponent's size and elevation, as fractions of its text's size. */
         static final double RAISED_SIZE = 0.7;
 
         static final double RAISED_BY = 0.38;
@@ -57,13 +57,12 @@ record Drawing(double width, double height, List<Shape> shapes) {
             return Typeface.width(text, size) + Typeface.width(raised, RAISED_SIZE * size);
         }
 
-        /** Where it begins, seen from its place in the direction of writing. */
+        /** The offset of the text's start from its anchor, in the direction of writing. */
         double begin() {
             return anchor == Anchor.START ? 0 : anchor == Anchor.MIDDLE ? -width() / 2 : -width();
         }
     }
 
-    /** The picture as an SVG file. */
     String svg() {
         StringBuilder svg = new StringBuilder(format(
                 "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"%.2fpt\" height=\"%.2fpt\" viewBox=\"0 0 %.2f %.2f\">%n",

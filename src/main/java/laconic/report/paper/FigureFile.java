@@ -18,7 +18,7 @@ import laconic.report.page.Plot;
 import laconic.report.page.SeedGroup;
 
 /**
- * A figure for a paper: some quantity of runs against another.
+ * Exports a figure for a paper, one metric of several runs against another, as SVG, PDF, CSV or LaTeX.
  *
  * @param y the key of a column, with dashes or underscores
  * @param x likewise
@@ -31,19 +31,15 @@ public record FigureFile(
 
     private static final double DECADES_MIN = 2;
     private static final int POINTS_MAX = 1000;
-    /** How many times as far as another a run may go before the other's curve is but a line at the edge. */
+    /** The ratio of two runs' lengths beyond which the shorter curve is only a line at the edge. */
     private static final double LENGTHS_MAX = 10;
 
-    /** Whether a file of this name can be written. */
+    /** Whether the file's extension is a supported format. */
     public static boolean knows(Path file) {
         return Stream.of(".svg", ".pdf", ".csv", ".tex").anyMatch(file.toString()::endsWith);
     }
 
-    /**
-     * The runs as a figure.
-     *
-     * @throws IllegalArgumentException saying which quantities there are, if they do not have one
-     */
+    /** @throws IllegalArgumentException if the runs lack a quantity; the message lists the available ones */
     private Plot plot(List<Run> runs) {
         String up = key(y, Page.yAxes(runs));
         String across = key(x, Page.xAxes(runs));
@@ -113,12 +109,12 @@ public record FigureFile(
                 && Math.log10(positive[positive.length - 1] / positive[0]) > DECADES_MIN;
     }
 
-    /** What the figure's caption must say of the runs' seeds; empty where there is nothing to say. */
+    /** The caption's note on the runs' seeds; empty if none is needed. */
     public String caption(List<Run> runs) {
         return spread.caption(runs, key(y, Page.yAxes(runs)));
     }
 
-    /** Writes the figure as the file's ending says: SVG, PDF, CSV, or pgfplots for LaTeX; whole or not at all. */
+    /** Writes the figure atomically, in the format of the file's extension. */
     public void write(List<Run> runs, Path file) throws IOException {
         Plot plot = plot(runs);
         String name = file.toString();

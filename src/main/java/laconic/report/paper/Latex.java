@@ -8,7 +8,7 @@ import laconic.report.directory.NumberText;
 import laconic.report.page.CurveStyle;
 import laconic.report.page.Plot;
 
-/** Figures as LaTeX, which takes the letters of the paper. */
+/** Renders a plot as LaTeX (pgfplots) source, so that it uses the paper's fonts. */
 final class Latex {
 
     private static final Map<String, String> FORMULAS = Map.of(
@@ -95,7 +95,7 @@ final class Latex {
                 : "dash pattern=" + pattern.toString().strip() + ", every mark/.append style={solid}, ";
     }
 
-    /** A caption for whoever puts the figure or table into a paper. */
+    /** The caption as a LaTeX comment. */
     static String comment(String caption) {
         return caption.isEmpty() ? "" : "% \\caption{" + escape(caption) + "}\n";
     }

@@ -13,14 +13,13 @@ import laconic.report.page.CurveStyle;
 import laconic.report.page.SeedGroup;
 
 /**
- * What the curves of a paper's figures and the rows of its tables are called, in their order. The place in it decides a curve's
- * marker and colour, whether or not a figure has the curves before it, so that all figures with one legend belong together.
+ * The names, colours and order of the curves and table rows for a paper. An entry's position decides its marker and colour, even if a
+ * figure lacks earlier entries, so all figures with one legend match.
  *
  * @param entries none for the runs' own names and order
  */
 public record Legend(List<Entry> entries) {
 
-    /** None: the runs' own names, in their order. */
     public static final Legend NONE = new Legend(List.of());
 
     private static final Pattern ENTRY = Pattern.compile("([^=]+)(?:=(.*?))?(#[0-9a-fA-F]{6})?");
@@ -28,9 +27,9 @@ public record Legend(List<Entry> entries) {
     /**
      * A curve.
      *
-     * @param label what the runs call it
-     * @param name what the paper calls it
-     * @param colour {@code #rrggbb}; null for that of its place
+     * @param label the runs' own label
+     * @param name the name in the paper
+     * @param colour {@code #rrggbb}; null for the default of its position
      */
     public record Entry(String label, String name, String colour) {
 
@@ -53,7 +52,7 @@ public record Legend(List<Entry> entries) {
     }
 
     /**
-     * The groups of some runs under the names of this legend and in its order, those that it does not name behind them.
+     * Groups runs under this legend's names and in its order. Groups without an entry come last.
      *
      * @throws BadInputException if it names none of them
      */

@@ -11,20 +11,20 @@ import laconic.report.page.SeedGroup;
 import laconic.report.page.SeedMean;
 import laconic.report.page.Tables;
 
-/** A table of runs for a paper, as LaTeX. */
+/** Formats the results of several runs as a LaTeX table for a paper. */
 public final class PaperTable {
 
-    /** What seeds differ in by less than this share is rounding. */
+    /** Smaller relative differences between seeds are rounding errors. */
     private static final double ROUNDING = 1e-12;
 
-    /** Of a mean; its interval ends with the same decimal. */
+    /** Significant digits of a mean; its interval ends at the same decimal. */
     private static final int DIGITS = 3;
 
     private PaperTable() {}
 
     /**
-     * A table of runs for the package booktabs: what each took to the gap at which they were to stop, a dash where it did not come
-     * there, and the gap that these ended with. Runs that were to stop at no gap have what they took until their end.
+     * A booktabs table of each run's cost to reach its target gap. A run that missed it gets a dash and its final gap. Runs without a
+     * target show their total cost.
      */
     public static String of(List<Run> runs, Legend legend) {
         List<SeedGroup> groups = legend.of(runs);
@@ -82,7 +82,7 @@ public final class PaperTable {
         return text.append("\\bottomrule\n\\end{tabular}\n").toString();
     }
 
-    /** The gap at which runs were to stop, the largest where they differ; NaN where they were to stop at none. */
+    /** The largest {@code stop.gap} of the runs; NaN if none has one. */
     private static double target(List<Run> runs) {
         return runs.stream()
                 .map(run -> Experiment.values(run.experiment()).get("stop.gap"))
@@ -92,7 +92,7 @@ public final class PaperTable {
                 .orElse(Double.NaN);
     }
 
-    /** The row in which a run came to the target, its last one where there is none; -1 where it missed it. */
+    /** The row in which a run reached the target; the last row without a target; -1 if the run missed it. */
     private static int row(Run run, double target) {
         return Double.isNaN(target)
                 ? run.rows() - 1

@@ -12,7 +12,7 @@ import org.apache.pdfbox.pdmodel.font.PDType0Font;
 import org.apache.pdfbox.pdmodel.graphics.state.PDExtendedGraphicsState;
 import org.apache.pdfbox.util.Matrix;
 
-/** A drawing as a PDF file of one page of its size, with the letters that it uses. Equal drawings give equal files. */
+/** Renders a drawing as a one-page PDF file with an embedded font. Equal drawings give equal files. */
 final class Pdf {
 
     private static final int ROUND = 1;
@@ -30,7 +30,7 @@ final class Pdf {
     static void write(Drawing drawing, OutputStream file) throws IOException {
         try (PDDocument document = new PDDocument();
                 InputStream letters = Typeface.file()) {
-            document.setDocumentId(0L); // else it is made from the time
+            document.setDocumentId(0L); // else the ID depends on the time
             PDPage page = new PDPage(new PDRectangle((float) drawing.width(), (float) drawing.height()));
             document.addPage(page);
             PDFont font = PDType0Font.load(document, letters);
@@ -101,7 +101,7 @@ final class Pdf {
         }
     }
 
-    /** @param along how far from the text's place it begins in the direction of writing, and {@code above} its line */
+    /** @param along the offset from the text's anchor in the direction of writing; {@code above} is that from its baseline */
     private void show(Drawing.Text place, String letters, double along, double above, double size) throws IOException {
         out.beginText();
         out.setFont(font, (float) size);

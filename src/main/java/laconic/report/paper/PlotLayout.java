@@ -12,7 +12,7 @@ import laconic.report.paper.Drawing.Path;
 import laconic.report.paper.Drawing.Shape;
 import laconic.report.paper.Drawing.Text;
 
-/** A plot laid out for print: the legend above, both axes with their names, everything in proportion to the letters. */
+/** Lays out a plot as a vector drawing for print: legend, axes and curves, all scaled to the font size. */
 final class PlotLayout {
 
     private static final String INK = "#000000";
@@ -20,7 +20,7 @@ final class PlotLayout {
     private static final double BAND_OPACITY = 0.18;
     private static final int FEW_POINTS = 16;
 
-    /** Of the letters' size: between two markers of a curve, and how far a marker reaches. */
+    /** In font sizes: the distance between a curve's markers, and a marker's radius. */
     private static final double MARKERS_APART = 6;
 
     private static final double MARKER_SIZE = 0.27;
@@ -29,7 +29,7 @@ final class PlotLayout {
     private final Plot plot;
     private final double width;
     private final double height;
-    /** Of the letters, the measure of everything. */
+    /** The font size, the unit of all lengths. */
     private final double em;
 
     private final List<Shape> shapes = new ArrayList<>();
@@ -41,12 +41,7 @@ final class PlotLayout {
         this.em = em;
     }
 
-    /**
-     * A drawing of a plot.
-     *
-     * @param width in points of 1/72 inch, as {@code height} and {@code size}
-     * @param size of the letters
-     */
+    /** Lays out a plot. Width, height and font size are in points of 1/72 inch. */
     static Drawing of(Plot plot, double width, double height, double size) {
         return new PlotLayout(plot, width, height, size).drawing();
     }
@@ -99,7 +94,7 @@ final class PlotLayout {
         return new Text(x, y, anchor, 0.9 * em, tick.text(), tick.raised(), false);
     }
 
-    /** Names of the curves from left to right, in as many columns as there is room for; where the last line ends. */
+    /** Draws the legend from left to right, in as many columns as fit. Returns its lower edge. */
     private double legend() {
         int count = plot.curves().size();
         if (count < 2) {
@@ -131,7 +126,7 @@ final class PlotLayout {
         return y;
     }
 
-    /** How wide each of some columns is that are filled from left to right. */
+    /** The column widths when entries fill the columns from left to right. */
     private static double[] columns(double[] widths, int columns) {
         double[] widest = new double[columns];
         for (int c = 0; c < widths.length; c++) {
@@ -151,14 +146,14 @@ final class PlotLayout {
         return new Path(x, y, false, style.colour(), 1, stroke, dash);
     }
 
-    /** Two strokes through the x axis: what is left of them is no part of the scale. */
+    /** Draws an axis break: two strokes through the x axis. */
     private void gap(double x, double y) {
         for (double at : new double[] {x - 0.15 * em, x + 0.15 * em}) {
             shapes.add(Path.line(at - 0.12 * em, y + 0.3 * em, at + 0.12 * em, y - 0.3 * em, INK, 0.07 * em));
         }
     }
 
-    /** The points of a curve in pieces without a hole; each is the first place and the one behind the last. */
+    /** Splits a curve at missing points. Each piece is a start index and an exclusive end. */
     private static List<int[]> pieces(Plot.Curve curve, AxisScale across, AxisScale up) {
         List<int[]> pieces = new ArrayList<>();
         int from = 0;
@@ -215,7 +210,7 @@ final class PlotLayout {
                 shapes.add(line(x, y, style));
             }
             if (several && !few) {
-                // Curves that lie on each other have their markers side by side.
+                // Staggers the markers of overlapping curves.
                 double first =
                         MARKERS_APART * em * (number + 0.5) / plot.curves().size();
                 markers.addAll(along(x, y, first, MARKERS_APART * em));
@@ -229,7 +224,7 @@ final class PlotLayout {
         markers.forEach(at -> marker(at[0], at[1], style));
     }
 
-    /** Points of a line, the first so far from its beginning and each so far from the one before. */
+    /** Points along a line, beginning at distance {@code first} and spaced by {@code apart}. */
     private static List<double[]> along(double[] x, double[] y, double first, double apart) {
         List<double[]> points = new ArrayList<>();
         double[] from = {x[0], y[0]};
@@ -249,7 +244,7 @@ final class PlotLayout {
         return points;
     }
 
-    /** An end of a band that the axis has no place for is at the axis's end. */
+    /** Clamps a band's end to the axis. */
     private static double within(double share) {
         return share > 0 ? Math.min(1, share) : 0;
     }

@@ -12,7 +12,7 @@ import laconic.report.page.Plot;
 import laconic.report.page.SeedGroup;
 import laconic.report.page.SeedMean;
 
-/** How runs of one experiment with several seeds are drawn; {@code seeds.js} does the same on pages. */
+/** How a plot combines runs with several seeds: mean, median or one curve each. {@code seeds.js} does the same on HTML pages. */
 public enum SeedSpread {
     /** Their {@link SeedMean} and its confidence interval. */
     MEAN,
@@ -28,12 +28,7 @@ public enum SeedSpread {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /**
-     * What the caption of a figure or table must say of these runs: what was taken over how many seeds; empty where each has one, or a
-     * curve for each.
-     *
-     * @param column whose values are shown
-     */
+    /** The caption's note on which statistic of {@code column} is shown over how many seeds; empty if each curve is one run. */
     public String caption(List<Run> runs, String column) {
         IntSummaryStatistics seeds = SeedGroup.of(runs).stream()
                 .mapToInt(group -> group.members().size())
@@ -52,8 +47,7 @@ public enum SeedSpread {
     }
 
     /**
-     * One curve for several, as far as the longest. A run that has ended, as one does that has come to its target, counts with its last
-     * value from there on.
+     * Combines curves into one that is as long as the longest. A run that ended earlier counts with its last value from there on.
      *
      * @param curves at least two, with ascending x
      * @param column whose values they have
@@ -87,7 +81,7 @@ public enum SeedSpread {
                 null);
     }
 
-    /** The value at x, on the line between its neighbours. */
+    /** The value at x, by linear interpolation. */
     private static double at(Plot.Curve curve, double x) {
         if (x >= curve.x()[curve.x().length - 1]) {
             return curve.y()[curve.y().length - 1];

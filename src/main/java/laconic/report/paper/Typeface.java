@@ -9,10 +9,10 @@ import org.apache.fontbox.ttf.TrueTypeFont;
 import org.apache.pdfbox.io.RandomAccessReadBuffer;
 import org.apache.pdfbox.pdmodel.font.PDFont;
 
-/** The letters of pictures: Liberation Sans, whose letters are as wide as Arial's and Helvetica's. */
+/** The font of figures and its text metrics: Liberation Sans, which has the widths of Arial and Helvetica. */
 final class Typeface {
 
-    /** In the order in which a program takes what it has. */
+    /** The font families in order of preference. */
     static final String FAMILIES = "Liberation Sans, Arial, Helvetica, sans-serif";
 
     private static final TrueTypeFont FONT = parsed();
@@ -32,7 +32,7 @@ final class Typeface {
         }
     }
 
-    /** A text with question marks for the letters that this typeface lacks, such as Chinese ones. */
+    /** Replaces characters that the font lacks, such as Chinese ones, with question marks. */
     static String known(String text) {
         try {
             CmapLookup glyphs = FONT.getUnicodeCmapLookup();
