@@ -9,8 +9,8 @@ import laconic.experiment.FaultsConfig;
 import laconic.node.Odds;
 
 /**
- * The search for the least faults with which a run still fails, by leaving out and halving one thing after another
- * (delta debugging; Zeller, Hildebrandt 2002, greedily).
+ * Minimises the injected faults with which a simulated run still fails, by removing and halving them one at a time. This is greedy delta
+ * debugging (Zeller, Hildebrandt 2002).
  */
 public final class FaultShrinker {
 

@@ -25,9 +25,9 @@ import laconic.node.slice.SlicedNode;
 import laconic.trial.Trial;
 
 /**
- * The invariants of a simulated run. After every message two copies of a vector with equal versions have equal
- * digests; after every round the model is that of the plain method on the same participation; and without faults nobody
- * joins and nothing is repaired.
+ * Checks a simulated run's invariants after every message and round. After every message two copies of a vector with equal versions have
+ * equal digests; after every round the model is that of the plain method on the same participation; and without faults nobody joins and
+ * nothing is repaired.
  */
 public final class Invariants implements NodeFactory, Consumer<Report> {
 
@@ -216,7 +216,7 @@ public final class Invariants implements NodeFactory, Consumer<Report> {
         }
     }
 
-    /** A server that returned goes on after this round, with the model that there was then. */
+    /** A restarted server continues after this round, with that round's model. */
     private void backTo(long round) {
         boolean strict = trial.experiment().durability(Durable.Mode.RELAXED).mode() == Durable.Mode.STRICT;
         forgotten += strict ? 0 : trial.n();
@@ -234,10 +234,7 @@ public final class Invariants implements NodeFactory, Consumer<Report> {
         }
     }
 
-    /**
-     * I11: a round that asks everybody closes with a quorum, and an update with a full buffer where everybody can be
-     * reached.
-     */
+    /** I11: a round that asks everybody closes with a quorum, and an update with a full buffer where everybody can be reached. */
     private void checkQuorum(Report.RoundClosed closed) {
         ParticipationConfig participation = trial.experiment().participation();
         int buffer = trial.experiment().buffer();
@@ -293,7 +290,7 @@ public final class Invariants implements NodeFactory, Consumer<Report> {
         return all;
     }
 
-    /** A hash of who heard what from whom, and when. */
+    /** A hash of all delivered messages, with their senders, receivers and times. */
     public long trace() {
         return trace;
     }

@@ -24,10 +24,9 @@ import laconic.replica.Stream;
 import laconic.trial.Trial;
 
 /**
- * The plain gossip method beside a run: the run's peers work with this method, which passes on to the real one and has
- * every step and flow computed a second time. After every step both have the same model, bit for bit. With ticks, a
- * flow is missing only where the edge was suspended; without a global round, both ends of an edge take the same
- * exchanges, each from the same two versions.
+ * Checks a simulated gossip run by wrapping its method and recomputing every step and flow with the reference, {@link PlainPeers}. After
+ * every step both have the same model, bit for bit. With ticks, a flow is missing only where the edge was suspended; without a global
+ * round, both ends of an edge take the same exchanges, each from the same two versions.
  */
 final class PeerShadow implements GossipMethod {
 
@@ -53,7 +52,7 @@ final class PeerShadow implements GossipMethod {
         }
     }
 
-    /** @param violations told what is wrong, once */
+    /** @param violations receives the description of a violation, once */
     PeerShadow(Trial trial, Consumer<String> violations) {
         this.trial = trial;
         this.violations = violations;
@@ -70,10 +69,10 @@ final class PeerShadow implements GossipMethod {
     }
 
     /**
-     * Compares all models, and looks for exchanges that one end only has taken: at most the last before one of the two processes was
-     * lost.
+     * Compares all models, and searches for exchanges that only one end has applied. Only the last exchange before one of the two processes
+     * was lost may be such.
      *
-     * @param absent those that are lost at the end
+     * @param absent the peers that are lost at the end
      */
     void compare(BitSet absent) {
         for (int i = 0; i < peers.length; i++) {

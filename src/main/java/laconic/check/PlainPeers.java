@@ -18,9 +18,9 @@ import laconic.replica.Outlet;
 import laconic.topology.Mixing;
 
 /**
- * The plain gossip method on the steps and flows that a run took: its peers' halves called one after another, with no
- * messages, copies or acknowledgements. A flow uses what both ends showed in that tick, or, where there is no global
- * round, at the versions that its exchange names. A run under faults must have the same models, bit for bit.
+ * The reference implementation of a gossip run: replays the recorded steps and flows sequentially, without messages, replicas or
+ * acknowledgements. A flow uses what both ends showed in that tick, or, where there is no global round, at the versions that its exchange
+ * names. A run under faults must have the same models, bit for bit.
  */
 public final class PlainPeers {
 
@@ -71,7 +71,6 @@ public final class PlainPeers {
         peers.get(peer).half.renew();
     }
 
-    /** A peer steps. */
     public void step(int peer, long tick) {
         peers.get(peer).step(tick);
     }

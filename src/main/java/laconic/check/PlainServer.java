@@ -22,8 +22,8 @@ import laconic.replica.Replica;
 import laconic.replica.Stream;
 
 /**
- * The plain method on the participation that a run recorded: one loop over its two halves, with no messages, versions
- * on the way or acknowledgements. A run under faults must have ended at the same bits.
+ * The reference implementation of a run with a server: replays the recorded participation in one loop, without messages or
+ * acknowledgements. A run under faults must have ended at the same bits.
  */
 public final class PlainServer {
 
@@ -161,7 +161,7 @@ public final class PlainServer {
         return Math.max(LEAST_RATE, answered / (rounds + 1));
     }
 
-    /** Keeps what readers see of the server's streams, for workers that are behind. */
+    /** Stores the readers' view of the server's streams, for workers that are behind. */
     private void remember() {
         for (int s = 0; s < method.streams().size(); s++) {
             for (int i = 0; i < plan.n() && method.streams().get(s).way() == Stream.Way.DOWN; i++) {

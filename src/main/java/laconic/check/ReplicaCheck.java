@@ -19,7 +19,7 @@ import laconic.replica.Replica;
 import laconic.replica.Stream;
 import laconic.trial.Trial;
 
-/** The vectors that several nodes of a simulated run hold: copies with equal versions have equal digests, and edges have two equal ends. */
+/** Checks the replicas in a simulated run: equal versions must have equal digests, and both ends of a gossip edge must agree. */
 final class ReplicaCheck {
 
     private static final long VERSIONS_KEPT = 1000;
@@ -36,7 +36,7 @@ final class ReplicaCheck {
 
     /**
      * @param nodes the newest process of each; read at every check
-     * @param wrong told what is wrong, in a few words
+     * @param wrong receives a short description of each violation
      */
     ReplicaCheck(Trial trial, Node[] nodes, Consumer<String> wrong) {
         this.trial = trial;
@@ -61,9 +61,9 @@ final class ReplicaCheck {
     }
 
     /**
-     * Compares what a node holds with what others do.
+     * Compares a node's replicas with those of the other nodes.
      *
-     * @param term of the newest server; workers that have not heard of it are left out
+     * @param term of the newest server; workers that do not know this term yet are skipped
      */
     void check(int i, int term) {
         if (nodes[i] instanceof WorkerNode worker && !worker.joining() && worker.term() >= term) {
@@ -106,7 +106,7 @@ final class ReplicaCheck {
         }
     }
 
-    /** What neighbours show is kept for as long as an edge may be behind. */
+    /** The vectors that peers have sent are retained for as long as an edge may lag. */
     private void check(AsynchronousPeerNode peer, int i) {
         shown.get(i)
                 .computeIfAbsent(peer.shown().version(), any -> new HashSet<>())

@@ -9,10 +9,7 @@ import laconic.node.Message;
 import laconic.node.Report;
 import laconic.trial.Trial;
 
-/**
- * The plain method beside a run: it follows the participation that the run reports, round by round, and so has the
- * model that the run must have.
- */
+/** Computes the model that a simulated run must have, by feeding each reported round to the reference, {@link PlainServer}. */
 final class ServerShadow {
 
     /** A round that closed: who joined before it did, who was lost with it, and the steps that count in it. */
@@ -45,9 +42,9 @@ final class ServerShadow {
     }
 
     /**
-     * A new server knows of no round after this one: what came later did not happen, nor did joins since.
+     * Rolls back to the last round that a restarted server knows. Later rounds and joins are undone.
      *
-     * @return how many joins it has not heard of
+     * @return the number of undone joins
      */
     long backTo(long round) throws DecodeException {
         long forgotten = joined.size();
@@ -64,7 +61,7 @@ final class ServerShadow {
     }
 
     /**
-     * An uplink is about to reach the server: where there is no barrier, it says on which state a worker took its step.
+     * Records an uplink before it reaches the server. Without a barrier, the uplink identifies the state on which the worker took its step.
      */
     void delivered(int worker, Message.Uplink uplink) {
         Message.Uplink last = newest[worker];
@@ -85,7 +82,6 @@ final class ServerShadow {
         }
     }
 
-    /** A round closed. */
     void closed(Report.RoundClosed closed) throws DecodeException {
         List<PlainServer.Step> steps = barrier
                 ? PlainServer.steps(closed.round(), closed.responders())

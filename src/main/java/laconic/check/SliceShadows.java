@@ -23,11 +23,11 @@ import laconic.node.slice.SlicedNode;
 import laconic.replica.Replica;
 
 /**
- * The plain method beside each server of a slice. It follows the participation that this server reports, and takes the gradients that the
- * workers have computed. So it checks the slice's model, and that every gradient was taken at that model.
+ * Checks each server of a sliced model against a reference implementation. It follows the participation that this server reports, and takes
+ * the gradients that the workers have computed. So it checks the slice's model, and that every gradient was taken at that model.
  *
- * <p>A server that replaces a lost one is followed from the replicas that it took over, if the method's workers have no vectors of their own.
- * Those depend on which acknowledgements the lost server got through.
+ * <p>A server that replaces a lost one is followed from the replicas that it took over, if the method's workers have no vectors of their
+ * own. Those depend on which acknowledgements the lost server got through.
  */
 final class SliceShadows implements SlicedNode.Observer {
 
@@ -45,7 +45,7 @@ final class SliceShadows implements SlicedNode.Observer {
 
     private long moves;
 
-    /** @param progress told when a slice closes a round */
+    /** @param progress runs when a slice closes a round */
     SliceShadows(SliceSetup setup, Consumer<String> wrong, Runnable progress) {
         this.setup = setup;
         this.wrong = wrong;
@@ -68,7 +68,7 @@ final class SliceShadows implements SlicedNode.Observer {
         return moves;
     }
 
-    /** A worker's gradients, of which it keeps a copy. */
+    /** Wraps a worker's gradient source, and records a copy of its gradients. */
     Gradients recording(int worker, Gradients source) {
         return new WatchedGradients() {
             private long round;

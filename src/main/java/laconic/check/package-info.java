@@ -1,5 +1,5 @@
 /**
- * The proof that a run under faults is the method: the plain method beside it, invariants after every event, and faults drawn
- * and shrunk. Begin with {@link laconic.check.Invariants}.
+ * Verifies that a simulated run under faults computes the method exactly: reference implementations, invariants, and fault generation and
+ * shrinking. Begin with {@link laconic.check.Invariants}.
  */
 package laconic.check;

@@ -1,6 +1,6 @@
 package laconic.coding;
 
-/** A cursor over the bits of a {@link Source} from its position on; {@link #close} hands the position back. */
+/** Reads bit fields and variable-length codes from a {@link Source}; {@link #close} advances the source past them. */
 public final class BitReader {
 
     private final byte[] bytes;
@@ -13,7 +13,7 @@ public final class BitReader {
         at = 8L * source.position;
     }
 
-    /** At least 57 of the bits from here on, the next one lowest; zeros stand for bits beyond the end. */
+    /** At least the next 57 bits, the first one lowest; bits beyond the end are zeros. */
     long peek() {
         int index = (int) (at >>> 3);
         int shift = (int) at & 7;
@@ -72,7 +72,7 @@ public final class BitReader {
         return (int) value;
     }
 
-    /** n Rice codes, as {@link #rice(int)} one by one: up to three from one look at the bits, which shortens the wait. */
+    /** Reads n Rice codes like {@link #rice(int)}, but up to three for each load of bits, which is faster. */
     void rice(int r, int[] into, int n) throws DecodeException {
         int mask = (int) ((1L << r) - 1);
         int j = 0;

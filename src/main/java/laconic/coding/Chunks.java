@@ -5,7 +5,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Bytes in consecutive chunks, such as a checkpoint or a model file. They may be longer than an array, and need not be in memory. */
+/**
+ * A long byte sequence in consecutive chunks, such as a checkpoint or a model file. It may be longer than an array, and need not be in
+ * memory.
+ */
 public record Chunks(List<Chunk> all) {
 
     /** @param source makes or reads the bytes each time they are needed; nobody writes to them */
@@ -31,12 +34,11 @@ public record Chunks(List<Chunk> all) {
         }
     }
 
-    /** Collects chunks as they arrive. A host with a disk keeps them there. */
+    /** Collects chunks as they arrive. A host with a disk stores them there. */
     public interface Spool {
 
         void append(byte[] chunk);
 
-        /** All that was appended. */
         Chunks chunks();
     }
 

@@ -1,6 +1,6 @@
 package laconic.coding;
 
-/** Says that bytes are not what the encoder writes; checked, because bytes come from outside and the caller decides. */
+/** Thrown for bytes that are no valid encoding; checked, because the bytes come from outside and the caller decides. */
 public final class DecodeException extends Exception {
 
     private static final long serialVersionUID = 1;

@@ -1,12 +1,11 @@
 package laconic.coding;
 
 /**
- * The code of a set of k of the indices 0 … m-1, k and m known to both sides: Rice codes of the gaps (Golomb 1966, Rice 1979)
- * with the best of five parameters around the mean gap by exact cost, of the complement when k > m/2. With parameter 0 that
- * is a bitmap, so no set takes more than m bits.
+ * Encodes and decodes a set of k of the indices 0 … m-1, as Rice codes of the gaps. Both sides know k and m. The Rice parameter (Golomb
+ * 1966, Rice 1979) is the cheapest of five around the mean gap. When k > m/2 the complement is coded. With parameter 0 that is a bitmap, so
+ * no set takes more than m bits.
  *
- * <p>A byte with the parameter and the bits; nothing when k = m. The choice is a function of the set, and {@link #check}
- * accepts no other.
+ * <p>A byte with the parameter and the bits; nothing when k = m. The choice is a function of the set, and {@link #check} accepts no other.
  */
 public final class IndexSet {
 

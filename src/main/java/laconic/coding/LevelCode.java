@@ -3,14 +3,14 @@ package laconic.coding;
 import java.util.Arrays;
 
 /**
- * The code of a vector of m small signed integers, not all zero, within a few permille of its order-0 entropy.
+ * An entropy coder (rANS) for a vector of m small signed integers, such as quantisation levels. They must not all be zero. The size is
+ * within a few permille of the order-0 entropy.
  *
- * <p>The number N of non-zeros comes first. Where 8 N &lt; m, an {@link IndexSet} says where they are and only they are
- * coded on; otherwise every entry is. A magnitude v ≥ 1 becomes a token (v - 1 itself below 16, in long vectors below
- * 64, then four tokens an octave) with raw extra bits; signs are raw bits; tokens go through rANS (Duda 2013, in the
- * 16-bit word form of Giesen 2014) with a static table made from the exact counts of the tokens, which are sent in γ
- * codes, the last one implied. The counts decide everything else, and where rANS ends is fixed, so there is one byte
- * string per vector.
+ * <p>The number N of non-zeros comes first. Where 8 N &lt; m, an {@link IndexSet} gives their positions, and only they are coded; otherwise
+ * every entry is. A magnitude v ≥ 1 becomes a token (v - 1 itself below 16, in long vectors below 64, then four tokens an octave) with raw
+ * extra bits; signs are raw bits; tokens go through rANS (Duda 2013, in the 16-bit word form of Giesen 2014) with a static table made from
+ * the exact counts of the tokens, which are sent in γ codes, the last one implied. The counts decide everything else, and where rANS ends
+ * is fixed, so there is one byte string per vector.
  */
 public final class LevelCode {
 
@@ -43,7 +43,7 @@ public final class LevelCode {
         return m < LONG_FROM ? 4 : 6;
     }
 
-    /** The token of the magnitude v + 1 ≥ 1; token 0 is kept for zero entries. */
+    /** The token of the magnitude v + 1 ≥ 1; token 0 is reserved for zero entries. */
     static int token(int v, int directBits) {
         if (v >>> directBits == 0) {
             return v + 1;
@@ -52,7 +52,6 @@ public final class LevelCode {
         return (1 << directBits) + 1 + 4 * (e - directBits) + (v >>> e - 2 & 3);
     }
 
-    /** Extra bits of a token. */
     static int extra(int token, int directBits) {
         int beyond = token - 1 - (1 << directBits);
         return beyond < 0 ? 0 : (beyond >>> 2) + directBits - 2;
@@ -74,10 +73,7 @@ public final class LevelCode {
         return symbols >= LONG_FROM;
     }
 
-    /**
-     * Shares 2^scaleBits out to the tokens 0 … last that occur: one each, the rest by count, what is left over to the most
-     * frequent.
-     */
+    /** Shares 2^scaleBits out to the tokens 0 … last that occur: one each, the rest by count, what is left over to the most frequent. */
     static void normalise(int[] count, int last, int symbols, int scaleBits, int[] frequency, int[] start) {
         int present = 0;
         int most = 0;

@@ -2,7 +2,7 @@ package laconic.coding;
 
 import java.util.Arrays;
 
-/** The reader of a {@link LevelCode}: {@link #next} fills in one coded level after another, then {@link #close} ends it. */
+/** Decodes the quantisation levels that a {@link LevelCode} wrote: call {@link #next} until all are read, then {@link #close}. */
 public final class LevelReader {
 
     private static final int TOKENS = LevelCode.TOKENS;
@@ -11,7 +11,7 @@ public final class LevelReader {
     private final Source in;
     private final int[] index;
     private final boolean check;
-    /** Of each token, as the counts in front say. */
+    /** The count of each token, from the header. */
     private final int[] count;
     /** Of each token, as they come, in lanes one behind the other, lest equal neighbours wait; empty where nobody asks. */
     private final int[] seen;
@@ -23,7 +23,7 @@ public final class LevelReader {
     private final int scaleBits;
     private final int[] slots;
     private final boolean two;
-    /** Above 2^{@link #direct}, where only the extra bits say it. */
+    /** The largest magnitude above 2^{@link #direct}, which only the extra bits reveal. */
     private int largest;
     /** The state that the next symbol comes from. */
     private long state;
@@ -155,7 +155,6 @@ public final class LevelReader {
         return Math.max(largest, most());
     }
 
-    /** Whether the magnitude 1 occurs. */
     public boolean hasOne() {
         return count[1] > 0;
     }

@@ -3,7 +3,7 @@ package laconic.coding;
 import java.util.List;
 
 /**
- * Bytes that {@link StateWriter} wrote, in parts, wherever they are cut: a state may be longer than an array can be.
+ * A node's serialised state, as {@link StateWriter} wrote it. It is in parts, cut anywhere, because it may be longer than an array.
  *
  * @param format of the fields in it, as the release that wrote them orders them
  * @param borrowed whether it reads the node's own vectors. It must then be stored or {@link #copied} before the node's next event
@@ -11,12 +11,12 @@ import java.util.List;
 public record SavedState(Chunks chunks, int format, boolean borrowed) {
 
     /**
-     * The format that is written today. Every earlier one is read, too: whoever adds, removes or moves a field of a kept state
-     * raises this number and asks {@link StateReader#isBefore} where the field is read.
+     * The format that is written today. Every earlier one is read, too: whoever adds, removes or moves a field of a checkpoint raises this
+     * number and asks {@link StateReader#isBefore} where the field is read.
      */
     public static final int FORMAT = 4;
 
-    /** The first format that files are kept in. */
+    /** The oldest format of stored files. */
     public static final int FIRST = 2;
 
     public static final SavedState NOTHING = new SavedState(List.of());
@@ -34,7 +34,6 @@ public record SavedState(Chunks chunks, int format, boolean borrowed) {
         return chunks.arrays();
     }
 
-    /** Bytes of all parts. */
     public long length() {
         return chunks.length();
     }

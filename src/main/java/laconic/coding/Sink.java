@@ -8,8 +8,8 @@ import laconic.math.Float32Summary;
 import laconic.math.Kernels;
 
 /**
- * A growing byte buffer with the primitive writes of the wire format: little-endian numbers, minimal varints, and bits from
- * the lowest up. Reused from message to message.
+ * A growing output buffer for the wire format: writes little-endian numbers, minimal varints, and bits from the lowest up. Reused from
+ * message to message.
  */
 public final class Sink {
 

@@ -3,7 +3,7 @@ package laconic.coding;
 import laconic.math.Float32Summary;
 import laconic.math.Kernels;
 
-/** A cursor over received bytes with the primitive reads that {@link Sink} writes; every read beyond the end is refused. */
+/** Reads from received bytes the numbers that {@link Sink} writes, and refuses every read beyond the end. */
 public final class Source {
 
     final byte[] bytes;
@@ -33,7 +33,7 @@ public final class Source {
         return bytes.length - position;
     }
 
-    /** Refuses unless {@code count} more bytes are there: what stands before every allocation. */
+    /** Throws unless {@code count} more bytes remain. Call before every allocation. */
     public void require(long count) throws DecodeException {
         if (count > remaining()) {
             throw new DecodeException("the message ends at byte " + bytes.length + " where " + count
@@ -89,7 +89,7 @@ public final class Source {
         return float32At(position - 4);
     }
 
-    /** Looks at the next {@code count} floats, which {@link #require} has found present, and goes behind them. */
+    /** Scans the next {@code count} floats, which {@link #require} has found present, and advances past them. */
     public Float32Summary look(int count) {
         int start = position;
         position += 4 * count;

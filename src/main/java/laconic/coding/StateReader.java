@@ -9,8 +9,8 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * A cursor over a kept state. It accepts what {@link StateWriter} writes, reads nothing beyond the end, and allocates no more
- * than the state is long.
+ * Deserialises a node's state from a checkpoint. It accepts what {@link StateWriter} writes, reads nothing beyond the end, and allocates no
+ * more than the state is long.
  */
 public final class StateReader {
 
@@ -27,7 +27,7 @@ public final class StateReader {
         behind = length;
     }
 
-    /** Whether this was kept in a format before {@code other}: then it lacks what that one has brought. */
+    /** Whether the state's format is older than {@code other}, and so lacks the fields which that format added. */
     public boolean isBefore(int other) {
         return format < other;
     }
@@ -216,7 +216,6 @@ public final class StateReader {
         return new SavedState(new Chunks(rest), format, false);
     }
 
-    /** Checks that nothing is left. */
     public void end() throws DecodeException {
         if (left() > 0) {
             throw new DecodeException(left() + " bytes too many in a kept state");

@@ -9,8 +9,8 @@ import java.util.function.Supplier;
 import laconic.math.StartVector;
 
 /**
- * The bytes of a kept state while they are being written; {@link StateReader} reads them. Little-endian. Each part is twice as
- * long as the one before, up to a limit, so that nothing is copied when a state grows. A value may go on in the next part.
+ * Serialises a node's state for a checkpoint, which {@link StateReader} reads. Little-endian. Each part is twice as long as the one before,
+ * up to a limit, so that nothing is copied when a state grows. A value may continue in the next part.
  */
 public final class StateWriter {
 
@@ -48,7 +48,6 @@ public final class StateWriter {
         return part;
     }
 
-    /** One bit of truth, as a byte. */
     public StateWriter flag(boolean value) {
         room().put((byte) (value ? 1 : 0));
         return this;
@@ -181,7 +180,6 @@ public final class StateWriter {
         return this;
     }
 
-    /** What was written so far. */
     public SavedState saved() {
         endPart();
         return new SavedState(new Chunks(List.copyOf(parts)), SavedState.FORMAT, borrows);

@@ -3,9 +3,9 @@ package laconic.compress;
 import laconic.math.Draw;
 
 /**
- * Adaptive random sparsification: one coordinate, unscaled, drawn with probability |x_j| / ‖x‖₁; the first whose cumulative
- * probability exceeds u₀ (Beznosikov et al. 2002.12410, section 2.2). Contractive with α = 1/d; its exact loss is
- * 1 - ‖x‖₃³ / (‖x‖₁ ‖x‖₂²). In B1(1/d, 1), B2(1/d, 1), B3(d).
+ * Adaptive random sparsification: sends one unscaled coordinate, drawn with probability |x_j| / ‖x‖₁. It is the first whose cumulative
+ * probability exceeds u₀ (Beznosikov et al. 2002.12410, section 2.2). Contractive with α = 1/d; its exact loss is 1 - ‖x‖₃³ / (‖x‖₁ ‖x‖₂²).
+ * In B1(1/d, 1), B2(1/d, 1), B3(d).
  */
 public record AdaptiveRandom() implements Sparsifier, Compressor.Contractive {
 

@@ -4,9 +4,9 @@ import java.util.Arrays;
 import laconic.math.Draw;
 
 /**
- * Bernoulli sparsification: each coordinate, or the whole vector at once ("lazy"), is kept with probability q and scaled by
- * 1/q where unbiased (Khirirat, Feyzmahdavian, Johansson 2018; the vector form is in Condat, Yi, Richtárik 2022). Unbiased
- * with ω = 1/q - 1; without 1/q contractive with α = q; both with equality. The coins come from the draw: no mask travels.
+ * Bernoulli sparsification: sends each coordinate, or the whole vector ("lazy"), with probability q, scaled by 1/q where unbiased. Source:
+ * Khirirat, Feyzmahdavian, Johansson 2018; the vector form is in Condat, Yi, Richtárik 2022. Unbiased with ω = 1/q - 1; without 1/q
+ * contractive with α = q; both with equality. The coins come from the draw: no mask travels.
  */
 public sealed interface Bernoulli extends Sparsifier {
 

@@ -1,9 +1,9 @@
 package laconic.compress;
 
 /**
- * The constants of a compressor in the three classes of biased compressors (Beznosikov et al. 2002.12410, definitions 1–3):
- * B1(α, β): α‖x‖² ≤ E‖C(x)‖² ≤ β⟨E C(x), x⟩; B2(γ, β): max{γ‖x‖², E‖C(x)‖²/β} ≤ ⟨E C(x), x⟩; B3(δ):
- * E‖λC(x) − x‖² ≤ (1 − 1/δ)‖x‖², with λ = 1 for a contractive C, λ = 1/(1 + ω) for an unbiased one.
+ * Computes a compressor's constants in the three theoretical classes of biased compressors. See Beznosikov et al. 2002.12410, definitions
+ * 1–3: B1(α, β): α‖x‖² ≤ E‖C(x)‖² ≤ β⟨E C(x), x⟩; B2(γ, β): max{γ‖x‖², E‖C(x)‖²/β} ≤ ⟨E C(x), x⟩; B3(δ): E‖λC(x) − x‖² ≤ (1 − 1/δ)‖x‖²,
+ * with λ = 1 for a contractive C, λ = 1/(1 + ω) for an unbiased one.
  *
  * @param alpha1 α of B1, above 0
  * @param beta1 β of B1, above 0

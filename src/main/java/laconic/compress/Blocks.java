@@ -4,7 +4,7 @@ import java.util.List;
 import laconic.math.Draw;
 
 /**
- * A compressor applied to consecutive blocks, as the layers of a model, each with random choices of its own. ω is the
+ * Applies a compressor separately to consecutive blocks of a vector, such as a model's layers, each with its own random numbers. ω is the
  * largest, α the smallest of the blocks'.
  *
  * <p>Use {@link #of}; blocks are given by their sizes, or by one size, the last block then holding the rest.

@@ -6,8 +6,8 @@ import laconic.coding.DecodeException;
 import laconic.math.Draw;
 
 /**
- * The code of a vector by consecutive blocks, each a part: the common size, or 0, their number and the sizes, which then are
- * not all equal but for a shorter last one.
+ * The wire format of a vector compressed in blocks, each a nested part. The header has the common block size; or else 0, the number of
+ * blocks and their sizes. Listed sizes are not all equal but for a shorter last one.
  */
 final class BlocksCode implements Code {
 

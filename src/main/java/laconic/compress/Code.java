@@ -3,7 +3,7 @@ package laconic.compress;
 import laconic.coding.DecodeException;
 import laconic.math.Draw;
 
-/** The code of one kind of vector: how its body, behind the tag, is read. The writing side stands beside each. */
+/** The decoder of one kind of compressed vector: reads the body after the tag. Each implementation has the matching writer, too. */
 interface Code {
 
     /**

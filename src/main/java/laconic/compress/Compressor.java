@@ -4,8 +4,8 @@ import laconic.math.Draw;
 import laconic.math.Formula;
 
 /**
- * A compressor C: what it does to a vector, and the constant that theorems ask for. Compressors are immutable
- * specifications; {@link #encoder} makes the object with buffers that does the work at one end of a stream.
+ * A lossy compressor of vectors, with its theoretical error constant ω or α. Compressors are immutable specifications; {@link #encoder}
+ * makes the object with buffers that does the work at one end of a stream.
  *
  * <p>Every compressor is {@link Unbiased} or {@link Contractive}, or both (identity).
  */

@@ -4,7 +4,7 @@ import java.util.List;
 import laconic.math.Draw;
 
 /**
- * Different compressors for consecutive parts of a vector, in one payload: for methods that send vectors of different kinds
+ * Applies different compressors to consecutive parts of a vector, in one payload. It is for methods that send vectors of different kinds
  * together (2Direction's w, z and k). A part that is zero costs one byte.
  *
  * @param parts the compressors, in order

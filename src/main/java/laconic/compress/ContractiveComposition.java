@@ -1,8 +1,8 @@
 package laconic.compress;
 
 /**
- * The composition of an unscaled sparsifier and a second compressor of what it picks, as Top-k with natural dithering
- * (Beznosikov et al. 2002.12410, section 2.2).
+ * A biased compressor in two stages: an unscaled sparsifier picks coordinates, and a second compressor compresses their values. An example
+ * is Top-k with natural dithering (Beznosikov et al. 2002.12410, section 2.2).
  *
  * <p>With a contractive inner compressor α = α_outer α_inner. With an unbiased one, at the k picked coordinates,
  * α = α_outer (1 - ω) where ω &lt; 1, and none otherwise: {@link #of} scales it by 1/(1 + ω), which gives

@@ -6,7 +6,7 @@ import laconic.coding.Source;
 import laconic.math.Draw;
 import laconic.math.Float32Summary;
 
-/** The code of a vector by its m values in the wire type. */
+/** The wire format of an uncompressed vector: its m values as float32 or float64. */
 final class DenseCode implements Code {
 
     /** Writes factor · x at the given positions (all m in order where null); false when every value rounds to zero. */

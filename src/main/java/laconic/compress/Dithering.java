@@ -3,9 +3,9 @@ package laconic.compress;
 import laconic.math.Draw;
 
 /**
- * Dithering to s geometric levels of the norm: C(x)_j = ‖x‖ sign(x_j) ξ(|x_j| / ‖x‖), where ξ goes at random and without bias
- * to one of the two levels of 0, b^(1-s), …, b^(-1), 1 around it. b = 2 is natural dithering (Horváth et al. 2019, definition
- * 3), any b > 1 exponential dithering (Beznosikov et al. 2002.12410, section 2.2).
+ * Dithering: an unbiased quantiser that rounds each entry at random to one of s geometric levels of the norm. C(x)_j = ‖x‖ sign(x_j)
+ * ξ(|x_j| / ‖x‖), where ξ goes to one of the two levels of 0, b^(1-s), …, b^(-1), 1 around it. b = 2 is natural dithering (Horváth et al.
+ * 2019, definition 3), any b > 1 exponential dithering (Beznosikov et al. 2002.12410, section 2.2).
  *
  * <p>Unbiased with ω = ¼(b + 1/b + 2) + t min(1, t) - 1, t = √d b^(1-s).
  *

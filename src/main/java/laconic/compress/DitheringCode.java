@@ -2,7 +2,7 @@ package laconic.compress;
 
 import laconic.coding.DecodeException;
 
-/** The code of a vector of geometric levels of a scale: s and the norm's name, b unless it is two, the scale, the levels. */
+/** The wire format of {@link Dithering}: s and the norm's name, b unless it is two, the scale, the levels. */
 final class DitheringCode extends LevelCode {
 
     private final boolean natural;

@@ -5,9 +5,9 @@ import laconic.math.ParallelPasses;
 import laconic.math.Vectors;
 
 /**
- * A vector that is zero but for some coordinates.
+ * A decoded sparse vector: the positions and values of its non-zero coordinates.
  *
- * @param position of these, ascending
+ * @param position of the coordinates, ascending
  * @param value of each, before the factor
  * @param factor of all, which is multiplied with a rate first
  * @param theoryBits that the papers count for the vector

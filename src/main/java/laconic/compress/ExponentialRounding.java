@@ -3,8 +3,8 @@ package laconic.compress;
 import java.util.List;
 
 /**
- * Exponential rounding: each entry goes to a power of b next to it (Beznosikov et al. 2002.12410, section 2.2); the grid
- * {1, b} of {@link GridRounding}, with a shorter head.
+ * Exponential rounding: a quantiser that rounds each entry to a neighbouring power of b. Source: Beznosikov et al. 2002.12410, section 2.2.
+ * It is {@link GridRounding} with the grid {1, b} and a shorter header.
  *
  * <p>Use {@link #unbiased}, at random, ω = (b - 1)²/(4b), or {@link #biased}, to the nearest, α = 4b/(b + 1)², in
  * B1((2/(b+1))², 2b/(b+1)) and B2(2/(b+1), 2b/(b+1)).

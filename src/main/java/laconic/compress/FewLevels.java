@@ -6,7 +6,7 @@ import laconic.math.Draw;
 import laconic.math.ParallelPasses;
 import laconic.math.Quantisation;
 
-/** The levels of a long vector that QSGD does not make zero: of so many coordinates that only a few are worth writing down. */
+/** QSGD's fast path for a long vector that quantises to mostly zeros: finds and writes only the non-zero levels. */
 final class FewLevels {
 
     /** Of each piece in turn. */

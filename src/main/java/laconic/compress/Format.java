@@ -4,7 +4,7 @@ import laconic.coding.DecodeException;
 import laconic.math.Draw;
 
 /**
- * The wire format, version 1: the bytes of a {@link Payload}.
+ * Validates and decodes the bytes of a {@link Payload}, a compressed vector, in version 1 of the wire format.
  *
  * <p>A payload is one part. A part begins with a tag byte (version in two bits, wire type in one, kind in five), in the first
  * part followed by the varint d; then what the kind needs, which may be further parts, to depth 6. A zero vector is always
@@ -22,7 +22,7 @@ final class Format {
 
     private Format() {}
 
-    /** The payload's vector by its entries, if these are known as soon as it has been checked; otherwise null, and nothing is said. */
+    /** Validates a sparse payload and returns its entries; null if they are not quickly known, which implies nothing about validity. */
     static Entries checked(byte[] bytes, int dimension, Draw draw, Levels levels) throws DecodeException {
         Input in = new Input(bytes, dimension, true, levels);
         Entries entries = in.entries(dimension, draw);

@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 import laconic.coding.DecodeException;
 
-/** A bi-infinite geometric grid of magnitudes: a period of m - 1 steps from a_1 to a_m, repeated by the ratio a_m/a_1. */
+/** The magnitudes to which {@link GridRounding} rounds: m - 1 steps from a_1 to a_m, repeated endlessly both ways by the ratio a_m/a_1. */
 final class Grid {
 
     static final double RATIO_MIN = 1.01;
@@ -25,7 +25,7 @@ final class Grid {
         this.ratio = point[point.length - 1] / point[0];
     }
 
-    /** The given period, or an IllegalArgumentException that says what is allowed. */
+    /** Returns the given period, or throws an IllegalArgumentException that names the allowed values. */
     static List<Double> validated(List<Double> grid) {
         double[] point = new double[grid.size()];
         Arrays.setAll(point, grid::get);

@@ -3,7 +3,7 @@ package laconic.compress;
 import java.util.Arrays;
 import laconic.coding.DecodeException;
 
-/** The code of a vector of grid points: the grid, the largest point, then 1 + how many steps each lies below it. */
+/** The wire format of {@link GridRounding}: the grid, the largest point, then 1 + each entry's steps below that point. */
 final class GridCode extends LevelCode {
 
     private static final int CACHE = 256;

@@ -3,7 +3,7 @@ package laconic.compress;
 import java.util.List;
 import laconic.math.Draw;
 
-/** The encoder of rounding to a grid: a table of the grid over the wire type's range. */
+/** Rounds a vector's entries to a {@link Grid} and encodes them, using a table of all grid points in the wire type's range. */
 final class GridEncoder extends LevelEncoder {
 
     private final Grid grid;

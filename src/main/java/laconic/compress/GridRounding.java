@@ -3,8 +3,8 @@ package laconic.compress;
 import java.util.List;
 
 /**
- * Rounding of each entry to a neighbour in a grid of magnitudes {a_k} (Beznosikov et al. 2002.12410, section 2.2, general
- * unbiased and biased rounding). The grid is given by one period a_1 &lt; … &lt; a_m, m ≥ 2, and goes on in both directions by the
+ * A quantiser that rounds each entry to a neighbour in a grid of magnitudes {a_k}. Source: Beznosikov et al. 2002.12410, section 2.2,
+ * general unbiased and biased rounding. The grid is given by one period a_1 &lt; … &lt; a_m, m ≥ 2, and continues in both directions by the
  * ratio a_m/a_1: {1, 2} is natural compression's grid, {1, 1.5, 2} has two steps an octave.
  *
  * <p>Use {@link #unbiased}, ω = ¼ sup(a_k/a_{k+1} + a_{k+1}/a_k + 2) - 1, or {@link #biased} (the nearest; of two equally near

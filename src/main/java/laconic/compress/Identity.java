@@ -2,7 +2,7 @@ package laconic.compress;
 
 import laconic.math.Draw;
 
-/** The identity, C(x) = x: what compresses nothing. Unbiased with ω = 0 and contractive with α = 1, up to the wire's rounding. */
+/** The compressor that sends a vector uncompressed: C(x) = x. Unbiased with ω = 0 and contractive with α = 1, up to the wire's rounding. */
 public record Identity() implements Compressor.Unbiased, Compressor.Contractive {
 
     @Override

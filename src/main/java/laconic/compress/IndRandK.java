@@ -1,8 +1,8 @@
 package laconic.compress;
 
 /**
- * IndRandK: unbiased Rand-k whose members draw independent sets (Gruntkowska, Tyurin, Richtárik 2402.06412).
- * ω = d/k - 1, θ = ω/n.
+ * IndRandK: unbiased Rand-k sparsification in which each worker has an independent set of k coordinates. Source: Gruntkowska, Tyurin,
+ * Richtárik 2402.06412. ω = d/k - 1, θ = ω/n.
  *
  * @param size k
  */

@@ -4,7 +4,7 @@ import laconic.coding.DecodeException;
 import laconic.coding.IndexSet;
 import laconic.math.Draw;
 
-/** The code of a sparse vector by its k values, a part of their own, and the set of their positions. */
+/** The wire format of a sparse vector with explicit positions: its k values as a nested part, and the index set. */
 final class IndexedCode implements Code {
 
     /** Where fewer than a coordinate in this many has a value, its position is worth knowing. */

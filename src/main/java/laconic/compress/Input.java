@@ -4,7 +4,7 @@ import laconic.coding.DecodeException;
 import laconic.coding.Source;
 import laconic.math.Draw;
 
-/** The reading side of the wire format: a cursor over one payload's bytes, its wire type, and the dispatch on kinds. */
+/** Reads one compressed vector's bytes: tracks position and wire type, and passes each part to the decoder of its kind. */
 final class Input {
 
     private static final int KIND = 31;

@@ -2,7 +2,7 @@ package laconic.compress;
 
 import laconic.coding.DecodeException;
 
-/** The code of a vector of integers divided by χ: χ, then the integers. */
+/** The wire format of {@link IntegerRounding}: the factor χ, then the integers, which the reader divides by χ. */
 final class IntegerCode extends LevelCode {
 
     @Override

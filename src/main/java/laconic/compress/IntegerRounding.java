@@ -3,8 +3,8 @@ package laconic.compress;
 import laconic.math.Draw;
 
 /**
- * Scaled integer rounding: round(χ x_j)/χ, ties to even. A baseline only: near zero it is neither contractive nor unbiased,
- * so no theorem here asks for it.
+ * A quantiser that rounds each entry to the nearest multiple of 1/χ: round(χ x_j)/χ, ties to even. A baseline only: near zero it is neither
+ * contractive nor unbiased, so no theorem here asks for it.
  *
  * @param chi χ in 1e-30 … 1e30
  */

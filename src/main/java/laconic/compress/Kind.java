@@ -1,6 +1,6 @@
 package laconic.compress;
 
-/** What a part of a payload is; the order is the wire's: append only, at most 32. */
+/** The type tags of compressed vectors in the wire format. The order is part of the format: append only, at most 32. */
 enum Kind {
     ZERO(ZeroCode.INSTANCE),
     DENSE(new DenseCode()),

@@ -3,7 +3,10 @@ package laconic.compress;
 import laconic.coding.DecodeException;
 import laconic.math.Draw;
 
-/** The code of a vector that a coin let through: a part. One that the coin held back is the zero vector. */
+/**
+ * The wire format of lazy {@link Bernoulli} compression: a sent vector is one nested part, a skipped vector is the zero vector. One that
+ * the coin held back is the zero vector.
+ */
 final class LazyCode implements Code {
 
     @Override

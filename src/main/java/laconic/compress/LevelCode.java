@@ -4,12 +4,12 @@ import laconic.coding.DecodeException;
 import laconic.coding.LevelReader;
 import laconic.math.Draw;
 
-/** The code of a vector whose coordinates are small signed integers that stand for values; zero stands for zero. */
+/** The base of the quantisers' wire formats: a header, then a small signed integer (level) for each coordinate. Level 0 means zero. */
 abstract class LevelCode implements Code {
 
     private static final int BLOCK = 512;
 
-    /** What the levels of one payload stand for. */
+    /** Maps the levels of one payload to values. */
     interface Scale {
 
         /** Replaces levels by values: {@code value[j]} for {@code level[j]}, j < n; all checked. */
@@ -19,7 +19,7 @@ abstract class LevelCode implements Code {
         double theoryBits(int m);
 
         /**
-         * Refuses levels that stand for nothing, and a head that they do not justify.
+         * Refuses levels that have no value, and a header that does not match the levels.
          *
          * @param most the largest magnitude
          * @param one whether the magnitude 1 occurs
@@ -27,7 +27,7 @@ abstract class LevelCode implements Code {
         void check(int most, boolean one) throws DecodeException;
     }
 
-    /** Reads what stands before the levels. */
+    /** Reads the header that precedes the levels. */
     abstract Scale scale(Input in, int m) throws DecodeException;
 
     @Override

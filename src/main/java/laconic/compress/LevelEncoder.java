@@ -3,7 +3,7 @@ package laconic.compress;
 import laconic.coding.LevelCode;
 import laconic.math.Quantisation;
 
-/** An encoder that turns every coordinate into a small signed integer: the buffers that such encoders need. */
+/** The base of the quantisers' encoders: holds the buffers for turning every coordinate into a small signed integer. */
 abstract class LevelEncoder extends NodeEncoder {
 
     /** Uniforms are asked for in blocks of this many. */

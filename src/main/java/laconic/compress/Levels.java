@@ -9,8 +9,8 @@ import laconic.coding.LevelReader;
 import laconic.math.ParallelPasses;
 
 /**
- * The levels of a payload's parts, a byte each and four for its position where few are coded, as they were written or first read. An
- * entropy code is slow to read, and most payloads are checked and then added to a vector or two.
+ * Caches a payload's quantisation levels, because entropy decoding is slow and most payloads are read two or three times. A level takes one
+ * byte, and four more for its position where few are coded.
  */
 final class Levels {
 
@@ -54,7 +54,7 @@ final class Levels {
         }
     }
 
-    /** Keeps the signs of a part whose code begins there. */
+    /** Caches the signs of the part whose code starts at {@code begin}. */
     void keep(int begin, Signs read) {
         if (signs.isEmpty()) {
             signs = new HashMap<>();
@@ -67,7 +67,7 @@ final class Levels {
         return signs.get(begin);
     }
 
-    /** Writes levels to a payload as their code does, and keeps them where that pays. */
+    /** Writes levels to a payload, and caches them where that pays. */
     boolean write(LevelCode code, int[] level, int m, Output out) {
         int begin = out.sink.position();
         if (!code.write(level, m, out.sink)) {
@@ -148,7 +148,6 @@ final class Levels {
             return reader == null;
         }
 
-        /** How many levels are coded. */
         int symbols() {
             return symbols;
         }
@@ -167,7 +166,7 @@ final class Levels {
             at += n;
         }
 
-        /** After the last: refuses those that are not as announced, or that stand for nothing. */
+        /** Call after the last level. Refuses levels that contradict the header or have no value. */
         void close(laconic.compress.LevelCode.Scale scale) throws DecodeException {
             reader.close();
             scale.check(reader.largest(), reader.hasOne());
@@ -176,7 +175,7 @@ final class Levels {
             }
         }
 
-        /** Adds what known levels stand for: {@code v[offset + j] += rate · value_j}. */
+        /** Adds the values of the cached levels: {@code v[offset + j] += rate · value_j}. */
         void addTo(double[] v, int offset, double rate, laconic.compress.LevelCode.Scale scale) {
             double[] value = values(scale);
             Arrays.setAll(value, k -> rate * value[k]);
@@ -193,7 +192,7 @@ final class Levels {
             });
         }
 
-        /** What each known level stands for. */
+        /** The value of each cached level. */
         double[] each(laconic.compress.LevelCode.Scale scale) {
             double[] value = values(scale);
             double[] each = new double[symbols];
@@ -201,7 +200,7 @@ final class Levels {
             return each;
         }
 
-        /** What the levels from −most to most stand for. */
+        /** The values of the levels −most … most. */
         private double[] values(laconic.compress.LevelCode.Scale scale) {
             int[] all = new int[2 * most + 1];
             Arrays.setAll(all, k -> k - most);

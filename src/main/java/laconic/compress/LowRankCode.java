@@ -3,7 +3,7 @@ package laconic.compress;
 import laconic.coding.DecodeException;
 import laconic.math.Draw;
 
-/** The code of a matrix P Qᵀ: the rank, the columns of P, the columns of Q. */
+/** The wire format of {@link PowerSgd}'s low-rank matrix P Qᵀ: the rank, the columns of P, the columns of Q. */
 final class LowRankCode implements Code {
 
     /** Entries of an orthonormal column, rounded, stay below this. */

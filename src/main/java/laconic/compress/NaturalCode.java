@@ -2,10 +2,9 @@ package laconic.compress;
 
 import laconic.coding.DecodeException;
 
-/** The code of a vector of signed powers of two: the largest exponent, then 1 + how far each lies below it. */
+/** The wire format of {@link NaturalCompression}: the largest exponent, then 1 + each exponent's distance below it, with signs. */
 final class NaturalCode extends LevelCode {
 
-    /** The exponent of the least positive value. */
     static int exponentMin(Wire wire) {
         return wire == Wire.FLOAT32 ? -149 : -1074;
     }

@@ -4,11 +4,10 @@ import laconic.math.Draw;
 import laconic.math.Quantisation;
 
 /**
- * Natural compression: each entry is rounded at random, without bias, to one of the two powers of two around it (Horváth et
- * al. 2019, definition 1): 2^e ≤ |x| &lt; 2^(e+1) goes down with probability (2^(e+1) - |x|) / 2^e. Unbiased with ω = 1/8.
+ * Natural compression: rounds each entry at random, without bias, to one of the two powers of two around it. 2^e ≤ |x| &lt; 2^(e+1) goes
+ * down with probability (2^(e+1) - |x|) / 2^e (Horváth et al. 2019, definition 1). Unbiased with ω = 1/8.
  *
- * <p>Entries below the least positive value of the wire type are rounded without bias to it or zero; powers above its largest
- * are refused.
+ * <p>Entries below the least positive value of the wire type are rounded without bias to it or zero; powers above its largest are refused.
  */
 public record NaturalCompression() implements Compressor.Unbiased {
 

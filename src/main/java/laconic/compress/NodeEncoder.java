@@ -3,7 +3,7 @@ package laconic.compress;
 import laconic.math.Draw;
 import laconic.math.Formula;
 
-/** An encoder that can also write its vector as a part of another's payload; it owns buffers for one length. */
+/** The base of the compressors' encoders, which can nest their output in another encoder's payload. It owns buffers for one length. */
 abstract class NodeEncoder implements Compressor.Encoder {
 
     /** The largest number of coordinates. */
@@ -14,7 +14,7 @@ abstract class NodeEncoder implements Compressor.Encoder {
     /** Null until it is needed. */
     private double[] difference;
 
-    /** How many parts stand within each other in its payloads, itself included. */
+    /** The nesting depth of its payloads, counting itself. */
     final int depth;
 
     NodeEncoder(int dimension, Wire wire) {

@@ -1,6 +1,6 @@
 package laconic.compress;
 
-/** Says that a vector holds an infinity or NaN, or a value that the wire type cannot hold: it must not travel. */
+/** Thrown when a vector cannot be sent because it holds an infinity, NaN, or a value too large for the wire type. */
 public final class NonFiniteException extends RuntimeException {
 
     private static final long serialVersionUID = 1;

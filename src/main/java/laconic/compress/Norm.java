@@ -2,7 +2,7 @@ package laconic.compress;
 
 import laconic.math.Formula;
 
-/** The norm by which a dithering scales a vector. */
+/** The norm by which QSGD and dithering scale a vector before they quantise it. */
 public enum Norm {
     /** ‖x‖₂. */
     L2 {

@@ -3,7 +3,7 @@ package laconic.compress;
 import laconic.coding.Sink;
 import laconic.math.Vectors;
 
-/** The writing side of the wire format: a sink that knows the payload's wire type and writes its head. */
+/** Writes one compressed vector's bytes: a buffer that knows the payload's wire type and writes its header. */
 final class Output {
 
     final Sink sink = new Sink();
@@ -36,7 +36,6 @@ final class Output {
         }
     }
 
-    /** Rounds to the wire type. */
     double round(double value) {
         return finite(wire.round(value));
     }
@@ -48,7 +47,7 @@ final class Output {
         return value;
     }
 
-    /** Refuses infinities and NaN among {@code x[offset … offset+m-1]}, for compressors that may not look at every entry. */
+    /** Refuses infinities and NaN among {@code x[offset … offset+m-1]}, for compressors that may not read every entry. */
     void finite(double[] x, int offset, int m) {
         if (!Vectors.finite(x, offset, offset + m)) {
             finite(Double.NaN);

@@ -2,7 +2,7 @@ package laconic.compress;
 
 import laconic.math.Draw;
 
-/** What stands behind a sparsifier: the encoder of the values that it picked, or none, and the buffer they are gathered in. */
+/** Encodes the values that a sparsifier picked, either uncompressed or with a second compressor. */
 final class Part {
 
     private final NodeEncoder inner;
@@ -14,7 +14,6 @@ final class Part {
         this.values = inner == null ? null : new double[k];
     }
 
-    /** The depth of parts within parts. */
     int depth() {
         return inner == null ? 1 : inner.depth;
     }

@@ -5,8 +5,8 @@ import laconic.coding.DecodeException;
 import laconic.math.Draw;
 
 /**
- * A compressed vector: its encoded bytes, checked, with the random choices that decoding needs. Both ends of a stream apply
- * the decoded bytes, so what is counted is what was sent and what is applied.
+ * A compressed vector: its validated bytes, with the random numbers that decoding needs. Both ends of a stream apply the decoded bytes, so
+ * what is counted is what was sent and what is applied.
  *
  * <p>The bytes are canonical: one byte string per compressed vector. They start with a short header (format, dimension,
  * parameters). They are not copied: nobody writes to them.
@@ -19,7 +19,7 @@ public final class Payload {
     private Levels levels;
     /** NaN until the bytes have been read. */
     private double theoryBits;
-    /** Null where there are many, or nobody has looked. */
+    /** Null if the entries are many, or not decoded yet. */
     private Entries entries;
 
     private boolean looked;
@@ -143,7 +143,7 @@ public final class Payload {
         return entries;
     }
 
-    /** Most readers are done with it: what it keeps to be read faster goes. */
+    /** Frees the caches that speed up decoding. Call when most readers are done with this payload. */
     public void rest() {
         levels = new Levels();
         ranged = null;

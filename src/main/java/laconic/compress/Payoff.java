@@ -1,7 +1,7 @@
 package laconic.compress;
 
 /**
- * Whether compression pays on a link: what a compressed message saves in transfer against what it costs in work.
+ * Computes whether compression pays on a link, by comparing the saved transfer time with the added computing time.
  *
  * <p>The dense message takes D/β seconds on a link of β bits per second, the compressed one B/β + w. The ratio of the two,
  * D / (B + w β), is 1 at the break-even bandwidth β* = (D − B)/w: below it the one with fewer bits is faster, above it the one
@@ -23,7 +23,7 @@ public record Payoff(double denseBits, double bits, double workSeconds) {
     /**
      * How many times as long the dense message takes; above 1 compression pays. Infinite where nothing is sent for nothing.
      *
-     * @deprecated {@link #breakEvenBitsPerSecond} says where it begins to
+     * @deprecated {@link #breakEvenBitsPerSecond} gives the bandwidth at which compression begins to pay
      */
     @Deprecated
     public double ratio(double bitsPerSecond) {

@@ -4,12 +4,12 @@ import java.util.Arrays;
 import laconic.math.Draw;
 
 /**
- * PermK: a collection of n compressors that share one permutation and keep disjoint coordinates, so that the mean of their
- * outputs for one vector is that vector (Szlendak, Tyurin, Richtárik 2110.03300, definitions 2 and 3); θ = 0.
+ * PermK: n sparsifiers that share one permutation and send disjoint coordinates, so that their mean output for one vector is that vector. θ
+ * = 0. Source: Szlendak, Tyurin, Richtárik 2110.03300, definitions 2 and 3.
  *
- * <p>n ≤ d: the coordinates, padded to D = n ⌈d/n⌉, are permuted, and member i keeps the i-th block of D/n, scaled by n; each
- * has ω = n - 1. n > d: with n = q d + r, coordinate j goes to m_j members (q + 1 of them for j &lt; r, else q) in
- * permuted order, scaled by n/m_j; ω ≤ n/q - 1.
+ * <p>n ≤ d: the coordinates, padded to D = n ⌈d/n⌉, are permuted, and member i sends the i-th block of D/n, scaled by n; each has ω = n -
+ * 1. n > d: with n = q d + r, coordinate j goes to m_j members (q + 1 of them for j &lt; r, else q) in permuted order, scaled by n/m_j; ω ≤
+ * n/q - 1.
  */
 public record PermK() implements Sparsifier, Compressor.Unbiased {
 
@@ -96,12 +96,12 @@ public record PermK() implements Sparsifier, Compressor.Unbiased {
         }
     }
 
-    /** How many of n > m members keep coordinate j. */
+    /** How many of n > m members send coordinate j. */
     private static int sharers(int j, int n, int m) {
         return n / m + (j < n % m ? 1 : 0);
     }
 
-    /** The coordinates that member i of n keeps of m, ascending. */
+    /** The coordinates, out of m, that member i of n sends; ascending. */
     static int[] positions(int i, int n, int m, Draw draw) {
         return n <= m ? block(i, n, m, draw) : new int[] {single(i, n, m, draw)};
     }

@@ -3,23 +3,23 @@ package laconic.compress;
 import laconic.coding.DecodeException;
 import laconic.math.Draw;
 
-/** Where a sparsifier's positions come from when both sides rebuild them from the draw, with what the head says of them. */
+/** The ways in which a receiver rebuilds a sparsifier's positions from shared random numbers, so that no indices are sent. */
 enum Positions {
-    /** k of m from the sender's own draw; the head says k. */
+    /** k of m from the sender's own draw; the header has k. */
     SUBSET {
         @Override
         int[] read(Input in, int m, Draw draw) throws DecodeException {
             return draw.subset(in.count(1, m), m);
         }
     },
-    /** k of m from the draw that all members share; the head says k. */
+    /** k of m from the draw that all members share; the header has k. */
     COMMON_SUBSET {
         @Override
         int[] read(Input in, int m, Draw draw) throws DecodeException {
             return draw.common().subset(in.count(1, m), m);
         }
     },
-    /** A member's share of the permutation that all members share; the head says how many members there are and which it is. */
+    /** A member's share of the permutation that all members share; the header has the number of members and this member's index. */
     PERMUTED {
         @Override
         int[] read(Input in, int m, Draw draw) throws DecodeException {
@@ -27,7 +27,7 @@ enum Positions {
             return PermK.positions(in.count(0, n - 1), n, m, draw);
         }
     },
-    /** The coordinates whose own coin showed them; the head says the coin's probability. */
+    /** The coordinates that their own coins selected; the header has the probability. */
     BERNOULLI {
         @Override
         int[] read(Input in, int m, Draw draw) throws DecodeException {

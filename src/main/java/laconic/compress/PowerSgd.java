@@ -3,8 +3,8 @@ package laconic.compress;
 import laconic.math.Draw;
 
 /**
- * PowerSGD: the vector as a matrix M (rows × cols, near-square, padded with zeros) is replaced by P Qᵀ of rank r, with
- * P = orth(M S), Q = Mᵀ P (Vogels, Karimireddy, Jaggi 2019, algorithm 1).
+ * PowerSGD: a low-rank compressor that reshapes the vector to a matrix M and sends two factors P and Q of rank r. M (rows × cols,
+ * near-square, padded with zeros) is replaced by P Qᵀ, with P = orth(M S), Q = Mᵀ P (Vogels, Karimireddy, Jaggi 2019, algorithm 1).
  *
  * <p>The paper starts S from the last message's Q. Here S is Gaussian, from the draw, with a fresh value in every message: a
  * message then depends on its vector and address alone, so that it can be asked for again, and there is a constant: for

@@ -6,8 +6,8 @@ import laconic.math.ParallelPasses;
 import laconic.math.Quantisation;
 
 /**
- * QSGD: random dithering to s even levels of the norm, C(x)_j = ‖x‖ sign(x_j) ⌊s |x_j| / ‖x‖ + u_j⌋ / s (Alistarh et al.
- * 2017, section 3.1); with ‖·‖_∞ and one level it is TernGrad (Wen et al. 2017).
+ * QSGD: a quantiser that rounds each entry at random to one of s evenly spaced levels of the norm. C(x)_j = ‖x‖ sign(x_j) ⌊s |x_j| / ‖x‖ +
+ * u_j⌋ / s (Alistarh et al. 2017, section 3.1); with ‖·‖_∞ and one level it is TernGrad (Wen et al. 2017).
  *
  * <p>Unbiased; with ‖·‖₂ ω = min(d/s², √d/s) (lemma 3.1), with ‖·‖_∞ ω = (√(1 + (d-1)/s²) - 1)/2, which is attained.
  *

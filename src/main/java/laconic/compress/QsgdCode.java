@@ -2,7 +2,7 @@ package laconic.compress;
 
 import laconic.coding.DecodeException;
 
-/** The code of a vector of multiples of scale / s: s and the norm's name, the scale, the levels. */
+/** The wire format of {@link Qsgd}: s and the norm's name, the scale, then the levels, which count multiples of scale / s. */
 final class QsgdCode extends LevelCode {
 
     private static final double TERNARY_BITS = StrictMath.log(3) / StrictMath.log(2);

@@ -1,8 +1,8 @@
 package laconic.compress;
 
 /**
- * Rand-k: the entries at a uniformly drawn set of k positions, scaled by d/k where unbiased (Beznosikov et al. 2002.12410,
- * section 2.2). The set comes from the draw, so no positions travel.
+ * Rand-k sparsification: sends the entries at k uniformly drawn positions, scaled by d/k where unbiased. Source: Beznosikov et al.
+ * 2002.12410, section 2.2. The set comes from the draw, so no positions travel.
  *
  * <p>Use {@link #unbiased} (ω = d/k - 1, with equality) or {@link #biased} (α = k/d, with equality).
  */

@@ -1,6 +1,6 @@
 package laconic.compress;
 
-/** A vector of which any part can be added by itself. */
+/** An encoded vector with random access: any range of its coordinates can be decoded and added to an array. */
 interface Ranged {
 
     /**

@@ -1,8 +1,8 @@
 package laconic.compress;
 
 /**
- * SameRandK: unbiased Rand-k whose set all members of a collection share (Gruntkowska, Tyurin, Richtárik 2402.06412).
- * ω = d/k - 1; averaging does not help, θ = ω.
+ * SameRandK: unbiased Rand-k sparsification in which all workers share one set of k coordinates. Source: Gruntkowska, Tyurin, Richtárik
+ * 2402.06412. ω = d/k - 1; averaging does not help, θ = ω.
  *
  * @param size k
  */

@@ -3,8 +3,8 @@ package laconic.compress;
 import laconic.math.Draw;
 
 /**
- * An unbiased compressor scaled to be contractive: C/(1 + ω), α = 1/(1 + ω) (Beznosikov et al. 2002.12410, theorem 3). The
- * factor travels, rounded to the wire type, before the unscaled payload.
+ * Makes an unbiased compressor contractive by scaling its output: C/(1 + ω). Then α = 1/(1 + ω) (Beznosikov et al. 2002.12410, theorem 3).
+ * The factor travels, rounded to the wire type, before the unscaled payload.
  *
  * @param inner the unbiased compressor
  */

@@ -3,7 +3,7 @@ package laconic.compress;
 import laconic.coding.DecodeException;
 import laconic.math.Draw;
 
-/** The code of a vector that is a factor in (0, 1] times another part. */
+/** The wire format of {@link Scaled}: a factor in (0, 1], then the compressed vector that it multiplies. */
 final class ScaledCode implements Code {
 
     @Override

@@ -5,8 +5,8 @@ import laconic.math.Formula;
 import laconic.math.Kernels;
 
 /**
- * Scaled sign: (‖x‖₁ / d) sign(x), sign(0) = 0 (Karimireddy et al. 2019). Contractive: E‖C(x) - x‖² = (1 - α_x)‖x‖² at most,
- * with α_x = ‖x‖₁² / (d ‖x‖₂²) ≥ 1/d.
+ * Scaled sign compression: sends each entry's sign and one scale, (‖x‖₁ / d) sign(x), with sign(0) = 0. Source: Karimireddy et al. 2019.
+ * Contractive: E‖C(x) - x‖² = (1 - α_x)‖x‖² at most, with α_x = ‖x‖₁² / (d ‖x‖₂²) ≥ 1/d.
  */
 public record ScaledSign() implements Compressor.Contractive {
 
@@ -20,7 +20,7 @@ public record ScaledSign() implements Compressor.Contractive {
         return new SignEncoder(dimension, wire);
     }
 
-    /** Looks at every entry once, for the scale, the signs and the zeros. */
+    /** Computes the scale, the signs and the zeros in one pass. */
     private static final class SignEncoder extends NodeEncoder {
 
         SignEncoder(int dimension, Wire wire) {

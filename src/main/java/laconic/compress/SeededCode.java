@@ -3,7 +3,7 @@ package laconic.compress;
 import laconic.coding.DecodeException;
 import laconic.math.Draw;
 
-/** The code of a sparse vector whose positions both sides rebuild from the draw: only its values travel, as a part. */
+/** The wire format of a sparse vector whose positions both sides derive from the seed: only the values are sent, as a nested part. */
 record SeededCode(Positions positions) implements Code {
 
     @Override

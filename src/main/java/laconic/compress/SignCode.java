@@ -7,7 +7,7 @@ import laconic.coding.Source;
 import laconic.math.Draw;
 import laconic.math.ParallelPasses;
 
-/** The code of a vector of ± one scale and zeros: the scale, the set of zeros, one bit for every other entry. */
+/** The wire format of {@link ScaledSign}: the scale, the set of zeros, and one sign bit for every other entry. */
 final class SignCode implements Code {
 
     /** Shorter ones are read again in no time. */

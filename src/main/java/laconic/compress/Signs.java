@@ -3,7 +3,7 @@ package laconic.compress;
 import laconic.math.Kernels;
 
 /**
- * A vector of ± one scale and zeros, as its code was read or written.
+ * A decoded sign-compressed vector: one scale, and bit masks of the negative and the zero entries.
  *
  * @param below a bit for each entry, in words of 32: set for negative ones and for zeros
  * @param zero a bit for each entry that is 0

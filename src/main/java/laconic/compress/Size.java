@@ -1,7 +1,7 @@
 package laconic.compress;
 
 /**
- * How many of d coordinates a sparsifier keeps: a count, or a ratio of d.
+ * How many of d coordinates a sparsifier sends: a count, or a ratio of d.
  *
  * @param count k ≥ 1, or 0 where the ratio counts
  * @param ratio in (0, 1], or 0 where the count counts

@@ -1,6 +1,6 @@
 package laconic.compress;
 
-/** A compressor that picks coordinates and hands their values on, as they are or to a second compressor. */
+/** A compressor that selects some coordinates and sends their values, either unchanged or through a second compressor. */
 public interface Sparsifier extends Compressor {
 
     /** The largest number of coordinates that it picks of {@code dimension}. */

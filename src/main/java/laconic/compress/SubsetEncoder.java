@@ -2,7 +2,7 @@ package laconic.compress;
 
 import laconic.math.Draw;
 
-/** The encoder of the Rand-k family: the entries at a drawn subset, scaled by m/k where unbiased. */
+/** The encoder of the Rand-k compressors: writes the entries at k random positions, scaled by m/k where unbiased. */
 final class SubsetEncoder extends NodeEncoder {
 
     private final Size size;

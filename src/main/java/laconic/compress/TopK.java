@@ -5,8 +5,8 @@ import laconic.math.Formula;
 import laconic.math.Selection;
 
 /**
- * Top-k: the k entries of largest magnitude, unscaled, ties to the lower index (Beznosikov et al. 2002.12410, section 2.2).
- * Contractive with α = k/d, which constant vectors attain; in B1(k/d, 1), B2(k/d, 1), B3(d/k).
+ * Top-k sparsification: sends the k entries of largest magnitude, unscaled; ties go to the lower index. Source: Beznosikov et al.
+ * 2002.12410, section 2.2. Contractive with α = k/d, which constant vectors attain; in B1(k/d, 1), B2(k/d, 1), B3(d/k).
  *
  * @param size k
  */

@@ -1,8 +1,8 @@
 package laconic.compress;
 
 /**
- * The composition of two unbiased compressors: what the sparsifier {@code outer} picks goes through {@code inner}. Unbiased
- * with 1 + ω = (1 + ω_outer)(1 + ω_inner), the latter at the number of coordinates that outer keeps.
+ * An unbiased compressor in two stages: the sparsifier {@code outer} picks coordinates, and {@code inner} compresses their values. Unbiased
+ * with 1 + ω = (1 + ω_outer)(1 + ω_inner), the latter at the number of coordinates that outer picks.
  *
  * @param outer an unbiased sparsifier
  * @param inner what compresses the picked values

@@ -2,7 +2,7 @@ package laconic.compress;
 
 import laconic.math.Draw;
 
-/** The code of the zero vector, whatever compressed it: a tag alone. */
+/** The wire format of the zero vector, for every compressor: a tag alone. */
 enum ZeroCode implements Code {
     INSTANCE;
 

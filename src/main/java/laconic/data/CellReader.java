@@ -10,7 +10,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Iterator;
 
-/** One pass over the cells of a table, from left to right and line by line, without the blanks around them. */
+/** The base of CSV and TSV readers: splits a file into cells, line by line, and passes each trimmed cell to a subclass. */
 abstract class CellReader extends AbstractBaseCsvCallbackHandler<Boolean> {
 
     /** Of a cell in one line, for whoever reads a message. */

@@ -6,7 +6,7 @@ import java.util.stream.Collectors;
 import laconic.objective.Samples;
 
 /**
- * The classes of a data set: its distinct labels, ascending, each of which becomes its position, 0 … k − 1.
+ * Maps the distinct labels of a data set, in ascending order, to the class indices 0 … k − 1.
  *
  * @param labels k distinct finite numbers, ascending
  * @param words that the file has for the labels 0, 1, …; empty where it has numbers
@@ -84,7 +84,6 @@ public record Classes(double[] labels, List<String> words) {
         return Arrays.stream(labels).mapToObj(this::text).toList();
     }
 
-    /** The number of classes k. */
     public int count() {
         return labels.length;
     }

@@ -7,10 +7,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 import laconic.data.CellReader.Place;
 
-/** What the cells of a column are. */
+/** Statistics of one CSV column: how many cells are numbers, words or missing, with the first example of each. */
 final class Column {
     private static final Set<String> GAPS = Set.of("", "na", "n/a", "<na>", "#n/a", "#na", "nan", "-nan", "null", "?");
-    /** What stands for a missing number, but may be a word. */
+    /** Texts that mean a missing value in a numeric column, but may be words elsewhere. */
     private static final Set<String> NUMBER_GAPS = Set.of("none", "-", "--", ".", "..");
 
     long numbers;
@@ -41,7 +41,7 @@ final class Column {
     private double last;
     boolean counts = true;
 
-    /** Whether a text says that there is nothing. */
+    /** Whether a text marks a missing value. */
     static boolean isGap(String text, boolean number) {
         String lower = text.toLowerCase(Locale.ROOT);
         return GAPS.contains(lower) || number && NUMBER_GAPS.contains(lower);
@@ -116,7 +116,7 @@ final class Column {
         return known == null || other.line() < known.line() ? other : known;
     }
 
-    /** Adds a cell that stands above all others. */
+    /** Adds a cell that precedes all others in the column. */
     void addAbove(char[] text, long line) {
         double below = start;
         boolean counted = counts;

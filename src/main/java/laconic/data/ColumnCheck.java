@@ -9,7 +9,7 @@ import laconic.data.Layout.Field;
 import laconic.data.ReadOptions.Decimal;
 import laconic.data.ReadOptions.Missing;
 
-/** What is wrong with the columns of a table that are used, or may be read in two ways: said with the first cell that shows it. */
+/** Validates the feature and label columns of a CSV table, and reports the first invalid or ambiguous cell. */
 final class ColumnCheck {
     /** So many lines below the first one may still be titles or units. */
     private static final int TOP = 3;

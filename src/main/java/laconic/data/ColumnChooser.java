@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import laconic.data.Layout.Field;
 
-/** Chooses the columns of a table that are used: what a person says comes first, then what all of a column shows. */
+/** Chooses the label and feature columns of a CSV table: by the user's options first, then by the columns' contents. */
 final class ColumnChooser {
     private static final List<String> USUAL_LABELS = List.of("label", "target", "class", "y");
     private static final String UNNAMED = "|Unnamed: \\d+(\\.\\d+)*";
@@ -15,7 +15,7 @@ final class ColumnChooser {
     private static final String ROW_NUMBER =
             "(?i)#|no\\.?|nr\\.?|number|index|idx|rows?|row.?(names?|num.*)|obs.*|x|.*id";
 
-    /** Fewer lines may count 1, 2, 3 by chance. */
+    /** With fewer lines, a column may count 1, 2, 3 by coincidence. */
     private static final int COUNTED_LEAST = 5;
 
     private final TableSurvey table;

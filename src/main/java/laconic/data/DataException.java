@@ -1,8 +1,6 @@
 package laconic.data;
 
-/**
- * Data that cannot be used; the message is one sentence that names the file, the line, the token and what is allowed.
- */
+/** Thrown for an unusable data file; the message is one sentence that names the file, the line, the token and what is allowed. */
 public final class DataException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

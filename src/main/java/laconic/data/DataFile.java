@@ -17,10 +17,7 @@ import java.nio.file.Path;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
 
-/**
- * The contents of a data file, plain or gzip (told apart by the first bytes, not the name), without the mark that Windows
- * writes before a text; and what can go wrong.
- */
+/** Opens a data file, unpacks gzip, skips a byte order mark, and explains I/O errors. Gzip is detected by content, not by name. */
 final class DataFile {
     static final int BUFFER = 1 << 16;
     private static final int GZIP_MAGIC = 0x1f8b;
@@ -44,7 +41,7 @@ final class DataFile {
     }
 
     /**
-     * The text of a file, which the caller closes; {@link #UNREADABLE} stands for what its encoding does not have.
+     * The text of a file, which the caller closes; {@link #UNREADABLE} replaces bytes that its encoding cannot decode.
      *
      * @param encoding of a text without a byte order mark
      */
@@ -60,7 +57,7 @@ final class DataFile {
                         .replaceWith(String.valueOf(UNREADABLE)));
     }
 
-    /** The encoding of a text: what its byte order mark says, or else the given one. */
+    /** The encoding that the file's byte order mark indicates, or else the given one. */
     static Charset encoding(Path file, Charset other) {
         try (InputStream in = unpacked(file, "a text")) {
             Charset marked = marked(in);
@@ -86,7 +83,7 @@ final class DataFile {
         }
     }
 
-    /** Skips a byte order mark, which says the encoding; null where there is none. */
+    /** Skips a byte order mark and returns its encoding; null if there is none. */
     private static Charset marked(InputStream in) throws IOException {
         in.mark(3);
         byte[] first = in.readNBytes(3);
@@ -104,9 +101,9 @@ final class DataFile {
     }
 
     /**
-     * What an exception of opening or reading means.
+     * Turns an I/O error into a message for the user.
      *
-     * @param place where reading stood, as in "after line 12"
+     * @param place the read position, as in "after line 12"
      */
     static DataException explain(Path file, String needed, String place, IOException e) {
         if (e instanceof NoSuchFileException) {

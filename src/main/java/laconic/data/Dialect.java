@@ -8,9 +8,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * How the cells of a table stand in a text.
+ * The separator and character encoding of a CSV or TSV file.
  *
- * @param separator between cells; a blank stands for any number of them
+ * @param separator between cells; a blank means any number of blanks
  * @param encoding of the text where it has no byte order mark
  */
 record Dialect(char separator, Charset encoding) {

@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Whether the first line of a table is a header: names stand above numbers, and above words that are others.
+ * Detects whether the first line of a CSV table is a header, and holds the column names. A header has names above numbers, or above
+ * different words.
  *
  * @param names of the columns; empty where there are none
  * @param skipped whether the first line is no sample
@@ -22,9 +23,9 @@ record Header(List<String> names, boolean skipped) {
     private static final String SAY = "; header = true or false says which";
 
     /**
-     * What the table says itself.
+     * Detects the header from the table's contents.
      *
-     * @param said true or false where a person has said it; else null
+     * @param said the user's setting; null if there is none
      * @throws DataException if the first line may be either, or neither
      */
     static Header of(TableSurvey table, Boolean said) {

@@ -4,7 +4,7 @@ import java.util.stream.IntStream;
 import laconic.objective.Samples;
 
 /**
- * One file's samples cut in two: the first ones to train on, the last ones, in the order of the file, to test.
+ * A train/test split of one file's samples: the first samples are for training, the last for testing.
  *
  * @param train at least one sample
  * @param test at least one sample

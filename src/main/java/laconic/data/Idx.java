@@ -8,8 +8,8 @@ import laconic.objective.Samples;
 import laconic.objective.SparseRows;
 
 /**
- * Images and their labels in the IDX format of MNIST, plain or gzip: unsigned bytes of any shape; pixels become numbers
- * in [0, 1] (divided by 255), rows are sparse, as most pixels are 0.
+ * Reads images and labels in MNIST's IDX format, plain or gzip. Values are unsigned bytes of any shape. Pixels are divided by 255, and rows
+ * are sparse, as most pixels are 0.
  *
  * <p>A file is: two zero bytes, the type (0x08), the number of dimensions, each size as four bytes (high first), then
  * the bytes, the last dimension fastest. Source: LeCun, Cortes, Burges, The MNIST database.
@@ -118,7 +118,7 @@ public final class Idx {
 
     private double[] labels() throws IOException {
         int count = header(1, "labels")[0];
-        byte[] bytes = in.readNBytes(count); // grows with what is there, whatever the header says
+        byte[] bytes = in.readNBytes(count); // grows with the bytes read, regardless of the header's size
         if (bytes.length < count) {
             throw tooShort(position + bytes.length, count);
         }

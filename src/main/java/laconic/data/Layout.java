@@ -20,9 +20,8 @@ record Layout(
      * A column that is used.
      *
      * @param name or its number
-     * @param words ascending, each of which is a feature, or a class; empty where they are not known yet, null for a column of
-     *     numbers
-     * @param said whether a person calls the cells words, so that they are taken as they are
+     * @param words ascending, each of which is a feature, or a class; empty where they are not known yet, null for a column of numbers
+     * @param said whether the user declared the column categorical, so that its cells are taken literally
      */
     record Field(int at, String name, List<String> words, boolean said) {
 

@@ -10,7 +10,7 @@ import laconic.objective.Samples;
 import laconic.objective.SparseRows;
 
 /**
- * A push parser of LIBSVM's sparse text format: bytes in pieces of any size go in, samples come out.
+ * A streaming parser of LIBSVM's sparse text format: takes bytes in chunks of any size, and produces samples.
  *
  * <p>A line is {@code label index:value index:value …}: labels and values are finite decimal numbers, indices are whole
  * numbers that ascend, from 1, or from 0 where one is 0; {@code #} starts a comment; blank lines are skipped, and so are the

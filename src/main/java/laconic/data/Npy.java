@@ -17,7 +17,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 
 /**
- * One array in an .npz file, as a table: its first dimension counts the rows, all others together the columns, in the order of
+ * Reads one NumPy array of an .npz file as a matrix. The first dimension counts the rows, all others together the columns, in the order of
  * {@code reshape(len(x), -1)}. Source: the documentation of {@code numpy.lib.format}.
  */
 final class Npy {
@@ -39,7 +39,7 @@ final class Npy {
     /** Magic bytes, version, and the length of the header, which has two bytes in version 1 and four later. */
     private static final int BEFORE_HEADER = 10;
 
-    /** The header is the text of a Python dictionary, whose keys may stand in any order. */
+    /** The header is the text of a Python dictionary, whose keys may come in any order. */
     private static final Pattern TYPE = key("descr", "['\"]([<>|=]?)(\\w+)['\"]");
 
     private static final Pattern ORDER = key("fortran_order", "(True|False)");
@@ -80,7 +80,7 @@ final class Npy {
     }
 
     /**
-     * What an entry says of itself; null where it is no array.
+     * Parses an entry's header; null if the entry is no array.
      *
      * @throws ArithmeticException if it has more than 2^31 - 1 rows or columns
      */
@@ -128,7 +128,7 @@ final class Npy {
                 + ")";
     }
 
-    /** What is done with one element, at which the bytes stand. */
+    /** Consumes the element at the buffer's position. */
     private interface Element {
         void at(int row, int column, ByteBuffer bytes);
     }

@@ -18,16 +18,16 @@ import laconic.objective.DenseRows;
 import laconic.objective.Samples;
 
 /**
- * Samples in an .npz file, as {@code numpy.savez(file, X=…, y=…)} writes it: an array of several columns has the features, and
- * one of as many rows the labels. Where several could, their names decide: those that say {@code train} are for training, those
- * that say {@code test} for the test set, and what is left of a name may be a usual one.
+ * Reads features and labels from a NumPy .npz file, as {@code numpy.savez(file, X=…, y=…)} writes it. An array of several columns has the
+ * features, and one of as many rows the labels. Among several candidates the names decide: {@code train} marks training data, {@code test}
+ * the test set, and the rest of a name may be a usual one.
  */
 record Npz(Path file, List<Npy> all, List<String> parts) {
     private static final Set<String> FEATURES = Set.of("x", "data", "features", "images", "inputs", "arr_0");
     private static final Set<String> LABELS =
             Set.of("y", "label", "labels", "target", "targets", "class", "classes", "arr_1");
     private static final Pattern NUMBER = Pattern.compile("[-+]?(\\d+\\.?\\d*|\\.\\d+)([eE][-+]?\\d{1,3})?");
-    /** What is in the names of arrays, best first; an empty text stands for none of the others. */
+    /** Substrings of array names, best first; the empty string matches a name with none of the others. */
     private static final List<String> TRAINING = List.of("train", "", "val", "test");
 
     private static final List<String> TEST = List.of("test", "val", "", "train");

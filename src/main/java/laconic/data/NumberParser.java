@@ -5,12 +5,12 @@ import java.text.Normalizer;
 import java.util.regex.Pattern;
 
 /**
- * Numbers as people and spreadsheets write them: {@code 1234.5}, {@code 1,234.5}, {@code 1.234,5}, {@code 1 234,5},
- * {@code 1'234.5}, {@code 1.5E+03}, and true and false for 1 and 0.
+ * Parses numbers in the formats of different locales and spreadsheets: {@code 1234.5}, {@code 1,234.5}, {@code 1.234,5}, {@code 1 234,5},
+ * {@code 1'234.5}, {@code 1.5E+03}. True and false are 1 and 0.
  */
 final class NumberParser {
 
-    /** What a cell is, and what it says of the mark before the decimals. */
+    /** The kind of a cell, and the decimal separator that it implies. */
     enum Form {
         NONE,
         WHOLE,

@@ -4,7 +4,7 @@ import java.nio.charset.Charset;
 import java.util.List;
 
 /**
- * What a person says of a data file, where its contents leave a choice.
+ * The user's options for reading a data file, such as label column, encoding, header and missing values.
  *
  * @param label the column of a table, or the array of an .npz file, that holds the labels; null for the usual one
  * @param encoding of a text without a byte order mark; null for UTF-8
@@ -14,7 +14,7 @@ import java.util.List;
  * @param words columns of a table whose numbers are names, by name or number
  * @param missing what becomes of samples that lack a value
  * @param decimal the mark before the decimals of numbers in a table; null: as the table shows
- * @param features the array of an .npz file that holds them, or how many the lines of LIBSVM's format stand for; null for the usual
+ * @param features the array of an .npz file that holds them, or how many a file in LIBSVM's format has; null for the usual
  */
 public record ReadOptions(
         String label,
@@ -54,10 +54,10 @@ public record ReadOptions(
         COMMA
     }
 
-    /** Nothing is said. */
+    /** No option is set. */
     public static final ReadOptions USUAL = new ReadOptions(null, null, null, null, List.of(), Missing.REFUSE, null);
 
-    /** Whether something is said that only a table has. */
+    /** Whether an option is set that applies only to tables. */
     boolean isOfTable() {
         return encoding != null
                 || header != null
@@ -67,7 +67,6 @@ public record ReadOptions(
                 || decimal != null;
     }
 
-    /** The same with another column or array of labels. */
     public ReadOptions withLabel(String other) {
         return new ReadOptions(other, encoding, header, leaveOut, words, missing, decimal, features);
     }

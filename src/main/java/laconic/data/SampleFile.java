@@ -12,7 +12,8 @@ import java.util.Map;
 import laconic.objective.Samples;
 
 /**
- * A file of samples as it was understood, in whichever format it has: the first bytes tell, not the name.
+ * Loads a data file of any supported format, and holds its samples and what was detected about it. The first bytes determine the format,
+ * not the name.
  *
  * @param samples all of them
  * @param format in words, such as {@code CSV with a header}
@@ -68,7 +69,7 @@ public record SampleFile(
         return read(file, reading, null);
     }
 
-    /** Reads a file of which nothing is said but where its labels are; null for the usual place. */
+    /** Reads a file with default options, except for the place of the labels; null for the usual place. */
     public static SampleFile read(Path file, String label) {
         return of(file, ReadOptions.USUAL.withLabel(label));
     }
@@ -92,7 +93,7 @@ public record SampleFile(
         return more;
     }
 
-    /** The same where nothing is said of the file but where its labels are; null for the usual place. */
+    /** The same with default options, except for the place of the labels; null for the usual place. */
     public SampleFile more(Path file, String label) {
         return alike(file, ReadOptions.USUAL.withLabel(label));
     }
@@ -149,7 +150,7 @@ public record SampleFile(
         return new SampleFile(samples, "LIBSVM, indices from " + parser.firstIndex(), parser.firstIndex());
     }
 
-    /** A number of features as people say it; 0 for as many as the file has. */
+    /** Parses the option for the number of features; 0 for as many as the file has. */
     private static int count(Path file, String features) {
         if (features == null) {
             return 0;

@@ -12,7 +12,7 @@ import laconic.data.ReadOptions.Missing;
 import laconic.objective.DenseRows;
 import laconic.objective.Samples;
 
-/** The second pass over a table: its samples, in arrays that have their size from the beginning. */
+/** The second pass over a CSV table: parses its cells into preallocated arrays of features and labels. */
 final class SampleTable extends CellReader {
     private static final int CLASSES_MOST = 10_000;
     private static final int FEATURES_MOST = 1000;
@@ -100,7 +100,7 @@ final class SampleTable extends CellReader {
         }
     }
 
-    /** Whether a cell in a column of numbers says that there is none: no such word ends with a digit. */
+    /** Whether a cell in a numeric column marks a missing value. No such marker ends with a digit. */
     private static boolean isGap(char[] text, int from, int to) {
         return !Character.isDigit(text[to - 1]) && Column.isGap(new String(text, from, to - from), true);
     }

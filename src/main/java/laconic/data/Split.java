@@ -8,7 +8,7 @@ import laconic.math.Purpose;
 import laconic.math.Randomness;
 import laconic.objective.Samples;
 
-/** How rows go to workers: each gets consecutive rows of one order, the first (rows mod n) workers one row more. */
+/** The ways to partition rows among workers. Each worker gets consecutive rows of one order; the first (rows mod n) get one more. */
 public enum Split {
     /** The order of the file. */
     CONTIGUOUS,

@@ -9,14 +9,13 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A file of who has which rows: a line for each worker with the numbers of its rows, from 0, in the order in which it holds them.
- * Every row is somebody's.
+ * A text file that assigns data rows to workers. Each worker has a line with its row numbers, from 0, in the order in which it holds them.
+ * Every row must be assigned.
  */
 public final class SplitFile {
 
     private SplitFile() {}
 
-    /** Writes the rows of all workers. */
     public static void write(int[][] rows, Path file) throws IOException {
         try (BufferedWriter out = Files.newBufferedWriter(file)) {
             for (int[] own : rows) {
@@ -78,7 +77,7 @@ public final class SplitFile {
                 return row;
             }
         } catch (NumberFormatException e) {
-            // The sentence below says what is allowed.
+            // The exception below names the allowed values.
         }
         throw new DataException(where + "'" + text + "' is not a row; they go from 0 to " + (count - 1));
     }

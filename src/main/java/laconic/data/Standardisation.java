@@ -6,7 +6,7 @@ import laconic.objective.DenseRows;
 import laconic.objective.Samples;
 
 /**
- * What gives every feature mean 0 and variance 1 over the training samples: (value − mean) / deviation. A feature that is the same
+ * Scales every feature to mean 0 and variance 1 over the training samples: (value − mean) / deviation. A feature that is the same
  * everywhere becomes 0.
  *
  * @param mean of each feature

@@ -10,7 +10,7 @@ import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
 import laconic.objective.Layer;
 
-/** A model in an .npz file, as run directories have it: an array for each layer, under its name. */
+/** Reads a run's initial model from an .npz file with one named array for each layer, as in run directories. */
 public final class StartFile {
 
     private static final String NEEDED = "a model as run directories have it, model.npz,";

@@ -8,7 +8,7 @@ import laconic.objective.DenseRows;
 import laconic.objective.Normal;
 import laconic.objective.Samples;
 
-/** The seeded classification data that a run without a file trains on. */
+/** Generates seeded classification data for runs without a data file. */
 public final class Synthetic {
     private static final int PLANTED = -1;
 

@@ -10,10 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import laconic.objective.Samples;
 
-/**
- * Samples in a text of cells, one a line: CSV, TSV, and what else spreadsheets and programs write. A first pass sees what stands in
- * each column, a second one reads the numbers.
- */
+/** Reads samples from a CSV, TSV or similar text file, one sample a line. A first pass finds column types, a second reads the values. */
 final class Table {
     static final String NEEDED = "a CSV or TSV file, plain or gzip,";
 

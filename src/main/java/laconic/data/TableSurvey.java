@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** What stands in a table, seen in a first pass over all of it: no cell alone says what a column is. */
+/** The first pass over a CSV table: collects statistics of every column, because no single cell determines a column's type. */
 final class TableSurvey extends CellReader {
     static final String HEADER = "; the header must be right above the samples";
 
@@ -109,7 +109,7 @@ final class TableSurvey extends CellReader {
                 || cells.size() == 1 && cells.get(0).startsWith("#");
     }
 
-    /** Whether a line is empty, or says the separator to Excel. */
+    /** Whether a line is empty, or declares the separator for Excel. */
     static boolean isNothing(List<String> cells) {
         return cells.stream().allMatch(String::isEmpty) || cells.get(0).startsWith("sep=");
     }

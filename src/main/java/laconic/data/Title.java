@@ -7,7 +7,7 @@ import java.util.OptionalInt;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
-/** The lines above a table's header that are no part of the table, such as {@code Sales 2024,,,}. */
+/** Detects title lines above a CSV table's header that must be skipped, such as {@code Sales 2024,,,}. */
 final class Title extends CellReader {
 
     private static final int LINES_MAX = 5;

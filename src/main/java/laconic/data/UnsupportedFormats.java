@@ -3,7 +3,7 @@ package laconic.data;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Files that people take for data, and that must be saved in another format first. */
+/** Recognises unsupported data files, such as Excel or JSON, by their first bytes, and advises how to convert them. */
 final class UnsupportedFormats {
     private static final Map<String, String> BEGINNINGS = new LinkedHashMap<>();
 

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** The words of a column, numbered as they come, or as another table has them. */
+/** Maps the words of a categorical column to indices, in order of appearance or as in another table. */
 final class Vocabulary {
     private final Map<String, Integer> numbers = new HashMap<>();
     private final Map<String, String> spellings = new HashMap<>();
@@ -15,7 +15,7 @@ final class Vocabulary {
 
     /**
      * @param known words, which have the first numbers; where there are some, no others are taken
-     * @param most words that are told apart
+     * @param most the limit on distinct words
      */
     Vocabulary(List<String> known, int most) {
         known.forEach(word -> {

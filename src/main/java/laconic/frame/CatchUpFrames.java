@@ -6,7 +6,7 @@ import laconic.coding.DecodeException;
 import laconic.replica.CatchUp;
 import laconic.replica.Increment;
 
-/** What a writer offers a reader, in frames: increments, or a whole state. */
+/** Encodes and decodes the update that brings a replica to the writer's version: missing increments, or the whole state. */
 final class CatchUpFrames {
 
     private CatchUpFrames() {}

@@ -7,9 +7,7 @@ import java.util.List;
 import java.util.zip.CRC32C;
 import laconic.coding.Chunks;
 
-/**
- * The bytes of a frame in parts, which are not copied together where they are large. What they are made of must stay as it is.
- */
+/** The bytes of a frame as a list of parts, so that large arrays are not copied. The arrays behind the parts must not change. */
 public final class CompositeBuffer {
 
     /** Bytes that need not be there before somebody wants them. */
@@ -157,12 +155,10 @@ public final class CompositeBuffer {
         length = sum;
     }
 
-    /** One part. */
     public static CompositeBuffer of(byte[] bytes) {
         return of(List.of(bytes));
     }
 
-    /** The parts in their order. */
     public static CompositeBuffer of(List<byte[]> parts) {
         return new CompositeBuffer(parts.stream()
                 .<Part>map(part -> new Bytes(ByteBuffer.wrap(part)))
@@ -205,13 +201,13 @@ public final class CompositeBuffer {
         return Arrays.stream(parts).filter(part -> part.length() > 0).toList();
     }
 
-    /** What the checksum of a sealed rope begins with. */
+    /** The initial checksum value of a sealed buffer. */
     int begun() {
         return (int) begun(parts[parts.length - 1] instanceof Seal seal ? seal.session : 0)
                 .getValue();
     }
 
-    /** Bytes of it that did not cross the network, because the rope before it had them. */
+    /** Bytes that were not sent over the network, because the previous buffer had them. */
     public int spared() {
         return spared;
     }

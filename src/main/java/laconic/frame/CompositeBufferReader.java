@@ -7,20 +7,20 @@ import java.util.List;
 import java.util.zip.CRC32C;
 import laconic.frame.CompositeBuffer.Part;
 
-/** The receiving end of a connection for {@link CompositeBuffer}s, as {@link CompositeBufferWriter} writes them. */
+/** Reads from a connection the {@link CompositeBuffer}s that a {@link CompositeBufferWriter} wrote. */
 public final class CompositeBufferReader {
 
     private final DataInputStream in;
     private final int most;
     private List<Part> held = List.of();
 
-    /** @param most bytes of a rope; for more no room is made */
+    /** @param most the size limit of a buffer in bytes; nothing is allocated beyond it */
     public CompositeBufferReader(DataInputStream in, int most) {
         this.in = in;
         this.most = most;
     }
 
-    /** The next rope; of parts that came with the one before it, the same arrays. */
+    /** Reads the next buffer. Parts that it shares with the previous buffer are the same arrays. */
     public CompositeBuffer read() throws IOException {
         List<Part> parts = new ArrayList<>();
         int left = most;

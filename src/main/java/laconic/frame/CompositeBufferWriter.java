@@ -7,17 +7,14 @@ import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 import laconic.frame.CompositeBuffer.Part;
 
-/**
- * The sending end of a connection for {@link CompositeBuffer}s; {@link CompositeBufferReader} is the other. A part that the next rope has, too, goes once: a
- * broadcast to many nodes of one process.
- */
+/** Writes {@link CompositeBuffer}s to a connection. A part that consecutive buffers share, as in a broadcast, is sent once. */
 public final class CompositeBufferWriter {
 
-    /** Ends a rope. */
+    /** Ends a buffer. */
     static final int END = 0;
-    /** Ends a rope whose parts the other end is to hold for the next one. */
+    /** Ends a buffer whose parts the receiver must retain for the next buffer. */
     static final int HOLD = -1;
-    /** Stands for the first part that the other end holds; smaller numbers for those behind it. */
+    /** Refers to the first retained part; smaller numbers refer to the following parts. */
     static final int HELD = -2;
 
     private final DataOutputStream out;
@@ -29,9 +26,9 @@ public final class CompositeBufferWriter {
     }
 
     /**
-     * Writes each part behind its length: who makes arrays of these lengths need not copy them again.
+     * Writes each part after its length, so the receiver allocates each array once and need not copy it.
      *
-     * @param next tells which rope comes next, as soon as that is to be known; null for none
+     * @param next supplies the next buffer, at the moment when it is needed; null for none
      */
     public void write(CompositeBuffer buffer, Supplier<CompositeBuffer> next) throws IOException {
         List<Part> parts = buffer.parts();

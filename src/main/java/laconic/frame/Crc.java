@@ -1,6 +1,6 @@
 package laconic.frame;
 
-/** CRC-32C of bytes that lie in parts, from those of the parts: polynomials over two elements, the lowest power in the highest bit. */
+/** Combines the CRC-32C checksums of parts into that of the whole. Values are GF(2) polynomials, the lowest power in the highest bit. */
 final class Crc {
 
     private static final int POLYNOMIAL = 0x82F63B78;

@@ -10,13 +10,12 @@ import laconic.node.Report;
 import laconic.node.SliceMessage;
 
 /**
- * The bytes of what nodes say, canonical: one byte string per value, and no other string decodes.
+ * Encodes the nodes' messages as checksummed binary frames, and decodes them. Each value has one byte string, and no other string decodes.
  *
- * <p>A frame is: version and kind (one byte), hub − sender (varint), the fields, CRC-32C over the seal and all of it.
- * The seal is the session's number; from version 2 on it is that number xor the node's key, between the hub and a node.
- * Numbers that follow from others most of the time are written as differences: versions and acknowledged rounds from
- * the message's round, increments' rounds likewise. In a steady run a frame has at most 28 bytes besides its payloads
- * (hub below 2^14 nodes, two streams, a million rounds).
+ * <p>A frame is: version and kind (one byte), hub − sender (varint), the fields, CRC-32C over the seal and all of it. The seal is the
+ * session's number; from version 2 on it is that number xor the node's key, between the hub and a node. Numbers that follow from others
+ * most of the time are written as differences: versions and acknowledged rounds from the message's round, increments' rounds likewise. In a
+ * steady run a frame has at most 28 bytes besides its payloads (hub below 2^14 nodes, two streams, a million rounds).
  */
 public final class FrameCodec {
 
@@ -277,7 +276,7 @@ public final class FrameCodec {
         return envelope;
     }
 
-    /** Who says that it has sent a frame, before its checksum is looked at; the hub where nobody does. */
+    /** The sender that a frame names, before its checksum is verified; the hub if it names none. */
     private int announcedSender(CompositeBuffer frame) {
         byte[] head = frame.toBytes(0, Math.min(frame.length(), 5));
         int distance = 0;

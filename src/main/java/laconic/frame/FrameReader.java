@@ -9,8 +9,8 @@ import java.util.List;
 import laconic.coding.DecodeException;
 
 /**
- * A cursor over a received frame. It accepts what {@link FrameWriter} writes and nothing else, reads nothing beyond the end,
- * and allocates no more than the frame is long.
+ * Reads the fields of a received frame, with bounds checks. It accepts what {@link FrameWriter} writes and nothing else, reads nothing
+ * beyond the end, and allocates no more than the frame is long.
  */
 final class FrameReader {
 

@@ -1,8 +1,8 @@
 package laconic.frame;
 
 /**
- * The versions of {@link FrameCodec} that a process speaks: the newest, and the one before it, so that members are upgraded
- * one after the other. A run speaks the newest version that all of its members speak.
+ * The range of frame format versions that a process supports: the newest and the previous one, for rolling upgrades. A run uses the newest
+ * version that all of its members support.
  *
  * <p>Version 1 seals every frame of a run alike; version 2 seals frames between the hub and a node with the node's key.
  *
@@ -14,7 +14,7 @@ public record FrameVersions(int oldest, int newest) {
     /** What this program speaks. */
     public static final FrameVersions OURS = new FrameVersions(1, 2);
 
-    /** What both speak. */
+    /** The versions that both support. */
     public FrameVersions and(FrameVersions other) {
         return new FrameVersions(Math.max(oldest, other.oldest), Math.min(newest, other.newest));
     }

@@ -8,10 +8,7 @@ import java.util.List;
 import laconic.coding.Chunks;
 import laconic.math.Ranges;
 
-/**
- * The bytes of a frame while they are being written; {@link FrameReader} reads them. Little-endian. What is large is not copied, and
- * must stay as it is.
- */
+/** Writes the fields of a frame, little-endian, for {@link FrameReader}. Large arrays are not copied, and must not change. */
 final class FrameWriter {
 
     private static final int FIRST_BYTES = 256;

@@ -8,9 +8,9 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The keys of a run's nodes: a node's key goes to the member that hosts it and to nobody else, over a connection whose far end
- * has shown a certificate for that member's host. Frames between the hub and a node are sealed with it ({@link FrameCodec}),
- * so that one member does not speak for another's nodes.
+ * The secret keys of a run's nodes, which prevent one cluster member from sending as another member's node. A key goes only to the member
+ * that hosts the node, over a connection whose far end has shown a certificate for that member's host. Frames between the hub and a node
+ * are sealed with the node's key ({@link FrameCodec}).
  */
 public final class NodeKeys implements IntToLongFunction {
 

@@ -7,7 +7,7 @@ import laconic.node.Message;
 import laconic.replica.CatchUp;
 import laconic.replica.Increment;
 
-/** The messages among peers and between them and their coordinator, in frames. */
+/** Encodes and decodes the gossip messages: those among peers, and those between peers and their coordinator. */
 final class PeerFrames {
 
     private PeerFrames() {}
@@ -60,7 +60,7 @@ final class PeerFrames {
         out.varint(held.epoch()).varint(held.version()).fixed64(held.digest()).vector(held.state());
     }
 
-    /** The first epoch, to which most runs keep, is its number alone. */
+    /** The first epoch, which most runs never leave, is encoded as its number alone. */
     static void grant(Message.Grant grant, FrameWriter out) {
         Epoch epoch = grant.epoch();
         out.varint(grant.tick()).varint(epoch.number());

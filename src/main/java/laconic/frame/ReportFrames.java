@@ -13,7 +13,7 @@ import laconic.node.Message;
 import laconic.node.Report;
 import laconic.node.Row;
 
-/** Reports in frames. */
+/** Encodes and decodes the reports of a run, so that they can be sent to another process. */
 final class ReportFrames {
 
     /** Added to the outcome of a run whose end has the model's digest in place of the model. */

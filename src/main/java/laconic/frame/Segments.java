@@ -9,8 +9,8 @@ import java.util.function.Supplier;
 import laconic.coding.DecodeException;
 
 /**
- * A message that is longer than a frame may be travels in segments, each a frame of its own. This class cuts them, and one instance at the
- * receiver puts them together. A message that lacks a segment is lost as a whole.
+ * Splits a message that exceeds the frame size limit into several frames, and reassembles it at the receiver. If one segment is lost, the
+ * whole message is lost.
  */
 public final class Segments {
 

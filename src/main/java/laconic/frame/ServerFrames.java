@@ -7,7 +7,7 @@ import laconic.node.Message;
 import laconic.replica.CatchUp;
 import laconic.replica.Increment;
 
-/** The messages between a server and its workers, in frames. */
+/** Encodes and decodes the messages between a server and its workers. */
 final class ServerFrames {
 
     private ServerFrames() {}

@@ -8,7 +8,7 @@ import laconic.coding.DecodeException;
 import laconic.node.Message;
 import laconic.node.SliceMessage;
 
-/** A {@link SliceMessage} in a frame. All share one kind of frame, and begin with a byte that tells them apart. */
+/** Encodes and decodes {@link SliceMessage}s, used where servers share a model. All have one frame kind, and begin with a type byte. */
 final class SliceFrames {
 
     private enum Kind {

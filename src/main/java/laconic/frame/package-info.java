@@ -1,5 +1,5 @@
 /**
- * What nodes say as bytes, and bytes as what nodes say, for any host that sends them over a wire. Begin with {@link
- * laconic.frame.FrameCodec}.
+ * Encodes the nodes' messages as binary frames and decodes them, for any host that uses a network. Begin with
+ * {@link laconic.frame.FrameCodec}.
  */
 package laconic.frame;

@@ -3,7 +3,7 @@ package laconic.math;
 import java.util.stream.IntStream;
 
 /**
- * The random choices at one address of a {@link Randomness}; immutable, so asking twice gives the same answer.
+ * The random numbers for one purpose, node and round of a {@link Randomness}; immutable, so repeated calls return the same values.
  *
  * <p>Uniforms, subsets and permutations are separate families: a subset does not use up uniforms.
  */
@@ -24,9 +24,7 @@ public interface Draw {
         }
     }
 
-    /**
-     * Writes ⌊2^53 u_from⌋ … ⌊2^53 u_(from+count-1)⌋ to {@code into[0 … count-1]}: what a kernel that compares integers wants.
-     */
+    /** Writes ⌊2^53 u_from⌋ … ⌊2^53 u_(from+count-1)⌋ to {@code into[0 … count-1]}: what a kernel that compares integers wants. */
     default void integers(int from, int count, long[] into) {
         for (int j = 0; j < count; j++) {
             into[j] = (long) (uniform(from + j) * 0x1p53);
@@ -35,7 +33,7 @@ public interface Draw {
 
     /**
      * Every j from {@code from} to {@code to} − 1 for which |x[offset + j]| factor + u_j reaches 1, and perhaps others near them;
-     * ascending. What rounds a long vector at random to mostly zeros need not look at the others.
+     * ascending. Random rounding of a long vector to mostly zeros can skip all other entries.
      */
     default int[] reaching(double[] x, int offset, int from, int to, double factor) {
         return IntStream.range(from, to)
@@ -52,7 +50,7 @@ public interface Draw {
     /** A uniformly chosen set of {@code k} of the indices 0 … size-1, ascending; 0 ≤ k ≤ size. */
     int[] subset(int k, int size);
 
-    /** A uniformly chosen permutation of 0 … size-1: entry j says which index comes j-th. */
+    /** A uniformly chosen permutation of 0 … size-1: entry j is the index that comes j-th. */
     int[] permutation(int size);
 
     /**

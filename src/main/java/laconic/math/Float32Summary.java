@@ -1,9 +1,9 @@
 package laconic.math;
 
 /**
- * What a pass saw of float32 values.
+ * The result of scanning float32 values: whether any is non-zero, and whether all are finite.
  *
- * @param pieces the sum of what {@link Kernels} says of pieces
+ * @param pieces the sum of the flags that {@link Kernels} returns for each piece
  */
 public record Float32Summary(long pieces) {
 

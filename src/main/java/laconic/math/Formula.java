@@ -1,8 +1,8 @@
 package laconic.math;
 
 /**
- * A vector that is worked out as it is needed: every entry once, in parts, several of them perhaps at a time. Whoever has to look at
- * a part finds it in the processor's nearest caches.
+ * A lazily computed vector expression, such as x − y. Each entry is computed once, in parts, perhaps in parallel. A part is still in the
+ * processor's cache when its consumer reads it.
  */
 @FunctionalInterface
 public interface Formula {

@@ -3,11 +3,11 @@ package laconic.math;
 import java.nio.ByteOrder;
 
 /**
- * The passes over long vectors that a compiler alone does not make fast: between float32 values in a message's bytes and the float64
- * vectors that they come from or go to, and over the bits of float64. All ways to make a pass give the same bits.
+ * Optimised loops over long vectors, such as conversion between float64 vectors and a message's float32 bytes, with scalar and SIMD
+ * implementations. The compiler alone does not make these loops fast. All implementations give the same bits.
  *
- * <p>What a pass saw of the values is {@link #SOME} if one is not zero, plus {@link #NOT_FINITE} if one is infinite or NaN. Several
- * of these may be added up.
+ * <p>A pass returns {@link #SOME} if a value is not zero, plus {@link #NOT_FINITE} if one is infinite or NaN. Several of these may be added
+ * up.
  */
 public interface Kernels {
 
@@ -27,7 +27,7 @@ public interface Kernels {
     /** Writes x_j − y_j for j = from … from + count − 1. */
     long put(double[] x, double[] y, int from, int count, byte[] bytes, int at);
 
-    /** Looks at so many values. */
+    /** Scans {@code count} float32 values, and returns their flags. */
     long look(byte[] bytes, int at, int count);
 
     /** Adds rate times so many values to those of v from {@code to} on. Returns 0. */
@@ -55,9 +55,7 @@ public interface Kernels {
      */
     boolean even(double[] x, int from, int n, double factor, int most, long[] uniform, int[] level, int to);
 
-    /**
-     * {@link Draw#reaching} where u_j is the unit of {@link SeededRandomness#mix} of the key plus (j + 1) γ.
-     */
+    /** {@link Draw#reaching} where u_j is the unit of {@link SeededRandomness#mix} of the key plus (j + 1) γ. */
     int[] reaching(double[] x, int offset, int from, int to, double factor, long key);
 
     /**
@@ -70,7 +68,7 @@ public interface Kernels {
 
     /**
      * Sets the bits of {@link #addSigns} for {@code count} words from the {@code first} on, and adds the magnitudes to four sums in turn.
-     * The lowest bit of word 0 stands for {@code x[from]}.
+     * The lowest bit of word 0 belongs to {@code x[from]}.
      */
     void signs(double[] x, int from, int first, int count, int[] below, int[] zero, double[] sums);
 

@@ -2,10 +2,7 @@ package laconic.math;
 
 import java.util.stream.IntStream;
 
-/**
- * Passes over vectors, which all processors share where they are long. What is done with one piece must not depend on another: then
- * the bits are those of a single thread.
- */
+/** Runs a loop over a long vector in pieces on all cores. Pieces must be independent; then the result has the bits of a single thread. */
 public final class ParallelPasses {
 
     /** Coordinates of a piece. */
@@ -39,7 +36,6 @@ public final class ParallelPasses {
         each(length, LENGTH, pass);
     }
 
-    /** The same with pieces of a size. */
     public static void each(int length, int size, Pass pass) {
         if (length >= SHARED_FROM * size) {
             pieces(length, size).forEach(k -> pass.over(k * size, Math.min(length, (k + 1) * size)));
@@ -53,7 +49,6 @@ public final class ParallelPasses {
         return sum(length, LENGTH, sum);
     }
 
-    /** The same with pieces of a size. */
     public static long sum(int length, int size, Sum sum) {
         return length >= SHARED_FROM * size
                 ? pieces(length, size)

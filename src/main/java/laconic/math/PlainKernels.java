@@ -7,7 +7,7 @@ import java.nio.ByteOrder;
 import java.nio.FloatBuffer;
 import java.util.Arrays;
 
-/** Loops over blocks that stay in the nearest cache. */
+/** The portable {@link Kernels}: scalar loops over blocks that fit the processor's first cache. */
 final class PlainKernels implements Kernels {
 
     private static final int BLOCK = 1024;

@@ -1,6 +1,6 @@
 package laconic.math;
 
-/** What a random choice is for; two purposes never share a random number. The order is part of the seed: append only. */
+/** The uses of random numbers, each with a separate sequence. The order is part of the seed: append only. */
 public enum Purpose {
     /** Compression from worker to server. */
     UP,

@@ -1,9 +1,8 @@
 package laconic.math;
 
 /**
- * Kernels that turn entries of a vector into small integers, at random, with the uniforms given: entry {@code x[from + j]}
- * becomes {@code level[to + j]} by {@code uniform[j]}, j &lt; n ≤ {@link #BLOCK}. It holds scratch space and serves one thread at
- * a time.
+ * Kernels that round the entries of a vector stochastically to small integers. Entry {@code x[from + j]} becomes {@code level[to + j]} by
+ * the given {@code uniform[j]}, j &lt; n ≤ {@link #BLOCK}. It holds scratch space and serves one thread at a time.
  *
  * <p>Uniforms come as {@link Draw#integers} gives them and are used up: their array serves as scratch too. Each kernel is a
  * chain of short loops over a block that stays in the nearest cache. Most of them have one element width and no conversion,
@@ -81,7 +80,7 @@ public final class Quantisation {
         }
     }
 
-    /** Forgets what {@link #most} and {@link #small} say of earlier vectors. */
+    /** Resets {@link #most} and {@link #small}. */
     public void clear() {
         for (int j = 0; j < most.length; j++) {
             most[j] = 0;
@@ -90,9 +89,9 @@ public final class Quantisation {
     }
 
     /**
-     * The power of two below |x|, with probability (2^(e+1) - |x|)/2^e, or above, as ± (exponent + shift): in integers, the
-     * uniform is added to the mantissa and carries into the exponent.
-     * Entries whose exponent lies below {@code least} ≥ -1022, zero among them, become zero: they are the caller's to look at.
+     * The power of two below |x|, with probability (2^(e+1) - |x|)/2^e, or above, as ± (exponent + shift): in integers, the uniform is
+     * added to the mantissa and carries into the exponent. Entries whose exponent lies below {@code least} ≥ -1022, zero among them, become
+     * zero: the caller must handle them.
      *
      * @param shift above -least, so that no power is taken for zero
      */

@@ -1,11 +1,11 @@
 package laconic.math;
 
 /**
- * Addressed randomness: every random choice of a run, answered by what it is for, not by when it was asked.
+ * The source of a run's random numbers: each number is a function of purpose, node, round and index, independent of call order.
  *
- * <p>A choice has an address (purpose, node, round of the paper's box) and within it an index. Asking again gives the
- * same answer, on every node, so a repeated message carries the same bytes and a receiver rebuilds the index sets of a
- * sparsifier without their being sent. The default is {@link SeededRandomness}; golden tests pass published formulas.
+ * <p>A choice has an address (purpose, node, round of the paper's box) and within it an index. A repeated call gives the same value, on
+ * every node, so a repeated message carries the same bytes and a receiver rebuilds the index sets of a sparsifier without their being sent.
+ * The default is {@link SeededRandomness}; golden tests pass published formulas.
  */
 public interface Randomness {
 

@@ -3,7 +3,7 @@ package laconic.math;
 import java.util.Arrays;
 import java.util.List;
 
-/** A vector that lies in several arrays, one for each range of its coordinates. The arrays are not copied. */
+/** A vector stored in several arrays, one for each range of its coordinates. The arrays are not copied. */
 public final class Ranges {
 
     /** No vector. */
@@ -27,7 +27,6 @@ public final class Ranges {
         }
     }
 
-    /** A vector of one range. */
     public static Ranges of(double[] whole) {
         return new Ranges(List.of(whole));
     }

@@ -1,8 +1,8 @@
 package laconic.math;
 
 /**
- * Randomness that is a counter hash of a seed: the answer at an address is a mix of (seed, purpose, node, round, family,
- * index) by SplitMix64's finaliser (Steele, Lea, Flood 2014), so it needs no state and no order of asking.
+ * A stateless, counter-based random number generator. It hashes (seed, purpose, node, round, family, index) with SplitMix64's finaliser
+ * (Steele, Lea, Flood 2014), so the order of calls does not matter.
  *
  * @param seed the run's seed
  * @param server the server's address n, which the members of a correlated collection share
@@ -53,7 +53,9 @@ public record SeededRandomness(long seed, int server) implements Randomness {
         return (hash >>> 11) * UNIT;
     }
 
-    /** {@link Draw#integers} of a counter's next values. These come from a table, without which no compiler makes vector code of the hash. */
+    /**
+     * {@link Draw#integers} of a counter's next values. These come from a table, without which no compiler makes vector code of the hash.
+     */
     static void integers(long counter, int count, long[] into) {
         long[] step = STEP;
         int tabled = Math.min(count, step.length);
@@ -95,7 +97,7 @@ public record SeededRandomness(long seed, int server) implements Randomness {
             return Kernels.WIDE.reaching(x, offset, from, to, factor, key);
         }
 
-        /** Floyd's algorithm (Bentley, Floyd 1987): k draws, the set kept as bits so that it comes out ascending. */
+        /** Floyd's algorithm (Bentley, Floyd 1987): k draws, with a bit set so that it comes out ascending. */
         @Override
         public int[] subset(int k, int size) {
             if (k < 0 || k > size) {

@@ -3,8 +3,7 @@ package laconic.math;
 import java.util.Arrays;
 
 /**
- * Selection of the k entries of largest magnitude, exact, ties to the lower index; it holds scratch space and serves one
- * thread at a time.
+ * Finds the k entries of largest magnitude, exactly; ties go to the lower index. It holds scratch space and serves one thread at a time.
  *
  * <p>Magnitudes compare as the bits of their doubles. A sample guesses a lower bound of the k-th largest; one pass
  * collects what reaches it, and only if the guess was bad (which changes the time, never the result) all entries are ranked.
@@ -20,7 +19,7 @@ public final class Selection {
     private static final double SURPLUS_MIN = 0.25;
 
     private static final double SURPLUS_MAX = 2;
-    /** Buckets of a histogram that says between which two the k-th largest is; fewer entries need none. */
+    /** Buckets of the histogram that brackets the k-th largest entry; fewer entries need no histogram. */
     private static final int NARROW = 1 << 10;
 
     private long[] keys = new long[0];
@@ -134,8 +133,8 @@ public final class Selection {
     }
 
     /**
-     * Where in its stretch of the vector an entry is looked at: not always in the same place, for the rows of a layer are often as long
-     * as some stretches, and then all would be of the same few columns.
+     * The index of the sample from the i-th block of the vector. The offset within the block varies: a layer's rows are often a multiple of
+     * the block length, and a fixed offset would sample only a few columns.
      */
     static int sample(int i, int stretch) {
         long share = i * 0x9E3779B9L & 0xFFFFFFFFL; // of 2^32, spread evenly by the golden ratio

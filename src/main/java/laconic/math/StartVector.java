@@ -2,7 +2,7 @@ package laconic.math;
 
 import java.util.Arrays;
 
-/** A vector that is the same for everybody and for ever, as where a run begins; one of zeros takes no room. */
+/** An immutable initial vector, such as a run's initial model; all zeros take no memory. */
 public final class StartVector {
 
     private final int length;
@@ -35,7 +35,6 @@ public final class StartVector {
         return entries == null;
     }
 
-    /** How many numbers it has. */
     public int length() {
         return length;
     }

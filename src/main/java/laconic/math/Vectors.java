@@ -3,8 +3,8 @@ package laconic.math;
 import java.util.Arrays;
 
 /**
- * Kernels over {@code double[]}: sums in index order, no fused multiply-add, so that results are the same bits on every JDK.
- * Vectors that meet in one call have equal length. Passes over long ones are shared by all processors.
+ * Arithmetic on {@code double[]} vectors that gives the same bits on every JDK: sums in index order, no fused multiply-add. Vectors that
+ * meet in one call have equal length. Passes over long ones are shared by all processors.
  */
 public final class Vectors {
 
@@ -197,7 +197,6 @@ public final class Vectors {
         }
     }
 
-    /** x := 0. */
     public static void zero(double[] x) {
         if (ParallelPasses.shares(x.length)) {
             ParallelPasses.each(x.length, (from, to) -> Arrays.fill(x, from, to, 0));
@@ -225,7 +224,7 @@ public final class Vectors {
         return s0 + s1 + s2 + s3;
     }
 
-    /** Adds the squares of some entries to four sums, as {@link Formula#write(double[], int, int, double[])} says. */
+    /** Adds the squares of some entries to four sums, as in {@link Formula#write(double[], int, int, double[])}. */
     static void addSquares(double[] x, int from, int to, double[] sums) {
         double s0 = sums[0];
         double s1 = sums[1];
@@ -293,7 +292,6 @@ public final class Vectors {
         return sum;
     }
 
-    /** Whether no entry is infinite or NaN. */
     public static boolean finite(double[] x) {
         return ParallelPasses.shares(x.length)
                 ? ParallelPasses.sum(x.length, (from, to) -> finite(x, from, to) ? 0 : 1) == 0
@@ -328,8 +326,8 @@ public final class Vectors {
     }
 
     /**
-     * The 64-bit digest of a vector's bits: Σ_j mix(bits(x_j) + (j+1)·γ) mod 2^64. A sum over coordinates, so that it can
-     * be kept up under sparse changes; -0.0 and 0.0 differ.
+     * The 64-bit digest of a vector's bits: Σ_j mix(bits(x_j) + (j+1)·γ) mod 2^64. A sum over coordinates, so that it can be updated after
+     * sparse changes; -0.0 and 0.0 differ.
      */
     public static long digest(double[] x) {
         return ParallelPasses.shares(x.length)

@@ -13,8 +13,8 @@ import jdk.incubator.vector.VectorShape;
 import jdk.incubator.vector.VectorSpecies;
 
 /**
- * The processor's widest registers; {@link PlainKernels} has what is left over at the end. No vector is handed to a method of ours: one
- * that is not inlined would make an object of each.
+ * The SIMD {@link Kernels}, written with Java's Vector API; {@link PlainKernels} handles the remainder of each array. No SIMD vector is
+ * passed to a method of ours: a call that is not inlined would allocate an object for it.
  */
 final class WideKernels implements Kernels {
 
@@ -171,7 +171,7 @@ final class WideKernels implements Kernels {
         return PLAIN.collect(x, offset, start, to, bound, position, magnitude, count);
     }
 
-    /** Bit j says whether the magnitude of {@code x[from + j]} reaches a bound. */
+    /** Bit j is set if the magnitude of {@code x[from + j]} reaches a bound. */
     private static long reach(double[] x, int from, long bound) {
         LongVector below = LongVector.broadcast(LONGS, bound - 1);
         LongVector bits = LongVector.zero(LONGS);

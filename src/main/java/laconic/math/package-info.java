@@ -1,5 +1,2 @@
-/**
- * Kernels over plain arrays, and randomness that is addressed instead of drawn. Begin with {@link
- * laconic.math.Randomness}.
- */
+/** Kernels over plain arrays, and counter-based random numbers. Begin with {@link laconic.math.Randomness}. */
 package laconic.math;

@@ -7,7 +7,7 @@ import laconic.replica.Stream;
 import laconic.replica.Writer;
 
 /**
- * Parallel SGD by an exact all-reduce, the baseline of decentralized training: x⁺ = x − η (1/n) Σ_i g_i at every peer.
+ * Data-parallel SGD with an exact all-reduce, the baseline of decentralized training. Every peer takes x⁺ = x − η (1/n) Σ_i g_i.
  *
  * <p>It runs on the complete graph, where each peer shows its gradient to all others and takes the mean in the order of
  * peers, so that all models are equal, bit for bit, and equal to those of gradient descent with a server. What the literature

@@ -9,8 +9,8 @@ import laconic.replica.Stream;
 import laconic.replica.Writer;
 
 /**
- * Artemis (Philippenko, Dieuleveut 2020): compression both ways with an uplink memory; the downlink carries the compressed
- * gradient, so that the model itself is degraded. With memory rate 0 it is Bi-QSGD.
+ * Artemis: distributed SGD that compresses gradients in both directions, with an uplink memory. Source: Philippenko, Dieuleveut 2020. The
+ * downlink carries the compressed gradient, so the model itself is degraded. With memory rate 0 it is Bi-QSGD.
  *
  * <p>Round t: worker i sends D_i = C_up(g_i(x) − h_i), h_i += α D_i; ĝ = h + mean_i D_i; the server broadcasts Ω = C_dwn(ĝ);
  * both sides take x ← x − γΩ. Under partial participation {@link Correction#PP2} estimates ĝ = h + (1/(pn)) Σ_S D_i with the

@@ -10,8 +10,8 @@ import laconic.replica.Writer;
 import laconic.topology.Mixing;
 
 /**
- * CHOCO-SGD: decentralized SGD with compressed gossip, in the order of 1907.09356, algorithm 1 ({@link Order#MIX_FIRST},
- * the authors' code) or of 1902.00340, algorithm 2 ({@link Order#COMPRESS_FIRST}).
+ * CHOCO-SGD: decentralized SGD with compressed gossip. Its steps have the order of 1907.09356, algorithm 1 ({@link Order#MIX_FIRST}, the
+ * authors' code) or of 1902.00340, algorithm 2 ({@link Order#COMPRESS_FIRST}).
  *
  * <p>Mix first: x' = x − ηg; x⁺ = x' + γ Σ_j w_ij (x̂_j − x̂_i); q = C(x⁺ − x̂_i); exchange; x̂_i += q. The exchange of one tick
  * can overlap with the gradient of the next. Compress first: x' = x − ηg; q = C(x' − x̂_i); exchange; x̂_i += q; x⁺ = x' + γ Σ_j

@@ -11,8 +11,8 @@ import laconic.replica.Stream;
 import laconic.replica.Writer;
 
 /**
- * CORE-GD (Yue, Fang, Huang, Lin 2022, "common randomness reconstruction"): workers send the products of their gradient with
- * m common Gaussian directions, the server sends the averages back.
+ * CORE-GD: gradient descent in which workers send their gradient's products with m shared Gaussian directions, and the server returns the
+ * averages. Source: Yue, Fang, Huang, Lin 2022, "common randomness reconstruction".
  *
  * <p>Round t: ξ_1 … ξ_m from the common randomness; worker i sends ⟨∇f_i(x), ξ_j⟩; the server broadcasts the averages p_j; both
  * sides take x ← x − (γ/m) Σ_j p_j ξ_j. A missing uplink is made up for by inverse probability.

@@ -7,8 +7,8 @@ import laconic.replica.Stream;
 import laconic.replica.Writer;
 
 /**
- * D-PSGD: decentralized SGD that exchanges whole models, X⁺ = (X − ηG)W ({@link Order#ADAPT_THEN_COMBINE}, "plain" in
- * CHOCO-SGD's code) or X⁺ = XW − ηG ({@link Order#COMBINE_THEN_ADAPT}, Lian et al. 1705.09056, algorithm 1). On a
+ * D-PSGD: decentralized SGD that exchanges whole, uncompressed models with neighbours. X⁺ = (X − ηG)W ({@link Order#ADAPT_THEN_COMBINE},
+ * "plain" in CHOCO-SGD's code) or X⁺ = XW − ηG ({@link Order#COMBINE_THEN_ADAPT}, Lian et al. 1705.09056, algorithm 1). On a
  * {@code consensus} problem, whose gradients are zero, this is plain gossip.
  *
  * <p>A peer sends its model as increments, so float32 messages do not limit the accuracy. If the graph changes, it sends the model itself:

@@ -7,7 +7,7 @@ import laconic.replica.Stream;
 import laconic.replica.Writer;
 
 /**
- * DCD-PSGD: decentralized SGD that compresses the difference of successive models (Tang et al. 1803.06443, algorithm 1).
+ * DCD-PSGD: decentralized SGD that compresses the difference of successive models. Source: Tang et al. 1803.06443, algorithm 1.
  *
  * <p>X½ = XW − ηG; X⁺ = X + Q(X½ − X). What a peer shows is its model itself, so neighbours know it exactly; the error of Q
  * stays in the model, and the method diverges where Q is coarse.

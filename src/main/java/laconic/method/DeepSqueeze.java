@@ -7,7 +7,7 @@ import laconic.replica.Stream;
 import laconic.replica.Writer;
 
 /**
- * DeepSqueeze: decentralized SGD that gossips compressed models with error feedback (Tang et al. 1907.07346, algorithm 1).
+ * DeepSqueeze: decentralized SGD that gossips compressed models with error feedback. Source: Tang et al. 1907.07346, algorithm 1.
  *
  * <p>x' = x − ηg; v = x' + e; c = C(v); e = v − c; exchange; x⁺ = x' + γ Σ_j w_ij (c_j − c_i).
  *

@@ -5,7 +5,7 @@ import java.util.function.LongConsumer;
 import laconic.math.Vectors;
 import laconic.replica.Stream;
 
-/** Moves the server's model by its optimiser: x ← x − γ_t v, where v depends on the estimate ĝ and on the momentum. */
+/** Applies the optimiser's step to the server's model: x ← x − γ_t v. Here v depends on the estimate ĝ and the momentum. */
 public final class Descent {
 
     private final Optimiser optimiser;
@@ -39,9 +39,9 @@ public final class Descent {
     }
 
     /**
-     * The same with more to do where a round opens.
+     * The same with an extra action when a round opens.
      *
-     * @param more is told the round; MARINA tosses its coin there
+     * @param more receives the round; MARINA tosses its coin there
      */
     public static ServerMethod.ServerHalf along(
             ServerMethod.ServerEnds ends, Stream x, Stream g, Optimiser optimiser, LongConsumer more) {

@@ -5,11 +5,11 @@ import laconic.compress.Compressor;
 import laconic.replica.Stream;
 
 /**
- * DIANA (Mishchenko, Gorbunov, Takáč, Richtárik 2019, algorithm 1): every worker compresses the difference between its
- * gradient and a memory h_i that the server shares.
+ * DIANA: distributed SGD in which every worker compresses the difference between its gradient and a memory h_i that the server shares.
+ * Source: Mishchenko, Gorbunov, Takáč, Richtárik 2019, algorithm 1.
  *
- * <p>Round t: worker i sends Q(∇f_i(x) − h_i), h_i += α Q(…); the server takes ĝ = h + mean_i Q(…), h += α mean_i Q(…) with
- * h = mean_i h_i, x ← x − γĝ, and sends x. Where an uplink is missing, its memory stands in.
+ * <p>Round t: worker i sends Q(∇f_i(x) − h_i), h_i += α Q(…); the server takes ĝ = h + mean_i Q(…), h += α mean_i Q(…) with h = mean_i h_i,
+ * x ← x − γĝ, and sends x. Where an uplink is missing, its memory is used instead.
  *
  * <p>Symbols (paper → here): x → {@code x}; h_i → {@code h}, the up memory; α → {@code upMemoryRate}; γ → {@code optimiser};
  * ĝ → {@code gHat}.

@@ -4,10 +4,7 @@ import laconic.math.Vectors;
 import laconic.replica.Local;
 import laconic.replica.Writer;
 
-/**
- * The worker's end of g_i in the MARINA line (MARINA, M3): full gradients, and compressed differences from the gradient at the
- * point of the last step that counted.
- */
+/** The worker's side of MARINA and M3: sends a full gradient, or the compressed difference from the last acknowledged step's gradient. */
 final class Differences {
 
     private final Writer g;

@@ -11,10 +11,10 @@ import laconic.replica.Stream;
 import laconic.replica.Writer;
 
 /**
- * DoubleSqueeze (Tang, Yu, Lian, Zhang, Liu 2019, algorithm 1): error feedback at the workers and at the server.
+ * DoubleSqueeze: SGD with compression and error feedback both ways. Source: Tang, Yu, Lian, Zhang, Liu 2019, algorithm 1.
  *
- * <p>Round t: worker i sends m_i = C(g_i + e_i) and keeps e_i = g_i + e_i − m_i; the server takes v = mean_i m_i + e, broadcasts
- * m = C(v), keeps e = v − m; both sides take x ← x − γm. A missing uplink contributes nothing and leaves its residual as it was.
+ * <p>Round t: worker i sends m_i = C(g_i + e_i) and sets e_i = g_i + e_i − m_i; the server takes v = mean_i m_i + e, broadcasts m = C(v),
+ * sets e = v − m; both sides take x ← x − γm. A missing uplink contributes nothing and leaves its residual as it was.
  *
  * <p>With momentum, which the paper does not have, the optimiser's direction takes the place of mean_i m_i. After local steps that is the
  * outer momentum of DiLoCo (2311.08105).
@@ -26,7 +26,7 @@ import laconic.replica.Writer;
 public record DoubleSqueeze(Optimiser.Sgd optimiser, Stream x, Stream c, Residual residual)
         implements ServerMethod.Coordinatewise {
 
-    /** Where a worker keeps what it has not sent. */
+    /** Where a worker stores its residual, the part that it has not sent. */
     public enum Residual {
         /** In a vector of its own, as published. */
         BESIDE_MODEL,

@@ -6,8 +6,8 @@ import laconic.replica.Reader;
 import laconic.replica.Stream;
 
 /**
- * The worker's end of MCM's downlink memory H. The server sends Ω = C(x − H). The worker takes its gradient at ŵ = H + Ω. Then both take H
- * += α Ω. The server's end is {@link Model}.
+ * The worker's side of MCM's downlink memory H, from which it rebuilds the server's model. The server sends Ω = C(x − H). The worker takes
+ * its gradient at ŵ = H + Ω. Then both take H += α Ω. The server's end is {@link Model}.
  */
 public final class DownMemory {
 

@@ -7,8 +7,8 @@ import laconic.replica.Stream;
 import laconic.replica.Writer;
 
 /**
- * ECD-PSGD: decentralized SGD in which neighbours estimate a peer's model from compressed extrapolations (Tang et al.
- * 1803.06443, algorithm 2).
+ * ECD-PSGD: decentralized SGD in which neighbours estimate a peer's model from compressed extrapolations. Source: Tang et al. 1803.06443,
+ * algorithm 2.
  *
  * <p>With s = t + 1: X⁺ = X̃W − ηG(X); Z = (1 − s/2)X + (s/2)X⁺; X̃⁺ = (1 − 2/s)X̃ + (2/s)Q(Z). A peer mixes its own estimate
  * too, not its model.

@@ -6,10 +6,11 @@ import laconic.replica.Fold;
 import laconic.replica.Stream;
 
 /**
- * EF21 (Richtárik, Sokolov, Fatkhullin 2021, algorithm 2) and its partial participation (Fatkhullin et al. 2021).
+ * EF21: gradient descent with error feedback, in which each worker sends the compressed difference between its gradient and an estimate
+ * g_i. Source: Richtárik, Sokolov, Fatkhullin 2021, algorithm 2. Partial participation follows Fatkhullin et al. 2021.
  *
- * <p>Round t: the server takes x ← x − γg and sends x; worker i sends C(∇f_i(x) − g_i), g_i += C(…); g = mean_i g_i. Where
- * an uplink is missing, the server's last g_i stands.
+ * <p>Round t: the server takes x ← x − γg and sends x; worker i sends C(∇f_i(x) − g_i), g_i += C(…); g = mean_i g_i. Where an uplink is
+ * missing, the server's last g_i is used.
  *
  * <p>Symbols (paper → here): x → {@code x}; g_i → {@code g}, a replica; γ → {@code optimiser}; C → {@code up}; α → alpha.
  */

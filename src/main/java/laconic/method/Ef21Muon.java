@@ -9,12 +9,12 @@ import laconic.replica.Reader;
 import laconic.replica.Stream;
 
 /**
- * EF21-Muon (Gruntkowska, Gaponov, Tovmasyan, Richtárik 2025, algorithms 1 and 3): Muon's steps, computed for each layer as a matrix,
- * with compression and error feedback both ways.
+ * EF21-Muon: the Muon optimiser, which treats each layer as a matrix, with compression and error feedback both ways. Source: Gruntkowska,
+ * Gaponov, Tovmasyan, Richtárik 2025, algorithms 1 and 3.
  *
- * <p>Round t: the server takes x ← x − r·LMO(G), layer by layer, and broadcasts C_dwn(x − w); both sides take w += C_dwn(…); worker i
- * takes M_i ← (1−β)M_i + β∇f_i(w) and sends C_up(M_i − G_i), G_i += C_up(…); G = mean_i G_i. Round −1 is dense: M_i = G_i = ∇f_i(x⁰).
- * Where an uplink is missing, the server's last G_i stands, and M_i with it. With a constant r it circles the optimum.
+ * <p>Round t: the server takes x ← x − r·LMO(G), layer by layer, and broadcasts C_dwn(x − w); both sides take w += C_dwn(…); worker i takes
+ * M_i ← (1−β)M_i + β∇f_i(w) and sends C_up(M_i − G_i), G_i += C_up(…); G = mean_i G_i. Round −1 is dense: M_i = G_i = ∇f_i(x⁰). Where an
+ * uplink is missing, G_i and M_i stay unchanged. With a constant r it circles the optimum.
  *
  * <p>Symbols (paper → here): X → {@code x}; W → {@code xHat}; G_i → {@code g}, a replica; M_i → {@link MomentumMemory}; β → {@code
  * momentumRate}; t → {@code radius}; LMO → {@link Orthogonaliser}.

@@ -6,12 +6,12 @@ import laconic.replica.Fold;
 import laconic.replica.Stream;
 
 /**
- * EF21-P (Gruntkowska, Tyurin, Richtárik 2022, 2209.15218, algorithm 1) and EF21-P + DIANA (algorithm 2): error feedback on
- * the model that the server broadcasts.
+ * EF21-P: gradient descent with error feedback on the compressed model that the server broadcasts, optionally with DIANA's uplink. Source:
+ * Gruntkowska, Tyurin, Richtárik 2022, 2209.15218, algorithm 1. EF21-P + DIANA is algorithm 2.
  *
- * <p>Round t: worker i sends Q(∇f_i(w) − h_i), h_i += β Q(…); ĝ = h + mean_i Q(…); the server takes x ← x − γĝ and
- * broadcasts p = C(x − w); both sides take w += p. With the identity up and memory rate 0 the uplink is the gradient
- * itself: EF21-P. Where an uplink is missing, its memory stands in.
+ * <p>Round t: worker i sends Q(∇f_i(w) − h_i), h_i += β Q(…); ĝ = h + mean_i Q(…); the server takes x ← x − γĝ and broadcasts p = C(x − w);
+ * both sides take w += p. With the identity up and memory rate 0 the uplink is the gradient itself: EF21-P. Where an uplink is missing, its
+ * memory is used instead.
  *
  * <p>Symbols (paper → here): x → {@code x}; w → {@code xHat}; h_i → {@code h}; β → {@code upMemoryRate}; γ → {@code optimiser}.
  */

@@ -7,11 +7,12 @@ import laconic.replica.Reader;
 import laconic.replica.Stream;
 
 /**
- * EF21-SGDM (Fatkhullin, Tyurin, Richtárik 2023, 2305.15155, algorithm 1): EF21 on a momentum, which mini-batches do not break.
+ * EF21-SGDM: EF21's error feedback applied to each worker's momentum, so that it works with mini-batches. Source: Fatkhullin, Tyurin,
+ * Richtárik 2023, 2305.15155, algorithm 1.
  *
- * <p>Round t: the server takes x ← x − γg and sends x; worker i takes v_i ← (1−η)v_i + η∇f_i(x) and sends C(v_i − g_i), g_i += C(…);
- * g = mean_i g_i. Round −1 is dense: v_i = g_i = ∇f_i(x⁰). Where an uplink is missing, the server's last g_i stands, and v_i with
- * it. With η = 1 it is {@code ef21}.
+ * <p>Round t: the server takes x ← x − γg and sends x; worker i takes v_i ← (1−η)v_i + η∇f_i(x) and sends C(v_i − g_i), g_i += C(…); g =
+ * mean_i g_i. Round −1 is dense: v_i = g_i = ∇f_i(x⁰). Where an uplink is missing, g_i and v_i stay unchanged. With η = 1 it is
+ * {@code ef21}.
  *
  * <p>Symbols (paper → here): x → {@code x}; g_i → {@code g}, a replica; v_i → {@link MomentumMemory}; η → {@code momentumRate};
  * γ → {@code optimiser}; C → {@code up}; B_init → {@code startBatches}.

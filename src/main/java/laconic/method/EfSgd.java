@@ -11,9 +11,9 @@ import laconic.replica.Writer;
 /**
  * Distributed SGD with biased compression and error feedback (2002.12410, algorithm 1).
  *
- * <p>Round t: worker i sends g̃_i = C(e_i + η g_i) and keeps e_i ← e_i + η g_i − g̃_i; the server takes x ← x − mean_i g̃_i and
- * sends x. The step size multiplies inside. A missing uplink contributes nothing and leaves its residual as it was. With a
- * residual that decays, e_i ← β e_i + η g_i − g̃_i, and local steps for g_i it is SparseLoCo (2508.15706).
+ * <p>Round t: worker i sends g̃_i = C(e_i + η g_i) and sets e_i ← e_i + η g_i − g̃_i; the server takes x ← x − mean_i g̃_i and sends x. The
+ * step size multiplies inside. A missing uplink contributes nothing and leaves its residual as it was. With a residual that decays, e_i ← β
+ * e_i + η g_i − g̃_i, and local steps for g_i it is SparseLoCo (2508.15706).
  *
  * <p>Symbols (paper → here): x → {@code x}; e_i → {@code residual}; η → {@code optimiser}; C → {@code up}; δ → 1/alpha.
  */

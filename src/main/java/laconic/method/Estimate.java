@@ -2,7 +2,7 @@ package laconic.method;
 
 import laconic.math.Vectors;
 
-/** A vector that can be added to another one without being computed as a whole first, such as a mean of sparse messages. */
+/** A gradient estimate that can be added to a vector without being stored densely, such as a mean of sparse messages. */
 public interface Estimate {
 
     /** v += rate · (this vector). */

@@ -9,7 +9,8 @@ import laconic.topology.Mixing;
 import laconic.topology.MixingMatrix;
 
 /**
- * A method without a server. Every peer sends increments of one vector, x̂_i, to its neighbours, and moves towards their vectors.
+ * The interface of decentralized training methods, in which peers exchange updates without a server. Every peer sends increments of one
+ * vector, x̂_i, to its neighbours, and moves towards their vectors.
  *
  * <p>{@link PeerHalf#absorb} is called once for each edge and tick, in the order of ticks and neighbours, with both ends' vectors of that
  * same tick. So what one end gains the other loses.
@@ -32,8 +33,8 @@ public non-sealed interface GossipMethod extends Method {
     PeerHalf peer(int peer, PeerEnds ends);
 
     /**
-     * What the papers count for one tick of one peer: a copy of its increment for every neighbour, unless the method stands
-     * for another exchange.
+     * What the papers count for one tick of one peer: a copy of its increment for every neighbour, unless the method models another
+     * exchange.
      *
      * @param bits of the increment, as the papers count
      */
@@ -46,7 +47,7 @@ public non-sealed interface GossipMethod extends Method {
         return null;
     }
 
-    /** Whether what neighbours hold of a peer can stand in for a model that was lost. */
+    /** Whether the neighbours' replica of a peer can replace that peer's lost model. */
     default boolean survives() {
         return true;
     }
@@ -91,10 +92,7 @@ public non-sealed interface GossipMethod extends Method {
         /** One step: writes the next increment of x̂_i. */
         void step(long tick, Oracle oracle);
 
-        /**
-         * The rest of a step, which the increment does not depend on: called when that is on its way, and before the
-         * flows of the tick.
-         */
+        /** The rest of a step, which the increment does not depend on: called when that is on its way, and before the flows of the tick. */
         default void finish(long tick, Oracle oracle) {
             // The increment is the whole step.
         }
@@ -117,7 +115,7 @@ public non-sealed interface GossipMethod extends Method {
             Vectors.copy(xHat, model());
         }
 
-        /** Others take part than before, from the next step on; all that do are told at the same tick. */
+        /** Called when the set of participants changes, from the next step on. All participants are notified at the same tick. */
         default void renew() {
             // Who takes part changes nothing in what one peer knows.
         }

@@ -4,17 +4,16 @@ import laconic.math.Vectors;
 import laconic.replica.Local;
 
 /**
- * Steps that a node takes on its own data: with y_0 = x and y_{h+1} = y_h − η (∇f_i(y_h) + s) for h &lt; H the answer is D_i = x − y_H,
- * which is not divided by η or H. Step h takes the h-th mini-batch of the round.
+ * Takes H local gradient steps on a node's own data, and returns the model's displacement. With y_0 = x and y_{h+1} = y_h − η (∇f_i(y_h) +
+ * s) for h &lt; H the answer is D_i = x − y_H, which is not divided by η or H. Step h takes the h-th mini-batch of the round.
  *
- * <p>With a delay τ the node has taken its first τ steps before x arrived: they go on from where its last round ended.
+ * <p>With a delay τ the node has taken its first τ steps before x arrived: they continue from where its last round ended.
  */
 public final class LocalDescent {
 
     private final double[] y;
     private final double[] gradient;
 
-    /** @param dimension d */
     public LocalDescent(int dimension) {
         y = new double[dimension];
         gradient = new double[dimension];

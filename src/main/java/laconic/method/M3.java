@@ -9,11 +9,12 @@ import laconic.replica.Reader;
 import laconic.replica.Stream;
 
 /**
- * M3 (2402.06412, algorithm 2): MARINA-P down, momentum at the worker, MARINA up.
+ * M3: a method that compresses both ways, with MARINA-P on the downlink, momentum at the worker, and MARINA on the uplink. Source:
+ * 2402.06412, algorithm 2.
  *
- * <p>Round t: x ← x − γg; w_i moves as in {@link MarinaP} with coin c_P; z_i⁺ = βw_i + (1−β)z_i; coin c_D = 1: worker i sends
- * ∇f_i(z_i⁺); 0: C_i(∇f_i(z_i⁺) − ∇f_i(z_i)); g = mean_i g_i. The coins are independent. Where an uplink is missing, the server's
- * last g_i stands and z_i stays; a worker whose process was lost begins anew at z_i = w_i, with a full gradient.
+ * <p>Round t: x ← x − γg; w_i moves as in {@link MarinaP} with coin c_P; z_i⁺ = βw_i + (1−β)z_i; coin c_D = 1: worker i sends ∇f_i(z_i⁺);
+ * 0: C_i(∇f_i(z_i⁺) − ∇f_i(z_i)); g = mean_i g_i. The coins are independent. Where an uplink is missing, g_i and z_i stay unchanged; a
+ * worker whose process was lost begins anew at z_i = w_i, with a full gradient.
  *
  * <p>Symbols (paper → here): x → {@code x}; w_i → {@code xHat}; z_i → {@code z}; g_i → {@code g}, a replica; β →
  * {@code beta}; p_P → {@code syncProbability}; p_D → {@code upSyncProbability}; γ → {@code optimiser}.

@@ -8,12 +8,12 @@ import laconic.replica.Reader;
 import laconic.replica.Stream;
 
 /**
- * MARINA (Gorbunov, Burlachenko, Li, Richtárik 2021, algorithm 1): compressed differences of gradients, with a full gradient
- * now and then.
+ * MARINA: gradient descent in which workers send compressed differences of gradients, and a full gradient with probability p. Source:
+ * Gorbunov, Burlachenko, Li, Richtárik 2021, algorithm 1.
  *
  * <p>Round t: x ← x − γg; the server sends x and a coin c; c = 1 (probability p): worker i sends ∇f_i(x); c = 0: Q_i(∇f_i(x) −
- * ∇f_i(x_last)) with x_last of its last round that counted; g = mean_i g_i. Where an uplink is missing, the server's last g_i
- * stands; a worker whose process was lost sends a full gradient next.
+ * ∇f_i(x_last)) with x_last of its last round that counted; g = mean_i g_i. Where an uplink is missing, the server's last g_i is used; a
+ * worker whose process was lost sends a full gradient next.
  *
  * <p>Symbols (paper → here): x → {@code x}; g_i → {@code g}, a replica; p → {@code syncProbability}; γ → {@code optimiser}.
  */

@@ -8,12 +8,11 @@ import laconic.replica.Fold;
 import laconic.replica.Stream;
 
 /**
- * MARINA-P (2402.06412, algorithm 1): every worker holds a model of its own, moved by a compressed increment of its own; with
- * a correlated collection (PermK) the mean of the workers' models is the server's.
+ * MARINA-P: gradient descent with a compressed downlink, in which every worker has its own model and receives its own compressed increment.
+ * With a correlated collection (PermK) the mean of the workers' models is the server's. Source: 2402.06412, algorithm 1.
  *
- * <p>Round t: worker i sends ∇f_i(w_i); x⁺ = x − γ mean_i ∇f_i(w_i); with probability p every worker gets x⁺, w_i = x⁺;
- * otherwise worker i gets Q_i(x⁺ − x), w_i += Q_i(x⁺ − x). Where an uplink is missing, the server's last gradient of that worker
- * stands.
+ * <p>Round t: worker i sends ∇f_i(w_i); x⁺ = x − γ mean_i ∇f_i(w_i); with probability p every worker gets x⁺, w_i = x⁺; otherwise worker i
+ * gets Q_i(x⁺ − x), w_i += Q_i(x⁺ − x). Where an uplink is missing, the server's last gradient of that worker is used.
  *
  * <p>Symbols (paper → here): x → {@code x}; w_i → {@code xHat}, one per worker; p → {@code syncProbability}; γ → {@code optimiser}.
  */

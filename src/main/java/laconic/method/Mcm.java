@@ -10,8 +10,8 @@ import laconic.replica.Stream;
  * MCM (2102.12528): bidirectional compression that preserves the server's model. The server never degrades its model; it
  * broadcasts compressed differences to a downlink memory H, and workers take gradients at ŵ = H + Ω.
  *
- * <p>Round t: worker i sends Δ_i = C_up(g_i(ŵ) − h_i), h_i += α_up Δ_i; the server takes ĝ = h + mean_i Δ_i, w ← w − γĝ and
- * broadcasts Ω = C_dwn(w − H); both sides take ŵ = H + Ω, then H += α_dwn Ω. Where an uplink is missing, its memory stands in.
+ * <p>Round t: worker i sends Δ_i = C_up(g_i(ŵ) − h_i), h_i += α_up Δ_i; the server takes ĝ = h + mean_i Δ_i, w ← w − γĝ and broadcasts Ω =
+ * C_dwn(w − H); both sides take ŵ = H + Ω, then H += α_dwn Ω. Where an uplink is missing, its memory is used instead.
  *
  * <p>Rand-MCM has its own H_i, and its own compression, for every worker or group of workers. A round begins with Ω_i = C_dwn(w − H_i) for
  * the sampled workers; in round 0 all workers know w. So a worker that was not sampled has no increments to catch up with.

@@ -10,8 +10,8 @@ import laconic.replica.Reader;
 import laconic.replica.Stream;
 
 /**
- * The server's copies of all workers' {@link Memory}, and their mean, which estimates the gradient. If an uplink is missing, the worker's
- * memory is used instead. Means are over {@link Responders#members}.
+ * The server's copies of all workers' gradient memories ({@link Memory}), and their mean, which estimates the gradient. If an uplink is
+ * missing, the worker's memory is used instead. Means are over {@link Responders#members}.
  */
 public final class Memories {
 
@@ -60,8 +60,8 @@ public final class Memories {
     }
 
     /**
-     * Computes ĝ = mean_i h_i + (1/n) Σ weight_i · increment_i, with the memories from before this round, as DIANA does. The sum is over the
-     * responders, and the weights keep the estimate unbiased. The stream must be {@link Stream#lookingBack}.
+     * Computes ĝ = mean_i h_i + (1/n) Σ weight_i · increment_i, with the memories from before this round, as DIANA does. The sum is over
+     * the responders, and the weights keep the estimate unbiased. The stream must be {@link Stream#lookingBack}.
      */
     public void estimate(Responders responders) {
         List<int[]> changes = changes(responders.members());

@@ -9,9 +9,9 @@ import laconic.replica.Stream;
 import laconic.replica.Writer;
 
 /**
- * The worker's end of an uplink memory: h_i in DIANA, Artemis and MCM, g_i in EF21. Worker and server both hold this vector. The worker
- * sends the compressed difference between its gradient and the memory, and both add it to the memory. The server's end is {@link
- * Memories}.
+ * The worker's side of a gradient memory, against which uplinks are compressed: h_i in DIANA, Artemis and MCM, g_i in EF21. Worker and
+ * server both hold this vector. The worker sends the compressed difference between its gradient and the memory, and both add it to the
+ * memory. The server's end is {@link Memories}.
  */
 public final class Memory {
 

@@ -9,7 +9,7 @@ import laconic.replica.Reader;
 import laconic.replica.Stream;
 import laconic.replica.Writer;
 
-/** The server's end of uplinks without a memory, {@link Stream#messages}: each payload is the estimate of one worker's gradient. */
+/** Averages the workers' compressed gradients at the server, for uplinks without a memory ({@link Stream#messages}). */
 public final class Messages {
 
     private static final int BLOCK = 8192;

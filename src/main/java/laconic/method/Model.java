@@ -36,7 +36,7 @@ public final class Model {
      * The stream of an uncompressed x̂.
      *
      * @param x0 its start, shape (d)
-     * @param copies 1 for a broadcast. If rounds sample workers, n is better: then a worker gets one increment, and not all that it has missed.
+     * @param copies 1 for a broadcast. If rounds sample workers, n is better: a worker then gets one increment, not all that it has missed.
      *     {@code Recipe.copies()} gives the right number
      */
     public static Stream dense(double[] x0, int copies) {
@@ -61,7 +61,7 @@ public final class Model {
     }
 
     /**
-     * Sends C(x − x̂) once for every copy of x̂ that these workers read.
+     * Sends the model to workers: C(x − x̂), once for every copy of x̂ that these workers read.
      *
      * @param workers those of the round; for a broadcast 0 is enough
      */

@@ -5,8 +5,8 @@ import laconic.replica.Local;
 import laconic.replica.Writer;
 
 /**
- * The worker's end of g_i under momentum (EF21-SGDM, EF21-Muon): v_i ← (1−η)v_i + η∇f_i is the worker's own, and g_i follows it by
- * compressed differences. Both start at the first gradient, which is sent whole.
+ * The worker's side of EF21-SGDM and EF21-Muon: updates a private momentum v_i, and sends compressed differences so that g_i follows it.
+ * v_i ← (1−η)v_i + η∇f_i. Both start at the first gradient, which is sent whole.
  */
 final class MomentumMemory {
 

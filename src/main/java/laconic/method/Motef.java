@@ -12,8 +12,8 @@ import laconic.replica.Writer;
 import laconic.topology.Mixing;
 
 /**
- * MoTEF: decentralized SGD with compressed gossip whose peers track the mean gradient, with momentum (Islamov, Gao, Stich
- * 2405.20114); with λ = 1 it is BEER (Zhao et al. 2201.13320).
+ * MoTEF: decentralized SGD with compressed gossip whose peers track the mean gradient, with momentum. Source: Islamov, Gao, Stich
+ * 2405.20114. With λ = 1 it is BEER (Zhao et al. 2201.13320).
  *
  * <p>m⁺ = (1 − λ)m + λg; v⁺ = v + γ Σ_j w_ij (v̂_j − v̂_i) + m⁺ − m; q^v = C(v⁺ − v̂_i); x⁺ = x + γ Σ_j w_ij (x̂_j − x̂_i) − ηv⁺; q^x =
  * C(x⁺ − x̂_i); exchange; x̂_i += q^x, v̂_i += q^v. In the first step m⁺ = v⁺ = g and q^v = 0. Both flows are those of the tick before,

@@ -6,12 +6,10 @@ public sealed interface Optimiser {
     /** Step sizes γ_t. */
     StepSize gamma();
 
-    /** How many vectors it keeps between steps; they start at zero. */
+    /** The number of state vectors that it stores between steps; they start at zero. */
     int memories();
 
-    /**
-     * Writes v for the gradient g of step t ≥ 0, and moves the memories. Only {@code g} and {@code into} may be one array.
-     */
+    /** Writes v for the gradient g of step t ≥ 0, and moves the memories. Only {@code g} and {@code into} may be one array. */
     void direction(long t, double[][] memories, double[] g, double[] into);
 
     /** Steps without momentum. */

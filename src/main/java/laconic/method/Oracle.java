@@ -3,8 +3,8 @@ package laconic.method;
 import laconic.math.Ranges;
 
 /**
- * Gradients of a node's local function f_i, over all of its data or over mini-batches. Round and number determine a mini-batch, so the
- * same question gets the same answer.
+ * Gives a method the gradients of a node's local function f_i, over all of its data or over mini-batches. Round and number determine a
+ * mini-batch, so a repeated call returns the same gradient.
  *
  * <p>If a gradient is not there yet, the call does not return. The step ends, and is repeated from its beginning when the gradient has
  * arrived.

@@ -5,9 +5,10 @@ import laconic.math.Vectors;
 import laconic.objective.Layer;
 
 /**
- * The direction of Muon's steps, layer by layer: the point of a unit ball that goes along with a gradient most. For a matrix in the
- * spectral norm that is UVᵀ of its singular vectors, which five steps of Newton and Schulz come near to (singular values between 0.7
- * and 1.2), times √max(1, rows/cols); for a vector it is the gradient over the root of its mean square.
+ * Computes the Muon optimiser's step direction by orthogonalising each layer's gradient. The direction is the point of a unit ball best
+ * aligned with the gradient. For a matrix in the spectral norm that is UVᵀ of its singular vectors, which five steps of Newton and Schulz
+ * come near to (singular values between 0.7 and 1.2), times √max(1, rows/cols); for a vector it is the gradient over the root of its mean
+ * square.
  */
 record Orthogonaliser(List<Layer> layers) {
     private static final int ITERATIONS = 5;

@@ -10,12 +10,11 @@ import laconic.replica.Stream;
 import laconic.replica.Writer;
 
 /**
- * PP-MARINA (Gorbunov, Burlachenko, Li, Richtárik 2021, algorithm 4): MARINA in which only r workers, sampled with
- * replacement, send differences.
+ * PP-MARINA: MARINA with partial participation, in which only r workers, sampled with replacement, send gradient differences. Source:
+ * Gorbunov, Burlachenko, Li, Richtárik 2021, algorithm 4.
  *
- * <p>Round t: x⁺ = x − γg; coin c = 1: every worker sends ∇f_i(x⁺) and g is their mean; c = 0: the sampled ones send Q_i(∇f_i(x⁺)
- * − ∇f_i(x)) and g += (1/r) Σ. A round with c = 1 needs every worker; in the others a missing uplink is
- * made up for by inverse probability.
+ * <p>Round t: x⁺ = x − γg; coin c = 1: every worker sends ∇f_i(x⁺) and g is their mean; c = 0: the sampled ones send Q_i(∇f_i(x⁺) −
+ * ∇f_i(x)) and g += (1/r) Σ. A round with c = 1 needs every worker; in the others a missing uplink is made up for by inverse probability.
  *
  * <p>Symbols (paper → here): x → {@code x}; g → {@code gHat}; p → {@code syncProbability}; γ → {@code optimiser}.
  */

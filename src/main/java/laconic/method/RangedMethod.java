@@ -10,8 +10,9 @@ import laconic.replica.Stream;
 import laconic.replica.Writer;
 
 /**
- * A method on a large model, computed range by range. Each range has an instance of the method, with streams and compressors of its own.
- * The ranges share their rounds, their messages and one gradient. Only state has the model's length: scratch arrays have a range's.
+ * Runs a method on a large model one range of coordinates at a time, to save memory. Each range has an instance of the method, with streams
+ * and compressors of its own. The ranges share their rounds, their messages and one gradient. Only state has the model's length: scratch
+ * arrays have a range's.
  *
  * <p>The method must treat all coordinates alike, and take one gradient a round at a point that stays as it is until the next round.
  */

@@ -16,10 +16,10 @@ import laconic.replica.Stream;
 import laconic.replica.Writer;
 
 /**
- * The worker's half of a {@link RangedMethod}. A step first collects the point from all ranges, then takes one gradient, and then lets
- * each range compress its part.
+ * The worker's half of a {@link RangedMethod}, which compresses a large gradient one range of coordinates at a time. A step first collects
+ * the point from all ranges, then takes one gradient, and then lets each range compress its part.
  *
- * <p>A {@link Local}, such as a residual, may change only when the uplink has counted. Its new value is not kept until then: the range
+ * <p>A {@link Local}, such as a residual, may change only when the uplink has counted. Its new value is not stored until then: the range
  * takes its step again, from the same gradient and without compressing.
  */
 final class RangedWorker implements ServerMethod.WorkerHalf {

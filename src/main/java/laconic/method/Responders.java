@@ -1,11 +1,11 @@
 package laconic.method;
 
 /**
- * The workers whose uplinks count in a round, ascending, each with the weights that keep an estimator unbiased.
+ * The workers whose uplinks count in a round, ascending, with the weights that make the gradient estimate unbiased.
  *
  * @param workers indices; may repeat where a method samples with replacement
- * @param weights for methods with memory: 1 under full participation, where the memory stands in for a missing uplink;
- *     otherwise 1/(p_i r_i) with the sampling probability p_i and the tracked response rate r_i
+ * @param weights for methods with memory: 1 under full participation, where the memory replaces a missing uplink; otherwise 1/(p_i r_i)
+ *     with the sampling probability p_i and the tracked response rate r_i
  * @param inverseProbabilities for methods without memory: 1/(p_i r_i) in every case
  * @param members the workers over whom the server's means are taken, ascending; the others are not there
  */

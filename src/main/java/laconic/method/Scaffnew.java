@@ -10,12 +10,12 @@ import laconic.replica.Stream;
 import laconic.replica.Writer;
 
 /**
- * Scaffnew (Mishchenko, Malinovsky, Stich, Richtárik 2022, 2202.09357, algorithm 2): local steps, as many as a coin allows, with a
- * control variate that makes them accelerate communication.
+ * Scaffnew: local training with a random number of local steps, and a control variate that lets them reduce communication. Source:
+ * Mishchenko, Malinovsky, Stich, Richtárik 2022, 2202.09357, algorithm 2.
  *
  * <p>In the paper workers communicate after each local step with probability p, by one coin for all. Here a round has all local steps up to
- * one communication: the server sends x; worker i takes H_t local steps with ∇f_i(y) − h_i from x, where H_t is geometric and the same
- * for all, and sends its displacement D_i; the server takes x ← x − mean_i D_i; then h_i += (p/γ)(D_i − mean_i D_i). With a_i, the sum of its
+ * one communication: the server sends x; worker i takes H_t local steps with ∇f_i(y) − h_i from x, where H_t is geometric and the same for
+ * all, and sends its displacement D_i; the server takes x ← x − mean_i D_i; then h_i += (p/γ)(D_i − mean_i D_i). With a_i, the sum of its
  * D_i that counted, that is h_i = (p/γ)(a_i + x − x⁰), and x = x⁰ − mean_i a_i. A missing uplink is a D_i of 0.
  *
  * <p>Symbols (paper → here): x → {@code x}; h_i → {@code minusH}, its negative; p → {@code syncProbability}; γ → {@code gamma}; a_i →
@@ -49,7 +49,7 @@ public record Scaffnew(double gamma, double syncProbability, Stream x, Stream a)
         return 1 / syncProbability;
     }
 
-    /** H_t: 1 and one more for every toss in a row that says no. */
+    /** H_t: 1 plus the number of consecutive coin tosses against communication. */
     private int steps(double u) {
         return 1 + (int) Math.floor(StrictMath.log(1 - u) / StrictMath.log(1 - syncProbability));
     }

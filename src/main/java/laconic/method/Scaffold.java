@@ -10,12 +10,12 @@ import laconic.replica.Stream;
 import laconic.replica.Writer;
 
 /**
- * SCAFFOLD (Karimireddy et al. 2019, 1910.06378, algorithm 1, option II): local steps, corrected for what a worker's own data
- * would add to them.
+ * SCAFFOLD: local training in which control variates correct the drift that a worker's own data cause. Source: Karimireddy et al. 2019,
+ * 1910.06378, algorithm 1, option II.
  *
- * <p>Round t: the server sends x and c; worker i takes H local steps with ∇f_i(y) + c − c_i from x, which lead D_i = x − y_H far, and
- * sends Δ_i = D_i/(Hη) − c, c_i += Δ_i; the server has D_i from Δ_i, takes x ← x − γ mean_i D_i, and c = mean_i c_i. A missing
- * uplink is made up for by inverse probability, and its c_i stands.
+ * <p>Round t: the server sends x and c; worker i takes H local steps with ∇f_i(y) + c − c_i from x, which lead D_i = x − y_H far, and sends
+ * Δ_i = D_i/(Hη) − c, c_i += Δ_i; the server has D_i from Δ_i, takes x ← x − γ mean_i D_i, and c = mean_i c_i. A missing uplink is made up
+ * for by inverse probability, and its c_i stays unchanged.
  *
  * <p>Symbols (paper → here): x → {@code x}; c → {@code c}; c_i → {@code ci}, a replica; Δc_i → {@code delta}; K → {@code steps}; η_l
  * → {@code step}; η_g → {@code optimiser}.

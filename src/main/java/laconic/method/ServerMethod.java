@@ -11,8 +11,8 @@ import laconic.replica.Stream;
 import laconic.replica.Writer;
 
 /**
- * A method with a server and n workers: the vectors that its nodes share, as {@link Stream}s, and the server's and the worker's half of the
- * paper's algorithm.
+ * The interface of training methods with a server and n workers. A method has the vectors that its nodes share, as {@link Stream}s, and the
+ * server's and the worker's half of the paper's algorithm.
  *
  * <p>The halves have mathematics only. The nodes handle lost and repeated messages, crashes and partial participation: a worker's step
  * counts when the server acknowledges it, and the messages of an open round never change.
@@ -56,16 +56,14 @@ public non-sealed interface ServerMethod extends Method {
         return false;
     }
 
-    /**
-     * Whether what the server holds of a worker's gradient stands in for an uplink that is missing; otherwise nothing does.
-     */
+    /** Whether the server's memory of a worker's gradient replaces a missing uplink; otherwise nothing does. */
     default boolean remembers() {
         return streams().stream().anyMatch(each -> each.way() == Stream.Way.UP && each.mode() == Stream.Mode.COMMIT);
     }
 
     /**
-     * Whether what a worker has not sent stays in the model of its training loop. The loop is then told what each uplink has carried. Such
-     * a method has one uplink stream for each of its {@link #modelStreams}.
+     * Whether what a worker has not sent stays in the model of its training loop. The loop then receives the content of each uplink. Such a
+     * method has one uplink stream for each of its {@link #modelStreams}.
      */
     default boolean leavesResidual() {
         return false;
@@ -175,7 +173,7 @@ public non-sealed interface ServerMethod extends Method {
         }
 
         /**
-         * What the server does before the workers are asked; called once a round, also when the round is asked again.
+         * The server's work before the workers are asked; called once a round, however often its requests are retried.
          *
          * @param participants those that will be asked
          */
@@ -216,7 +214,7 @@ public non-sealed interface ServerMethod extends Method {
         }
     }
 
-    /** The server's ends of the streams, and what it alone holds. */
+    /** The server's context: gives a method the server's stream endpoints (writers and readers), private vectors and coins. */
     interface ServerEnds extends Scratch {
 
         /** The writer of a broadcast. */
@@ -242,11 +240,11 @@ public non-sealed interface ServerMethod extends Method {
             return vector(start);
         }
 
-        /** A coin of this round, which the downlink tells the workers. */
+        /** Tosses a coin for this round; the downlink carries the result to the workers. */
         boolean toss(Purpose coin, long round, double probability);
     }
 
-    /** One worker's ends of the streams, and what it alone holds. */
+    /** A worker's context: gives a method the worker's stream endpoints (readers, writers), private vectors and random numbers. */
     interface WorkerEnds extends Scratch {
 
         /** The reader of a downlink stream: of the broadcast, or of this worker's own copy. */

@@ -3,7 +3,7 @@ package laconic.method;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The scratch arrays of all ranges of one node. */
+/** A pool of temporary arrays that all coordinate ranges of one node share, to save memory. */
 final class SharedScratch implements ServerMethod.Scratch {
 
     private final Map<String, double[]> arrays = new HashMap<>();

@@ -2,7 +2,7 @@ package laconic.method;
 
 import java.util.List;
 
-/** The step size γ_t of round t ≥ 0, &gt; 0. */
+/** A learning-rate schedule: the step size γ_t &gt; 0 of round t ≥ 0. */
 @FunctionalInterface
 public interface StepSize {
 

@@ -6,7 +6,7 @@ import laconic.compress.Identity;
 import laconic.compress.Wire;
 import laconic.replica.Stream;
 
-/** Which streams a method can have: what a constructor of {@link Stream} lets pass, and no run could carry. */
+/** Validates a method's {@link Stream}s, and explains declarations that their constructor accepts but no run could use. */
 public final class StreamRules {
 
     private StreamRules() {}

@@ -7,9 +7,9 @@ import laconic.replica.Stream;
 import laconic.topology.Mixing;
 
 /**
- * A gossip method in the form that keeps three vectors a peer, however many neighbours it has: x_i, x̂_i and s_i = Σ_j
- * w_ij x̂_j, i among the j (CHOCO-SGD's algorithm 3, 1902.00340, and the authors' code). It is the same method but for
- * rounding. The sum does not contain a single neighbour's vector, so nothing in it can be repaired or removed.
+ * Wraps a gossip method so that each peer stores three vectors, however many neighbours it has. They are x_i, x̂_i and s_i = Σ_j w_ij x̂_j,
+ * i among the j (CHOCO-SGD's algorithm 3, 1902.00340, and the authors' code). It is the same method but for rounding. The sum does not
+ * contain a single neighbour's vector, so nothing in it can be repaired or removed.
  *
  * @param method one whose vectors x̂_i change by adding increments
  */

@@ -27,7 +27,7 @@
  * }
  * }</pre>
  *
- * <p>A vector that several nodes hold is a {@link laconic.replica.Stream}. Its factories say who writes it, and how an increment changes it.
+ * <p>A vector that several nodes hold is a {@link laconic.replica.Stream}. Its factories set its writer, and how an increment changes it.
  * A vector of one worker is a {@link laconic.method.ServerMethod.WorkerEnds#local}, one of the server a {@link
  * laconic.method.ServerMethod.ServerEnds#vector}. A method stores nothing else between rounds. It uses no clocks, threads or random numbers
  * other than those of its ends. So it gives the same bits on every host, also if messages and processes are lost.
@@ -42,7 +42,7 @@
  * <tr><td>{@link laconic.method.LocalDescent}</td><td>{@link laconic.method.Descent}</td><td>nothing; both compute steps</td></tr>
  * </table>
  *
- * <p>{@link laconic.method.ServerMethod} and, for methods without a server, {@link laconic.method.GossipMethod} say what a method may do. A
+ * <p>{@link laconic.method.ServerMethod} and, for methods without a server, {@link laconic.method.GossipMethod} list what methods may do. A
  * {@code MethodMaker} gives a method its name and keys in experiment files.
  */
 package laconic.method;

@@ -9,7 +9,7 @@ import laconic.node.LoopProgress.Field;
 import laconic.node.Report;
 import laconic.node.Row;
 
-/** What the live page shows of a run's training loops. */
+/** Collects the progress and the loss curve of a run's training loops for the live web page. */
 final class LiveLoops {
 
     private static final int POINTS_MAX = 400;

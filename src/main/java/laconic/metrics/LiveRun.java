@@ -17,8 +17,8 @@ import laconic.node.Report;
 import laconic.node.Row;
 
 /**
- * What a person who looks on wants to see of the newest run: its curves, thinned; its newest numbers; who takes part;
- * what happened lately. Of bounded size, however long the run. Any thread may report or look.
+ * Collects the newest run's state for the live web page: downsampled curves, latest values, participants and recent events. Its size is
+ * bounded, however long the run. Thread-safe.
  */
 public final class LiveRun implements Consumer<Report> {
 
@@ -46,7 +46,7 @@ public final class LiveRun implements Consumer<Report> {
     private String name = "";
     /** What the round that is open has of its answers; null while it does not wait for long. */
     private String wanted;
-    /** What was said of the cluster since the newest round; null for nothing. */
+    /** The latest note about the cluster since the newest round; null for none. */
     private String said;
 
     private long began;
@@ -60,12 +60,10 @@ public final class LiveRun implements Consumer<Report> {
     private int stride = 1;
     private int skipped;
 
-    /** Nothing has run yet. */
     public LiveRun() {
         this(System::nanoTime);
     }
 
-    /** @param nanos a clock */
     LiveRun(LongSupplier nanos) {
         this.nanos = nanos;
     }
@@ -103,7 +101,7 @@ public final class LiveRun implements Consumer<Report> {
                 + (said == null ? "" : "; " + said);
     }
 
-    /** There will be no run, or it cannot go on here. */
+    /** Records that the run was refused, or cannot continue here. */
     public synchronized void refused(String reason) {
         active = false;
         end = reason;
@@ -154,7 +152,7 @@ public final class LiveRun implements Consumer<Report> {
         }
     }
 
-    /** Keeps every row until there are too many, then every second, and so on. */
+    /** Stores every row until there are too many, then every second row, and so on. */
     private void evaluated(Row row) {
         newest = row;
         newestCame = nanos.getAsLong();
@@ -188,7 +186,10 @@ public final class LiveRun implements Consumer<Report> {
         event(incident.round(), kind, incident.node(), String.valueOf(incident.detail()));
     }
 
-    /** Adds to the count of its kind where that is among the newest, so that a storm of one kind hides nothing. Each of a few workers is lost by itself. */
+    /**
+     * Adds to the count of its kind where that is among the newest, so that a storm of one kind hides nothing. Each of a few workers is
+     * lost by itself.
+     */
     private void event(long round, String kind, int node, String detail) {
         int count = 1;
         Map<String, Object> same = events.stream()
@@ -270,7 +271,6 @@ public final class LiveRun implements Consumer<Report> {
         return (newest.round() - before.round()) / (now - before.get(Column.TIME_S));
     }
 
-    /** The stop criterion that is nearest. */
     private Map<String, Object> stop() {
         double seconds = newest == null ? 0 : newest.get(Column.TIME_S) + (nanos.getAsLong() - newestCame) / NANOS;
         StopProgress.Criterion nearest = approach.nearest(seconds);
@@ -286,7 +286,7 @@ public final class LiveRun implements Consumer<Report> {
         return points.stream().map(row -> known(value.applyAsDouble(row))).toList();
     }
 
-    /** live; late: asked with all others and not heard in the newest round; dead: lost, or on a member that is. */
+    /** A node is live; late, if it was asked with all others and missed the newest round; or dead, if it or its member is lost. */
     private String state(int node) {
         if (lost.get(node) || (reachable != null && !reachable.get(node))) {
             return "dead";

@@ -14,11 +14,10 @@ import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
 /**
- * All meters of Laconic: names, units, tags and meaning. {@code docs/metrics.md} is made of this.
+ * The catalogue of Laconic's Prometheus metrics: names, units, tags and meaning. {@code docs/metrics.md} is made of this.
  *
- * <p>A name is in Micrometer's form. Prometheus sees underscores for dots, then the unit, then {@code _total} for
- * counters. Counters count over all runs of a process and never fall; gauges show the newest value of the newest run,
- * and NaN where there is none.
+ * <p>A name is in Micrometer's form. Prometheus sees underscores for dots, then the unit, then {@code _total} for counters. Counters count
+ * over all runs of a process and never fall; gauges show the newest value of the newest run, and NaN where there is none.
  */
 public enum Metric {
     BUILD(Where.MEMBER, Kind.GAUGE, "build.info", "", "Version of the program; always 1", "version", "java", "role"),
@@ -279,7 +278,6 @@ public enum Metric {
         return where;
     }
 
-    /** Its type. */
     public Kind kind() {
         return kind;
     }
@@ -316,7 +314,7 @@ public enum Metric {
         return made;
     }
 
-    /** Registers a gauge; the registry keeps its source alive. */
+    /** Registers a gauge; the registry holds a strong reference to its source. */
     void gauge(MeterRegistry registry, Supplier<Number> value, String... tagValues) {
         Gauge.builder(id, value)
                 .description(meaning)
@@ -325,7 +323,7 @@ public enum Metric {
                 .register(registry);
     }
 
-    /** Registers a counter that shows a sum kept elsewhere. */
+    /** Registers a counter that reads a sum stored elsewhere. */
     <T> void counter(MeterRegistry registry, T of, ToDoubleFunction<T> sum, String... tagValues) {
         FunctionCounter.builder(id, of, sum)
                 .description(meaning)

@@ -19,10 +19,7 @@ import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/**
- * The meters of one process: what it is, what it sends and receives, what it hosts, how long its nodes work and wait, and how
- * its JVM does. Any thread may tell it something or scrape.
- */
+/** The Prometheus meters of one process: identity, traffic, hosted nodes, their work and wait times, and JVM statistics. Thread-safe. */
 public final class NodeMetrics implements AutoCloseable {
 
     private static final double NANOS = 1e9;
@@ -135,7 +132,7 @@ public final class NodeMetrics implements AutoCloseable {
         certificate = until;
     }
 
-    /** Meters of this process's runs, to be told every report of every run. */
+    /** The meters of this process's runs, which must receive every report of every run. */
     public RunMetrics runs() {
         return new RunMetrics(registry, System::nanoTime, limits.nodesMax);
     }
@@ -173,7 +170,7 @@ public final class NodeMetrics implements AutoCloseable {
         reached.get(bound).increment();
     }
 
-    /** A node's step is over; times in nanoseconds as {@link Metric#STEP} says, {@code waited} &lt; 0 where there was none. */
+    /** Records a node's step. Times are nanoseconds, as in {@link Metric#STEP}; {@code waited} &lt; 0 if the node did not wait. */
     public void stepped(long gradientNanos, long compressedNanos, long encodedNanos, long waited) {
         gradient.record(gradientNanos, TimeUnit.NANOSECONDS);
         compress.record(compressedNanos, TimeUnit.NANOSECONDS);
@@ -210,12 +207,11 @@ public final class NodeMetrics implements AutoCloseable {
         checkpoint = new Checkpoint(System.nanoTime(), bytes);
     }
 
-    /** The run whose checkpoints were told is over. */
+    /** The run whose checkpoints were reported has ended. */
     public void checkpointsEnd() {
         checkpoint = null;
     }
 
-    /** How many workers or peers are here now. */
     public int nodesHosted() {
         return hosted;
     }

@@ -21,20 +21,20 @@ import laconic.node.LoopProgress.Field;
 import laconic.node.Report;
 import laconic.node.Row;
 
-/** Turns the reports of runs into meters. Any thread may report or scrape. */
+/** Updates Prometheus meters from the reports of runs. Thread-safe. */
 public final class RunMetrics implements Consumer<Report> {
 
     private static final Row NOTHING = new Row();
     private static final int BITS = 8;
     private static final double RATE_MEMORY = 0.98;
 
-    /** Why a process lost its copies, as a tag of {@link Metric#RESYNCS}; a process that says nothing was restarted. */
+    /** Why a process lost its replicas, as a tag of {@link Metric#RESYNCS}; a process that reports no cause was restarted. */
     private static final Map<Report.Incident.Kind, String> CAUSES = new EnumMap<>(Map.of(
             Report.Incident.Kind.GAP, "gap",
             Report.Incident.Kind.DIGEST_MISMATCH, "digest_mismatch",
             Report.Incident.Kind.UNDECODABLE, "undecodable"));
 
-    /** A count that a run reports as its own sum so far, as one that goes on from run to run. */
+    /** Turns a total that each run reports from zero into a counter that continues across runs. */
     private static final class Total {
 
         private final AtomicLong sum = new AtomicLong();
@@ -160,9 +160,9 @@ public final class RunMetrics implements Consumer<Report> {
     }
 
     /**
-     * A run is about to begin, which the meters show until another does.
+     * Switches the meters to a run that is about to begin.
      *
-     * @return to be told its reports
+     * @return the consumer of that run's reports
      */
     public synchronized Consumer<Report> follow(RunOutline of) {
         totals.forEach(Total::runEnds);
@@ -266,7 +266,7 @@ public final class RunMetrics implements Consumer<Report> {
         }
     }
 
-    /** A run of peers or of slices reports a stretch of rounds at once. */
+    /** A run of peers or of slices reports several rounds at once. */
     private void closed(Report.RoundClosed closed) {
         active();
         long now = nanos.getAsLong();
@@ -308,7 +308,7 @@ public final class RunMetrics implements Consumer<Report> {
         repeated.now(Math.max(repeated.ofRun, at.resyncs() - joins));
     }
 
-    /** A worker tells why it drops its copies before it joins anew. */
+    /** A worker reports why it drops its replicas before it joins again. */
     private void incident(Report.Incident incident) {
         incidents.get(incident.kind()).increment();
         NodeState node = incident.node() >= 0 && incident.node() < nodes.size() ? nodes.get(incident.node()) : null;

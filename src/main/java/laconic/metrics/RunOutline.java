@@ -7,7 +7,7 @@ import laconic.topology.Mixing;
 import laconic.trial.Trial;
 
 /**
- * What an observer knows of a run before it begins.
+ * The static description of a run that meters and the live page need before the first report: name, method and size.
  *
  * @param name the experiment's name
  * @param method the method's name
@@ -34,12 +34,10 @@ public record RunOutline(
     private static final int EDGES_MAX = 4_000;
     private static final int SPECTRUM_N_MAX = 512;
 
-    /** A run of which no more is known. */
     public static RunOutline unknown(int n, boolean gossip) {
         return new RunOutline("", "", n, gossip, 0, List.of(), 0, Double.NaN, Stop.after(Long.MAX_VALUE));
     }
 
-    /** The outline of an assembled experiment. */
     public static RunOutline of(Trial trial) {
         Mixing mixing = trial.mixing();
         List<int[]> edges = new ArrayList<>();

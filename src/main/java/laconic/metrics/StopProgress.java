@@ -8,7 +8,7 @@ import laconic.node.Report;
 import laconic.node.Row;
 import laconic.node.Stop;
 
-/** How far a run has come on its way to the stop criterion that is nearest. */
+/** Tracks a run's progress towards its nearest stop criterion, and estimates the remaining time. */
 public final class StopProgress implements Consumer<Report> {
 
     /**

@@ -1,6 +1,6 @@
 package laconic.metrics;
 
-/** The kinds of what nodes send over the network, and of what gets lost there. */
+/** The enums that tag network metrics: direction, purpose of a frame, cause of a loss, and exceeded limit. */
 public final class Traffic {
 
     /** Who sends to whom. */

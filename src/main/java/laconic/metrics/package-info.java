@@ -1,5 +1,2 @@
-/**
- * What a node reports, as meters that Prometheus scrapes. Begin with {@link laconic.metrics.Metric}, which lists them
- * all.
- */
+/** Turns the nodes' reports into meters that Prometheus scrapes. Begin with {@link laconic.metrics.Metric}, which lists them all. */
 package laconic.metrics;

@@ -3,7 +3,7 @@ package laconic.objective;
 import java.util.Collections;
 import java.util.SortedMap;
 
-/** How well a model does on test data; immutable, so any thread may ask. */
+/** A metric of a model on test data; immutable and thread-safe. */
 public interface Accuracy {
 
     /** The share of test samples that the model {@code x} gets right, in [0, 1]; NaN where there is no right and wrong. */

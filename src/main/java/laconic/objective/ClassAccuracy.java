@@ -1,7 +1,7 @@
 package laconic.objective;
 
 /**
- * The share of test samples whose largest logit is that of their class; the first of equal logits counts.
+ * Multi-class test accuracy: the share of samples whose largest logit is their class's. The first of equal logits counts.
  *
  * @param shape of the network that the model vector belongs to; without hidden layer for softmax regression
  * @param samples at least one; labels are classes 0 … k − 1

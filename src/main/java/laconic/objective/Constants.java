@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * The constants of a distributed problem that step-size rules ask for, each computed when it is first asked for.
+ * Lazily computes the constants of a distributed problem that step-size rules need, such as smoothness and strong convexity.
  *
  * <p>Set-up work of some hundred passes over the data, for one thread at a time.
  */

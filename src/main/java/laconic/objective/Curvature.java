@@ -3,7 +3,7 @@ package laconic.objective;
 import java.util.Arrays;
 import java.util.List;
 
-/** A symmetric d × d matrix that is known by its products with vectors. */
+/** A symmetric d × d matrix, such as a Hessian, given only by its products with vectors. */
 public interface Curvature {
 
     /** The number of rows d. */

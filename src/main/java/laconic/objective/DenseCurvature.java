@@ -2,7 +2,7 @@ package laconic.objective;
 
 import laconic.math.Vectors;
 
-/** A symmetric matrix as an array of rows; it keeps the array, which nobody changes. */
+/** A symmetric matrix, such as a Hessian, stored as an array of rows. The array is not copied, and must not change. */
 record DenseCurvature(double[][] entries) implements Curvature {
 
     @Override

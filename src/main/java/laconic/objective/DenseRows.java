@@ -5,7 +5,7 @@ import laconic.math.SeededRandomness;
 import laconic.math.Vectors;
 
 /**
- * Samples as one array per row, for the fastest dense loops. Keeps the arrays, which nobody changes.
+ * A dense feature matrix with one array per sample, for the fastest loops. The arrays are not copied, and must not change.
  *
  * @param values at least one row; all rows of one length
  */

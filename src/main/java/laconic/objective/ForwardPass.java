@@ -3,7 +3,7 @@ package laconic.objective;
 import java.util.Arrays;
 import laconic.math.Vectors;
 
-/** A network with its parameters loaded, and the outputs of all layers for the samples that it saw last: scratch buffers. */
+/** Computes a neural network's forward pass on a block of samples, and holds every layer's outputs in reused buffers. */
 final class ForwardPass {
 
     /** The most samples that are seen at once: their outputs stay in a processor's second cache. */

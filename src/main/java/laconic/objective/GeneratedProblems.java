@@ -7,9 +7,9 @@ import laconic.math.Purpose;
 import laconic.math.Randomness;
 import laconic.math.Vectors;
 
-/** Problems that need no data: those of the papers' examples and synthetic experiments. */
+/** Creates optimisation problems that need no data file: the papers' examples and synthetic experiments. */
 public final class GeneratedProblems {
-    /** Numbers of mean estimation that workers keep together. */
+    /** The most numbers of mean estimation that all workers together cache. */
     private static final int KEPT_MAX = 1 << 25;
 
     private GeneratedProblems() {}
@@ -70,9 +70,7 @@ public final class GeneratedProblems {
         return Problem.of("quadratic", locals, start);
     }
 
-    /**
-     * Averaging of n vectors from N(0, I) in R^d, one per peer (Koloskova et al., arXiv:1902.00340, section 5): f = 0.
-     */
+    /** Averaging of n vectors from N(0, I) in R^d, one per peer (Koloskova et al., arXiv:1902.00340, section 5): f = 0. */
     public static Problem consensus(int n, int d, Randomness randomness) {
         List<Objective> locals = new ArrayList<>();
         double[][] starts = new double[n][];

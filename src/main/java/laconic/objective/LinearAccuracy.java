@@ -1,7 +1,7 @@
 package laconic.objective;
 
 /**
- * The share of test samples on which the sign of ⟨a, x⟩ is the label's (a label ≤ 0 counts as −1, ⟨a, x⟩ = 0 as +1).
+ * A linear classifier's test accuracy: the share of samples where ⟨a, x⟩ has the label's sign. A label ≤ 0 counts as −1, ⟨a, x⟩ = 0 as +1.
  */
 public record LinearAccuracy(Samples samples) implements Accuracy {
 

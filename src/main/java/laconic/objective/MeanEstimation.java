@@ -4,8 +4,8 @@ import laconic.math.Draw;
 import laconic.math.Vectors;
 
 /**
- * f_i(x) = ½‖x − c_i‖², whose mean over the workers is least at the mean of their vectors c_i. An entry is the sum of three uniform
- * numbers, with mean 0 and variance 1, drawn when it is looked at; a worker keeps c_i where that is not too large.
+ * The synthetic objective f_i(x) = ½‖x − c_i‖², whose mean over the workers is least at the mean of their random vectors c_i. An entry is
+ * the sum of three uniform numbers, with mean 0 and variance 1, drawn on demand; a worker caches c_i unless it is too large.
  *
  * <p>It serves one thread at a time.
  */
@@ -26,12 +26,12 @@ final class MeanEstimation implements TwiceDifferentiable {
     private final boolean keeps;
     private final long[] drawn;
     private final double[] c;
-    /** −c_i from the first gradient on, where it is kept. */
+    /** −c_i, if it is cached; set by the first gradient. */
     private double[] minusC;
 
     /**
      * @param draw of c_i
-     * @param keeps whether a worker keeps c_i for its gradients: it reads it faster than it draws it
+     * @param keeps whether a worker caches c_i for its gradients; reading is faster than drawing
      */
     MeanEstimation(int dimension, Draw draw, boolean keeps) {
         this.keeps = keeps;
@@ -90,7 +90,7 @@ final class MeanEstimation implements TwiceDifferentiable {
         }
     }
 
-    /** The loss's own look at the gradient, which nobody takes often. */
+    /** Draws c_i instead of caching it: only evaluations call this, and they are rare. */
     @Override
     public double valueAndGradient(double[] x, double[] into) {
         draw(x, into);

@@ -4,8 +4,8 @@ import java.util.List;
 import laconic.math.Vectors;
 
 /**
- * The regularised mean cross-entropy of a fully connected network on one node's samples: hidden layers with
- * max(0, ·) (its slope at 0 taken as 0), softmax over the classes, plus λ/2 ‖x‖² over all parameters, biases included.
+ * The objective of a fully connected ReLU network: its regularised mean cross-entropy on one node's samples. Hidden layers have max(0, ·),
+ * with slope 0 at 0. The penalty λ/2 ‖x‖² is over all parameters, biases included.
  *
  * <p>Not convex and not smooth with a hidden layer, so {@link #smoothness} is infinite; without one use {@link
  * SoftmaxRegression}. The gradient is by back-propagation (Rumelhart, Hinton, Williams 1986), summed over the samples in the

@@ -2,13 +2,11 @@ package laconic.objective;
 
 import laconic.math.Draw;
 
-/** Standard normal numbers from addressed uniforms, by Box and Muller (1958), the same bits on every JDK. */
+/** Generates standard normal random numbers by the Box–Muller transform (1958), with the same bits on every JDK. */
 public final class Normal {
     private Normal() {}
 
-    /**
-     * The {@code index}-th N(0, 1) of a draw, index from 0 to 2^30 − 1; it uses the uniforms 2·index and 2·index + 1.
-     */
+    /** The {@code index}-th N(0, 1) of a draw, index from 0 to 2^30 − 1; it uses the uniforms 2·index and 2·index + 1. */
     public static double of(Draw draw, int index) {
         return draw.gaussian(index);
     }

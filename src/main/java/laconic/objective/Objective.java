@@ -3,7 +3,7 @@ package laconic.objective;
 import java.util.List;
 
 /**
- * One node's local function f_i: R^d → R, with full and mini-batch gradients.
+ * One node's local loss function f_i: R^d → R, with full and mini-batch gradients.
  *
  * <p>An instance may hold scratch buffers and serves one thread at a time; {@link #fresh()} gives another thread its
  * own instance over the same data. Results depend on the arguments alone and are the same bits on every JDK.
@@ -37,9 +37,7 @@ public interface Objective {
         gradient(x, into);
     }
 
-    /**
-     * f_i(x), and ∇f_i(x) in {@code into}: the same bits as the two single calls, in one pass where that is cheaper.
-     */
+    /** f_i(x), and ∇f_i(x) in {@code into}: the same bits as the two single calls, in one pass where that is cheaper. */
     default double valueAndGradient(double[] x, double[] into) {
         gradient(x, into);
         return value(x);
@@ -68,7 +66,7 @@ public interface Objective {
         return List.of(new Layer("x", 0, 1, dimension()));
     }
 
-    /** An instance for another thread that shares the (immutable) data; this one where it keeps no buffers. */
+    /** An instance for another thread that shares the (immutable) data; this one if it has no buffers. */
     default Objective fresh() {
         return this;
     }

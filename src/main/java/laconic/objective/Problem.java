@@ -10,7 +10,8 @@ import laconic.math.StartVector;
 import laconic.math.Vectors;
 
 /**
- * The distributed problem: minimise f(x) = (1/n) Σ w_i f_i(x), with f_i at worker i and a starting point; as a rule w_i = 1.
+ * The distributed optimisation problem: the workers' loss functions f_i and a starting point. It is to minimise f(x) = (1/n) Σ w_i f_i(x);
+ * as a rule w_i = 1.
  *
  * <p>Means are sums in worker order, divided by n. An instance serves one thread at a time; {@link #copy()} gives
  * another thread its own over the same data.
@@ -110,19 +111,19 @@ public final class Problem {
         return new Problem(type, locals, weights, starts, test, data);
     }
 
-    /** What the data say besides, see {@link #ofData}. */
+    /** Metadata of the data set, see {@link #ofData}. */
     private record Data(List<String> classes, List<String> features, List<String> cautions) {
 
         static final Data NONE = new Data(List.of(), List.of(), List.of());
     }
 
-    /** This problem with what its data say besides, whose features have no names. */
+    /** This problem with its data set's metadata, without feature names. */
     public Problem ofData(List<String> labels, List<String> notes) {
         return ofData(labels, List.of(), notes);
     }
 
     /**
-     * This problem with what its data say besides.
+     * This problem with its data set's metadata.
      *
      * @param labels of the classes, in their order
      * @param features their names, in the order of the model's inputs; empty where they have none

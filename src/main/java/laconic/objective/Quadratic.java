@@ -3,8 +3,7 @@ package laconic.objective;
 import laconic.math.Vectors;
 
 /**
- * The quadratic f_i(x) = ½ xᵀA x − bᵀx with symmetric A, which may be indefinite. Keeps the arrays, which nobody
- * changes.
+ * The quadratic objective f_i(x) = ½ xᵀA x − bᵀx with symmetric A, which may be indefinite. The arrays are not copied, and must not change.
  *
  * @param matrix A, d × d, symmetric up to rounding
  * @param b length d

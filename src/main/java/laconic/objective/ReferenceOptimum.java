@@ -3,11 +3,11 @@ package laconic.objective;
 import laconic.math.Vectors;
 
 /**
- * The minimum f* of a convex problem as far as float64 can tell, or the reason why there is none.
+ * Computes the minimum f* of a convex problem to float64 precision, or the reason why there is none.
  *
- * <p>Newton's method with directions from conjugate gradients (Nocedal and Wright, Numerical Optimization, algorithm
- * 7.1) until ‖∇f‖ ≤ 1e-12. Where there are no second derivatives, differences of gradients stand in for them. Where rounding keeps the gradient above that, a predicted relative decrease of at most 1e-14
- * is accepted and the note says so.
+ * <p>Newton's method with directions from conjugate gradients (Nocedal and Wright, Numerical Optimization, algorithm 7.1) until ‖∇f‖ ≤
+ * 1e-12. Where there are no second derivatives, differences of gradients replace them. Where rounding keeps the gradient above that, a
+ * predicted relative decrease of at most 1e-14 is accepted and the note records that.
  *
  * @param value f*, NaN when unknown
  * @param x where it is reached, null when unknown
@@ -129,9 +129,7 @@ public record ReferenceOptimum(double value, double[] x, double gradientNorm, St
         return Double.NaN;
     }
 
-    /**
-     * Approximately −H⁻¹ g: the more exactly, the smaller the gradient, which keeps Newton's convergence superlinear.
-     */
+    /** Approximately −H⁻¹ g: the more exactly, the smaller the gradient, which keeps Newton's convergence superlinear. */
     private static double[] direction(Curvature hessian, double[] g, double norm) {
         int d = g.length;
         Curvature h = d <= DENSE_DIMENSION ? hessian.dense() : hessian;

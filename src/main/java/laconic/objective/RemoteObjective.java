@@ -2,7 +2,7 @@ package laconic.objective;
 
 import java.util.List;
 
-/** A local function of which only its node can say more than the shape. */
+/** A placeholder for a loss function that only its own node can compute; it knows the model's layers and nothing else. */
 public record RemoteObjective(List<Layer> layers) implements Objective {
 
     @Override

@@ -5,7 +5,7 @@ import laconic.math.SeededRandomness;
 import laconic.math.Vectors;
 
 /**
- * Labelled rows: one node's data, or everybody's. Immutable.
+ * An immutable data set of feature rows and labels, for one node or for all. Immutable.
  *
  * @param rows the features, m × d
  * @param labels m finite labels, as the source gives them

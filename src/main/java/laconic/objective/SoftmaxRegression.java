@@ -5,11 +5,10 @@ import java.util.List;
 import laconic.math.Vectors;
 
 /**
- * Multinomial logistic regression on one node's samples: f_i(x) = (1/m) Σ_j −log softmax(Wᵀ a_j + b)_{y_j} + λ/2 ‖x‖²
- * with x = (W, b), a {@link Network} without hidden layer, which is convex and smooth.
+ * Multinomial logistic regression on one node's samples. f_i(x) = (1/m) Σ_j −log softmax(Wᵀ a_j + b)_{y_j} + λ/2 ‖x‖² with x = (W, b), a
+ * {@link Network} without hidden layer, which is convex and smooth.
  *
- * <p>Its Hessians are at most ½ (I − 𝟙𝟙ᵀ/k) ⊗ AᵀA/m + λ I, A with a constant column (Böhning 1992), so that
- * L_i = λ_max(AᵀA)/(2m) + λ.
+ * <p>Its Hessians are at most ½ (I − 𝟙𝟙ᵀ/k) ⊗ AᵀA/m + λ I, A with a constant column (Böhning 1992), so that L_i = λ_max(AᵀA)/(2m) + λ.
  */
 public final class SoftmaxRegression extends Network implements TwiceDifferentiable {
 

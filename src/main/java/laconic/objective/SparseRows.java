@@ -5,8 +5,8 @@ import laconic.math.SeededRandomness;
 import laconic.math.Vectors;
 
 /**
- * Samples in compressed sparse rows: row i has its entries at {@code start[i] … start[i + 1] - 1}. Keeps the arrays,
- * which nobody changes.
+ * A sparse feature matrix in CSR format. Row i has its entries at {@code start[i] … start[i + 1] - 1}. The arrays are not copied, and must
+ * not change.
  *
  * @param dimension the number of columns d
  * @param start m + 1 offsets, the first 0, none smaller than the one before

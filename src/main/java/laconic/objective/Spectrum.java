@@ -4,12 +4,12 @@ import laconic.math.SeededRandomness;
 import laconic.math.Vectors;
 
 /**
- * The two ends of a symmetric matrix's spectrum, by the Lanczos process with full reorthogonalisation.
+ * Computes the smallest and largest eigenvalue of a symmetric matrix, by the Lanczos process with full reorthogonalisation.
  *
- * <p>Deterministic (the start vector is a fixed hash of the index). The error is about 1e-14 of the largest absolute
- * eigenvalue: the process runs until two looks, eight steps apart, agree to 1e-15, or to d steps. Above 1000
- * dimensions it ends after 1000 steps; an end that has not settled then lies inside the true one. Source: Golub and Van
- * Loan, Matrix Computations, sections 10.1 (Lanczos) and 8.4 (bisection by Sturm counts).
+ * <p>Deterministic (the start vector is a fixed hash of the index). The error is about 1e-14 of the largest absolute eigenvalue: the
+ * process runs until two estimates, eight steps apart, agree to 1e-15, or to d steps. Above 1000 dimensions it ends after 1000 steps; an
+ * end that has not settled then lies inside the true one. Source: Golub and Van Loan, Matrix Computations, sections 10.1 (Lanczos) and 8.4
+ * (bisection by Sturm counts).
  *
  * @param min the smallest eigenvalue
  * @param max the largest eigenvalue

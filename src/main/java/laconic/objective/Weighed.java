@@ -2,7 +2,7 @@ package laconic.objective;
 
 import laconic.math.Vectors;
 
-/** A local function times a weight above 0, as part of a sum: f is asked for what sums need. */
+/** Multiplies a worker's loss function by a positive weight, for weighted sums. It has only the operations that sums need. */
 class Weighed implements Objective {
 
     private final double weight;

@@ -3,7 +3,7 @@ package laconic.replica;
 import java.util.Arrays;
 import java.util.List;
 
-/** What brings a reader to the writer's version: the increments it lacks, or the whole state, whichever is fewer bytes. */
+/** The update that brings a replica to the writer's version: the missing increments or the whole state, whichever is smaller. */
 public sealed interface CatchUp {
 
     /** The version that the reader has afterwards. */
@@ -12,9 +12,7 @@ public sealed interface CatchUp {
     /** Bits of its payloads and states, headers excluded. */
     long bits();
 
-    /**
-     * The increments after version {@code from}, oldest first; empty where the reader lacks nothing.
-     */
+    /** The increments after version {@code from}, oldest first; empty where the reader lacks nothing. */
     record Replay(long from, List<Increment> increments) implements CatchUp {
 
         @Override
@@ -38,8 +36,8 @@ public sealed interface CatchUp {
     }
 
     /**
-     * The state at {@code version}; where the stream keeps the state before the newest increment, that state and the newest
-     * increment instead.
+     * The state at {@code version}; if the stream retains the state before the newest increment, that state and the newest increment
+     * instead.
      *
      * @param state shape (d)
      * @param newest the increment to fold into it; null where {@code state} is the state at {@code version} itself

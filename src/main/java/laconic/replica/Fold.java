@@ -4,7 +4,7 @@ import java.util.function.LongToDoubleFunction;
 import laconic.compress.Payload;
 import laconic.math.Vectors;
 
-/** How a payload moves the shared state of a stream; the same code runs on the same bytes at both ends. */
+/** The update function of a replicated vector: applies a received payload to the state. Both ends run it on the same bytes. */
 @FunctionalInterface
 public interface Fold {
 

@@ -6,7 +6,7 @@ import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 
 /**
- * One increment of a stream as it travels.
+ * One compressed update of a replicated vector, as it is sent: its round and its bytes.
  *
  * @param round the round of the paper's box in which it was written, which addresses its random choices
  * @param bytes the encoded payload; nobody writes to them
@@ -18,12 +18,10 @@ public record Increment(long round, byte[] bytes) {
         return 8L * bytes.length;
     }
 
-    /** Writes it to a kept state. */
     public void save(StateWriter out) {
         out.number(round).blob(bytes);
     }
 
-    /** Reads it from a kept state. */
     public static Increment load(StateReader in) throws DecodeException {
         return new Increment(in.number(), in.blob());
     }

@@ -5,8 +5,8 @@ import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 
 /**
- * A vector that only one worker holds (residual, last gradient, momentum) and that takes part in the worker's transaction:
- * what a step writes to {@link #next} becomes {@link #now} when the server acknowledges that step's uplink.
+ * A worker's private vector, such as a residual or momentum, whose changes commit only when the server acknowledges the step's uplink. What
+ * the step wrote to {@link #next} then becomes {@link #now}.
  */
 public final class Local {
 
@@ -72,7 +72,7 @@ public final class Local {
         return shared.array;
     }
 
-    /** Writes it to a kept state, the open transaction included. */
+    /** Writes the vector to a checkpoint, including the open transaction. */
     public void save(StateWriter out) {
         out.flag(known).vector(now).flag(written);
         if (written) {

@@ -11,8 +11,8 @@ import laconic.compress.Wire;
 import laconic.math.Randomness;
 
 /**
- * The writer's end of a stream in log mode: it advances at once and keeps the last increments, as many as together are
- * fewer bits than the whole state, so that a reader that is behind gets them again.
+ * The writer's replica in log mode: applies each increment at once, and retains recent increments to resend to lagging readers. The
+ * retained increments together have fewer bits than the whole state.
  */
 public final class Outlet extends WritingReplica {
 
@@ -34,7 +34,7 @@ public final class Outlet extends WritingReplica {
     /**
      * @param copy which of the stream's copies, or which peer
      * @param n workers or peers
-     * @param keepsAtLeast how many increments it keeps for repeats in any case, ≥ 1
+     * @param keepsAtLeast the least number of increments to retain for resending, ≥ 1
      */
     public Outlet(Stream stream, int copy, int n, Randomness randomness, Wire wire, int keepsAtLeast) {
         super(stream, copy, n, randomness, wire, stream.keepsBefore());
@@ -90,8 +90,8 @@ public final class Outlet extends WritingReplica {
     }
 
     /**
-     * What a reader at version {@code have} lacks; {@code have} below 0 says that it has no state at all. Readers at the
-     * same version get the same object.
+     * What a reader at version {@code have} lacks; {@code have} below 0 means that it has no state. Readers at the same version get the
+     * same object.
      */
     public CatchUp since(long have) {
         if (offered == null || offeredTo != have || offered.version() != version()) {
@@ -112,7 +112,7 @@ public final class Outlet extends WritingReplica {
     /**
      * The increments after version {@code have}; readers at the same version get the same object.
      *
-     * @throws IllegalStateException if one of them is not kept any more
+     * @throws IllegalStateException if one of them is no longer retained
      */
     public CatchUp.Replay replay(long have) {
         if (replayed == null || replayed.from() != have || replayed.version() != version()) {
@@ -135,7 +135,7 @@ public final class Outlet extends WritingReplica {
         return new CatchUp.Replay(have, List.of(increments));
     }
 
-    /** Bits that the papers count for the newest increments; as many as are kept, or fewer. */
+    /** Bits that the papers count for the {@code newest} increments, which must all be retained. */
     public double theoryBits(int newest) {
         return log.stream()
                 .skip(log.size() - newest)
@@ -143,7 +143,7 @@ public final class Outlet extends WritingReplica {
                 .reduce(0, Double::sum);
     }
 
-    /** Also the increments that it keeps for readers that are behind. */
+    /** Also saves the increments retained for lagging readers. */
     @Override
     public void save(StateWriter out) {
         super.save(out);

@@ -8,8 +8,8 @@ import laconic.compress.Wire;
 import laconic.math.Randomness;
 
 /**
- * The worker's end of an uplink stream in commit or message mode: what it writes is a proposal, kept beside the state until
- * the server says whether that very message counted. The state before the newest increment is the server's to look at.
+ * A worker's uplink replica: holds each written increment as pending until the server reports whether that message counted. It is for
+ * commit or message mode. Only the server retains the state before the newest increment.
  */
 public final class Proposal extends WritingReplica {
 

@@ -3,15 +3,15 @@ package laconic.replica;
 import java.util.function.Consumer;
 import laconic.compress.Payload;
 
-/** The end of a stream that sees increments. */
+/** The receiving end of a replicated vector: gives its current state, its version and its newest increment. */
 public interface Reader {
 
     /** The shared state, shape (d); not to be written to. */
     double[] now();
 
     /**
-     * Shows the state before the newest increment, where the stream keeps it; the start at version 0. What {@code look} gets is that
-     * state only until it returns.
+     * Passes the state before the newest increment to the consumer, if the stream retains it; at version 0, the start. The array is valid
+     * only during the call.
      */
     void before(Consumer<double[]> look);
 

@@ -259,7 +259,6 @@ public class Replica implements Reader {
         return true;
     }
 
-    /** Writes the state into a checkpoint. */
     public void save(StateWriter out) {
         out.count(version);
         if (keepsBefore && newestIncrement != null) {
@@ -270,7 +269,6 @@ public class Replica implements Reader {
         }
     }
 
-    /** Reads what {@link #save} wrote. */
     public void load(StateReader in) throws DecodeException {
         long saved = in.count();
         double[] state = new double[now.length];

@@ -5,19 +5,19 @@ import laconic.math.Purpose;
 import laconic.math.StartVector;
 
 /**
- * The declaration of one replicated vector: who writes it, who reads it, how an increment moves it.
+ * Declares one replicated vector: its writer, its readers, its compressor, and how an increment updates it.
  *
  * @param name the symbol, for messages to people
  * @param way from whom to whom
- * @param copies how many independent states the writing side keeps: for {@link Way#DOWN} worker i reads copy {@code i mod
- *     copies}, so 1 is a broadcast and n is a vector per worker; for {@link Way#UP} the number of workers; 1 for EDGE
+ * @param copies how many independent states the writing side has: for {@link Way#DOWN} worker i reads copy {@code i mod copies}, so 1 is a
+ *     broadcast and n is a vector per worker; for {@link Way#UP} the number of workers; 1 for EDGE
  * @param mode when an increment counts
  * @param origin the state at version 0, known to both ends without a message; shape (d), or empty in message mode
  * @param width coordinates of an increment: d, but for streams whose fold rebuilds a vector from fewer numbers (CORE)
  * @param fold how an increment moves the state
  * @param compressor what makes increments
  * @param purpose the address of its random choices; streams of one method differ in it
- * @param keepsBefore whether a reader may look at the state before the newest increment
+ * @param keepsBefore whether a reader may read the state before the newest increment
  * @param range which range of a model it is for; {@link #WHOLE} for a whole model
  */
 public record Stream(
@@ -65,7 +65,7 @@ public record Stream(
     public enum Mode {
         /** The writer advances at once; a reader that is behind gets a replay or a snapshot. */
         LOG,
-        /** The increment counts when the server says that the round counted. */
+        /** The increment counts when the server acknowledges it. */
         COMMIT,
         /** There is no shared state: a reader sees the increments of the current round and nothing else. */
         MESSAGE
@@ -137,7 +137,7 @@ public record Stream(
                 false);
     }
 
-    /** The same stream, whose readers may look at the state before the newest increment (MCM's ŵ = H + Ω). */
+    /** The same stream, whose readers may read the state before the newest increment (MCM's ŵ = H + Ω). */
     public Stream lookingBack() {
         return new Stream(name, way, copies, mode, origin, width, fold, compressor, purpose, true, range);
     }
@@ -152,7 +152,7 @@ public record Stream(
         return new Stream(name, way, copies, mode, origin, other, fold, compressor, purpose, keepsBefore, range);
     }
 
-    /** The same stream for one range of a large model. It has random choices of its own, and its ends keep no buffers. */
+    /** The same stream for one range of a large model. It has random choices of its own, and its ends retain no buffers. */
     public Stream inRange(int index) {
         return new Stream(name, way, copies, mode, origin, width, fold, compressor, purpose, keepsBefore, index);
     }

@@ -3,7 +3,10 @@ package laconic.replica;
 import laconic.compress.Payload;
 import laconic.math.Formula;
 
-/** The end of a stream that makes increments. A worker may write none in a step: that costs no payload bits, and leaves the state as it is. */
+/**
+ * The sending end of a replicated vector: compresses changes into increments. A worker may write no increment in a step: that costs no
+ * payload bits, and leaves the state as it is.
+ */
 public interface Writer {
 
     /** The shared state, shape (d); not to be written to. */
@@ -30,7 +33,7 @@ public interface Writer {
     /** The same for a delta that is worked out on the way, to {@code into}. */
     Payload write(long round, Formula delta, double[] into);
 
-    /** The same for delta = x − {@link #now}: readers come nearer to x. */
+    /** Sends the compressed difference x − {@link #now}, as {@link #write} does. The readers' copies move towards x. */
     Payload approach(long round, double[] x);
 
     /** The same as {@link #write} without compression: dense starts and coin rounds. */

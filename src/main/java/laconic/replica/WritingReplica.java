@@ -8,7 +8,7 @@ import laconic.compress.Wire;
 import laconic.math.Formula;
 import laconic.math.Randomness;
 
-/** A writer's end of a stream: it makes increments, and its kind says when they count. */
+/** The base of a writer's replica: compresses changes into increments, and lets subclasses decide when they are applied. */
 abstract class WritingReplica extends Replica implements Writer {
 
     private final Supplier<Compressor.Encoder> compressed;

@@ -12,8 +12,8 @@ import laconic.node.Durable;
 import laconic.node.Node;
 
 /**
- * The hub's disk: what is written is durable after a while, in order. A crash loses what is not, but for the first of
- * it, which may have been, and may leave the record after that half-written: cut short, or with a changed bit.
+ * The simulated disk of the server or coordinator: writes become durable in order, after a delay. A crash loses the pending writes, except
+ * perhaps the first few. It may leave the next record torn: truncated, or with a flipped bit.
  */
 final class Disk {
 
@@ -38,7 +38,6 @@ final class Disk {
         return free;
     }
 
-    /** Begins to write. */
     void write(Durable part, long now, Draw draw) {
         free = Math.max(now, free) + (long) (2 * draw.uniform(SLOWNESS) * disk.latencyNanos());
         if (part.whole()) {

@@ -11,9 +11,8 @@ import laconic.math.SeededRandomness;
 import laconic.node.Odds;
 
 /**
- * The links between nodes: which of the messages that are put on them arrive, when, how often, and with what bytes. A
- * link carries one message after another; what happens to a message is decided by the seed, the link and its number
- * there.
+ * The simulated network links: they decide whether a message arrives, when, how often, and whether it is corrupted. A link carries one
+ * message after another; what happens to a message is decided by the seed, the link and its number there.
  */
 final class Links {
 
@@ -39,7 +38,6 @@ final class Links {
             this.number = number;
         }
 
-        /** A message is there. */
         void arrived() {
             underWay--;
         }
@@ -146,8 +144,8 @@ final class Links {
     }
 
     /**
-     * When a message is there that may lose a packet. Its sender notices after a round trip, and waits twice as long every
-     * further time (RFC 6298, 5.5). What comes after it on the link waits for it, as TCP keeps the order.
+     * The arrival time of a message that may lose a packet. The sender notices the loss after a round trip, and doubles its wait each
+     * further time (RFC 6298, 5.5). Later messages on the link wait for this one, as TCP preserves order.
      */
     private long resent(Link link, long number, long there) {
         if (network.loss() == 0) {
@@ -166,7 +164,7 @@ final class Links {
         return link.last;
     }
 
-    /** The moment at which the last bit is there. */
+    /** The arrival time of the last bit. */
     private long there(int from, int to, double bits, long start) {
         long shared = shares(from, to) ? (from == n ? upFree : downFree)[n] : 0;
         return Math.max(shared, through(from, to, bits, start)) + network.latencyNanos();

@@ -11,8 +11,8 @@ import laconic.node.Report;
 import laconic.node.Timer;
 
 /**
- * The least host there can be: nodes called in a plain loop over one queue, no clock, no timers, nothing lost. It waits for a
- * gradient when nothing else is left to do. It is the floor that other hosts' speed is measured against.
+ * Runs all nodes of a run in a single-threaded loop over one message queue, without clock, timers or message loss. It waits for a gradient
+ * when nothing else is left to do. It is the baseline for the speed of other hosts.
  */
 public final class PlainLoop {
 
@@ -25,9 +25,7 @@ public final class PlainLoop {
     private final ArrayDeque<Letter> letters = new ArrayDeque<>();
     private final ArrayDeque<Wait> waits = new ArrayDeque<>();
 
-    /**
-     * @param nodes in order of their numbers, the hub last
-     */
+    /** @param nodes in order of their numbers, the hub last */
     public PlainLoop(List<? extends Node> nodes, Consumer<Report> reports) {
         this.nodes = nodes;
         this.reports = reports;

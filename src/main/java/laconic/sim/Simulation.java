@@ -13,7 +13,7 @@ import laconic.topology.Mixing;
 import laconic.trial.Trial;
 import laconic.trial.WorkerStorage;
 
-/** The simulator as the host of a trial: virtual time, with the network and the faults of the experiment file. */
+/** Runs a trial in the {@link Simulator}, with the network and the faults that its experiment file describes. */
 public final class Simulation {
 
     private static final long RETRY_LEAST_NANOS = 10_000_000L;
@@ -38,16 +38,15 @@ public final class Simulation {
         this.faults = faults;
     }
 
-    /** The host that an experiment file describes. */
     public static Simulation of(Trial trial) {
         Experiment experiment = trial.experiment();
         return new Simulation(experiment.network().withSteps(trial.localSteps()), experiment.faults());
     }
 
     /**
-     * Refuses a run that only the clock can end where the clock stands still.
+     * Refuses a run that only a time limit can end, on a network where no virtual time passes.
      *
-     * @throws BadInputException saying so
+     * @throws BadInputException for such a run
      */
     public static void checkClock(Experiment experiment) {
         Stop stop = experiment.stop();
@@ -67,10 +66,7 @@ public final class Simulation {
         run(trial, patient(trial), reports);
     }
 
-    /**
-     * Runs nodes that {@code processes} makes for a trial, which may wrap {@link #patient}; how many messages had a
-     * fault.
-     */
+    /** Runs the nodes that {@code processes} creates, which may wrap {@link #patient}. Returns the number of messages with a fault. */
     public long run(Trial trial, NodeFactory processes, Consumer<Report> reports) {
         Simulator simulator = new Simulator(
                         trial.n(), network, faults, trial.experiment().seed(), processes, reports)
@@ -80,9 +76,8 @@ public final class Simulation {
     }
 
     /**
-     * The trial whose nodes send again only what is overdue on this network: several times as long as a fault-free
-     * exchange can take, so that every repeat has a fault behind it. Where the server dies it keeps its state as the
-     * experiment's durability says.
+     * The trial with a retry time-out that suits this network: several times the longest fault-free exchange, so every retry has a fault as
+     * its cause. A server that crashes stores its state as the experiment's durability specifies.
      */
     public Trial patient(Trial trial) {
         Trial patient = trial.retryingAfter(retryNanos(trial));

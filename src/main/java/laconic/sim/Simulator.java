@@ -30,8 +30,8 @@ import laconic.node.Timer;
 import laconic.node.WatchedGradients;
 
 /**
- * The deterministic host: the nodes of a run on one thread in virtual time, over a seeded network that delays, loses,
- * repeats and reorders. The same seed gives the same run, event by event.
+ * A deterministic discrete-event simulator: runs all nodes on one thread in virtual time, over a network that delays, loses, duplicates and
+ * reorders messages. The same seed gives the same run, event by event.
  */
 public final class Simulator {
 
@@ -77,7 +77,7 @@ public final class Simulator {
     /**
      * @param n workers or peers; node n is the hub, which has a disk
      * @param config what happens to processes and messages
-     * @param reports told everything that nodes report
+     * @param reports receives the reports of all nodes
      */
     public Simulator(
             int n,
@@ -163,22 +163,22 @@ public final class Simulator {
     }
 
     /**
-     * Lets news of gradients that are not there at once come later than their computing takes; said before {@link #run}.
+     * Delays the futures of gradients beyond their computing time. Call before {@link #run}.
      *
-     * @param nanosMax by how much at most, drawn anew every time
+     * @param nanosMax the longest extra delay; each delay is drawn at random
      */
     public Simulator lateFutures(long nanosMax) {
         lateNanos = nanosMax;
         return this;
     }
 
-    /** Tells of every state that the hub keeps, with the other nodes' at the same moment; said before {@link #run}. */
+    /** Passes on a snapshot of all nodes whenever the hub stores its state. Call before {@link #run}. */
     public Simulator keeping(Consumer<GlobalSnapshot> keeper) {
         cuts = keeper;
         return this;
     }
 
-    /** Lets the nodes go on from a cut, at its moment; said before {@link #run}. */
+    /** Resumes the nodes from a snapshot, at that snapshot's time. Call before {@link #run}. */
     public Simulator from(GlobalSnapshot cut) throws DecodeException {
         now = cut.nanos();
         for (int i = 0; i <= n; i++) {
@@ -200,7 +200,7 @@ public final class Simulator {
         return links.parted(i, now, DETECTION_NANOS);
     }
 
-    /** Ends a run as failed where nothing has come of it for so long since the last return; said before {@link #run}. */
+    /** Fails a run that makes no progress for this long after the last node has returned. Call before {@link #run}. */
     public Simulator giveUpAfter(long nanos) {
         timeout = nanos;
         return this;

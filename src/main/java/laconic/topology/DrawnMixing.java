@@ -6,9 +6,8 @@ import laconic.math.Purpose;
 import laconic.math.Randomness;
 
 /**
- * Mixing that is drawn anew at every tick, by randomness that is addressed by the tick: every node draws the same. Whether two nodes
- * meet at a tick does not depend on who else takes part. What a missing edge weighs stays with its two ends, so that every W is symmetric
- * and doubly stochastic.
+ * Gossip mixing weights that are drawn at random for every tick; every node draws the same ones. Whether two nodes meet at a tick does not
+ * depend on who else takes part. What a missing edge weighs stays with its two ends, so that every W is symmetric and doubly stochastic.
  */
 abstract class DrawnMixing implements Mixing {
 

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * A graph as a text lists it, one edge {@code i j} or {@code i j weight} a line; nodes count from 0, fields are parted by
- * spaces, tabs or commas, {@code #} starts a comment.
+ * Parses a graph from a text with one edge a line, {@code i j} or {@code i j weight}. Nodes count from 0, spaces, tabs or commas separate
+ * fields, and {@code #} starts a comment.
  *
  * @param graph the edges
  * @param weights w_ij of the graph's edges, in their order; null where the text gives none

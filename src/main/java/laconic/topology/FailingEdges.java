@@ -3,7 +3,10 @@ package laconic.topology;
 import java.util.BitSet;
 import laconic.math.Randomness;
 
-/** A graph each of whose edges is there at a tick with the same probability p, independently: E W = (1 − p) I + p W of the whole graph. */
+/**
+ * A gossip topology with random link failures: at each tick every edge is present independently with probability p. E W = (1 − p) I + p W
+ * of the whole graph.
+ */
 public final class FailingEdges extends DrawnMixing {
 
     private final MixingMatrix whole;

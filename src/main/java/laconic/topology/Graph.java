@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * An undirected graph without loops; its edges (i, j), i &lt; j, are in ascending order. The graphs here are given by a rule
- * for n nodes; {@link RandomGraph} has the drawn ones, {@link EdgeList} the listed ones.
+ * An undirected graph of peers, without loops. Its edges (i, j), i &lt; j, are in ascending order. The graphs here are given by a rule for
+ * n nodes; {@link RandomGraph} has the drawn ones, {@link EdgeList} the listed ones.
  */
 public record Graph(int n, List<Edge> edges) {
 
@@ -85,7 +85,6 @@ public record Graph(int n, List<Edge> edges) {
         return where(n, (i, j) -> Integer.bitCount(j - i) == 1 || Integer.bitCount(n - (j - i)) == 1);
     }
 
-    /** Every pair. */
     public static Graph complete(int n) {
         return where(n, (i, j) -> true);
     }
@@ -151,7 +150,6 @@ public record Graph(int n, List<Edge> edges) {
                         .toList());
     }
 
-    /** How many neighbours each node has. */
     public int[] degrees() {
         int[] degrees = new int[n];
         for (Edge edge : edges) {
@@ -161,7 +159,6 @@ public record Graph(int n, List<Edge> edges) {
         return degrees;
     }
 
-    /** Whether every node reaches every other. */
     public boolean connected() {
         int[] parent = IntStream.range(0, n).toArray();
         int parts = n;

@@ -6,15 +6,15 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * Who mixes with whom, and how much, at each tick: one {@link MixingMatrix}, a sequence of them that repeats, or one that is drawn anew
- * at every tick. Two nodes are neighbours when they may meet at some tick; what one shows in between reaches the other when they meet.
+ * A gossip topology over time: which peers average their models at each tick, and with what weights. It is one {@link MixingMatrix}, a
+ * repeating sequence of them, or one drawn for every tick. Two nodes are neighbours when they may meet at some tick; what one shows in
+ * between reaches the other when they meet.
  */
 public interface Mixing {
 
     /** The period of what is drawn anew at every tick. */
     int ENDLESS = Integer.MAX_VALUE;
 
-    /** Nodes. */
     int n();
 
     /** W of tick t ≥ 0. */
@@ -33,7 +33,7 @@ public interface Mixing {
         return MixingMatrix.mean(this);
     }
 
-    /** The same rule's mixing of these nodes and the edges between them; the others keep to themselves. */
+    /** The same rule's mixing of these nodes and the edges between them; the other nodes are isolated. */
     Mixing among(BitSet nodes);
 
     /** The parts into which the edges between these nodes connect them, in the order of their first nodes. */

@@ -9,8 +9,8 @@ import org.ojalgo.matrix.decomposition.Eigenvalue;
 import org.ojalgo.matrix.store.R064Store;
 
 /**
- * A symmetric doubly stochastic matrix W with w_ij &gt; 0 only on the edges and the diagonal: how much a peer takes from each
- * neighbour. Immutable.
+ * The gossip weights with which peers average their neighbours' models: a symmetric, doubly stochastic matrix W. w_ij &gt; 0 only on the
+ * edges and the diagonal. Immutable.
  */
 public final class MixingMatrix implements Mixing {
 

@@ -4,9 +4,9 @@ import java.util.Arrays;
 import java.util.BitSet;
 
 /**
- * The time-varying one-peer exponential graph: at tick t every node meets one other, i ↔ i ⊕ 2^k with k = t mod log₂ n, and
- * each takes half of the other. The product of the log₂ n matrices of a period is 11ᵀ/n: plain gossip averages exactly
- * (Ying et al. 2110.13363, in the symmetric form).
+ * The one-peer exponential gossip topology: at every tick each node averages with one partner. At tick t, i ↔ i ⊕ 2^k with k = t mod log₂
+ * n. The product of the log₂ n matrices of a period is 11ᵀ/n: plain gossip averages exactly (Ying et al. 2110.13363, in the symmetric
+ * form).
  */
 public final class OnePeerExponential implements Mixing {
 

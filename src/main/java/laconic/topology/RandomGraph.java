@@ -6,8 +6,8 @@ import laconic.math.Purpose;
 import laconic.math.Randomness;
 
 /**
- * A kind of random graph, drawn again until it is connected. The draws are addressed by {@link Purpose#GRAPH} and the number
- * of the attempt, so a seed names one graph.
+ * The families of random graphs for gossip; a graph is redrawn until it is connected. The draws are addressed by {@link Purpose#GRAPH} and
+ * the number of the attempt, so a seed names one graph.
  */
 public sealed interface RandomGraph {
 

@@ -4,9 +4,9 @@ import java.util.BitSet;
 import laconic.math.Randomness;
 
 /**
- * Randomized gossip in pairs: at every tick a new matching, uniform among the perfect ones, and each node takes half of its partner.
- * Where n is odd, one node is alone. W = (I + P)/2 with the matching's permutation P, so that W² = W, and E W has the weight
- * 1/(2(n − 1)) on every pair, 1/(2n) for odd n. After Boyd et al. 2006, where one pair meets at a time.
+ * Randomized gossip in pairs: every tick has a new, uniformly drawn perfect matching, and each node averages with its partner. Where n is
+ * odd, one node is alone. W = (I + P)/2 with the matching's permutation P, so that W² = W, and E W has the weight 1/(2(n − 1)) on every
+ * pair, 1/(2n) for odd n. After Boyd et al. 2006, where one pair meets at a time.
  */
 public final class RandomMatching extends DrawnMixing {
 
@@ -19,7 +19,6 @@ public final class RandomMatching extends DrawnMixing {
     /** A matching is never changed: nodes on several threads may find it here or draw it again. */
     private final Matching[] recent = new Matching[RECENT];
 
-    /** @param n nodes */
     public RandomMatching(int n, Randomness randomness) {
         this(n, all(n), randomness);
     }

@@ -1,4 +1,2 @@
-/**
- * Graphs, and how much a node takes from each neighbour. Begin with {@link laconic.topology.MixingMatrix}.
- */
+/** Gossip topologies: graphs, and the weights with which peers average. Begin with {@link laconic.topology.MixingMatrix}. */
 package laconic.topology;

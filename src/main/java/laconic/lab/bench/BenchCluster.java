@@ -19,7 +19,7 @@ import laconic.cluster.protocol.ClusterException;
 import laconic.node.Report;
 import laconic.trial.Trial;
 
-/** A cluster on this machine for a measurement: a server and workers, each a process of its own, which end with this object. */
+/** Starts a local cluster for a benchmark: a server and workers as separate processes, which end when this object is closed. */
 final class BenchCluster implements AutoCloseable {
 
     private static final int LEAVE_SECONDS = 20;
@@ -63,7 +63,6 @@ final class BenchCluster implements AutoCloseable {
                 .start());
     }
 
-    /** Runs an experiment to its end. */
     void run(Trial trial, Consumer<Report> reports) throws ClusterException, InterruptedException {
         ClusterSubmission.Client client = new ClusterSubmission.Client(null, null);
         try (ClusterSubmission run = ClusterSubmission.submit(

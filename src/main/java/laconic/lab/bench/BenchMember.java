@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** A member of a {@link BenchCluster}. It measures its {@link Stages} as its standard input says, and ends when that does. */
+/** The main class of a benchmark cluster's processes: runs a member, and profiles it on commands from standard input, until that closes. */
 public final class BenchMember {
 
     static final int RECORD = 'r';

@@ -33,8 +33,8 @@ import laconic.math.SeededRandomness;
 import laconic.math.Selection;
 
 /**
- * The measurement behind {@code bench kernels}: nanoseconds per element of compressing, encoding, decoding and adding, each
- * beside a copy of the same vector in the same run; for the entropy coder per coded symbol. Values travel as float32.
+ * The benchmark {@code bench kernels}: nanoseconds per element of compressing, encoding, decoding and adding, compared with copying the
+ * vector. The entropy coder is timed per coded symbol. Values travel as float32.
  *
  * <p>Every group of kernels has a process of its own, as a run has one compressor: a compiler that has seen other kernels
  * before makes other code. The floor of adding a sparse message is a loop that adds 1 at its positions, known already.

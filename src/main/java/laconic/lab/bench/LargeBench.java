@@ -14,8 +14,8 @@ import laconic.node.Report;
 import laconic.trial.Trial;
 
 /**
- * The measurement behind {@code bench large}: what a round of two workers costs where vectors are large, in one JVM and on a cluster
- * of three processes, beside a copy of one vector of float64. Gradients cost one pass (problem type mean-estimation).
+ * The benchmark {@code bench large}: times a round of two workers with large vectors, in one JVM and on three processes. The baseline is a
+ * copy of one float64 vector. Gradients cost one pass (problem type mean-estimation).
  */
 public final class LargeBench {
 
@@ -116,7 +116,7 @@ public final class LargeBench {
         return "type = mean-estimation, dimension = " + d;
     }
 
-    /** An experiment that looks at its model when it begins, in the middle and at its end. */
+    /** An experiment that evaluates its model at the start, in the middle and at the end. */
     static Trial trial(Case each, String problem, int rounds) {
         return Trial.of(Experiment.parse(
                 "seed = 1, workers = " + WORKERS + "\noptimum = none\nproblem { " + problem + " }\n" + each.settings(),

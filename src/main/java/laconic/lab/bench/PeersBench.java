@@ -13,8 +13,8 @@ import laconic.experiment.BadInputException;
 import laconic.trial.Trial;
 
 /**
- * The measurement behind {@code bench peers}: rounds of two workers on a cluster of three processes beside two processes that do the
- * same work with PyTorch's all-reduce over gloo, both over the loopback and warm.
+ * The benchmark {@code bench peers}: compares Laconic's rounds of two workers with PyTorch's all-reduce over gloo. Laconic has three
+ * processes, PyTorch two; both use the loopback and are warmed up.
  */
 public final class PeersBench {
 

@@ -18,8 +18,8 @@ import laconic.process.Scripts;
 import laconic.process.WorkerModel;
 
 /**
- * The measurement behind {@code bench process}: how long a gradient takes that costs the script nothing, which is what the way to a
- * process and back costs, beside a copy of a vector of float64.
+ * The benchmark {@code bench process}: times the round trip of a gradient request to a script that computes nothing. The baseline is a copy
+ * of one float64 vector.
  */
 public final class ProcessBench {
 

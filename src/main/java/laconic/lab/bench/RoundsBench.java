@@ -12,12 +12,11 @@ import laconic.experiment.Experiment;
 import laconic.trial.Trial;
 
 /**
- * The measurement behind {@code bench rounds}: rounds per second of the actors in one JVM beside the same nodes
- * called in a plain loop (the floor), alternately in one run. Evaluations are part of both: every 100 rounds with a server
- * (three epochs of a9a), every 1000 rounds of peers with single-sample gradients (a quarter of an epoch on the ring): one
- * evaluation costs as much as more than a hundred of their rounds.
+ * The benchmark {@code bench rounds}: compares rounds per second on actors in one JVM with the same nodes in a plain loop. The two
+ * alternate in one run. Evaluations are part of both: every 100 rounds with a server (three epochs of a9a), every 1000 rounds of peers with
+ * single-sample gradients (a quarter of an epoch on the ring): one evaluation costs as much as more than a hundred of their rounds.
  *
- * <p>The two tori say what a peer's round costs in a large graph beside a small one.
+ * <p>The two tori compare the cost of a peer's round in a large and a small graph.
  */
 public final class RoundsBench {
 

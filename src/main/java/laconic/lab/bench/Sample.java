@@ -13,7 +13,7 @@ import laconic.objective.NetworkShape;
 import laconic.objective.Normal;
 import laconic.objective.Samples;
 
-/** Vectors to compress. Codecs that are fast on one kind may be slow on the other. */
+/** The test vectors of compression benchmarks: Gaussian noise, or a network's gradient. A codec may be fast on one kind only. */
 enum Sample {
     /** Entries from N(0, 1). */
     GAUSSIAN {

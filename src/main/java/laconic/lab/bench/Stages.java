@@ -19,8 +19,8 @@ import jdk.jfr.consumer.RecordedThread;
 import jdk.jfr.consumer.RecordingFile;
 
 /**
- * What this JVM's processor time goes to. The threads of connections count as a whole, because most of their time is the kernel's. The
- * time of the other threads is divided by samples of the flight recorder.
+ * A profiler that divides this JVM's processor time among the stages of a round. The threads of connections count as a whole, because most
+ * of their time is the kernel's. The time of the other threads is divided by samples of the flight recorder.
  */
 final class Stages {
 
@@ -100,7 +100,6 @@ final class Stages {
         recording.start();
     }
 
-    /** Processor time of this JVM so far. */
     static Duration processorTime() {
         return Duration.ofNanos(
                 ((OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean()).getProcessCpuTime());

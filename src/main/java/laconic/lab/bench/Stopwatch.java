@@ -5,7 +5,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import laconic.node.Report;
 
-/** Times the second half of a run: the first one warms up. What follows the last round, such as sending the model, is not timed. */
+/**
+ * Times the rounds in the second half of a run; the first half is warm-up. What follows the last round, such as sending the model, is not
+ * timed.
+ */
 final class Stopwatch implements Consumer<Report> {
 
     private record Reading(long rounds, long nanos, Duration processor) {}
@@ -28,7 +31,7 @@ final class Stopwatch implements Consumer<Report> {
         this.mark = mark;
     }
 
-    /** A server tells of its rounds, so the last tenth and the evaluation are left out. Peers are only heard at evaluations. */
+    /** A server reports every round, so the last tenth and the evaluation are left out. Peers report only at evaluations. */
     @Override
     public void accept(Report report) {
         long done = report instanceof Report.RoundClosed closed && closed.round() >= rounds / 2

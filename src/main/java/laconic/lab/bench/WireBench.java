@@ -31,9 +31,9 @@ import laconic.math.Purpose;
 import laconic.math.SeededRandomness;
 
 /**
- * The measurement behind {@code bench wire}: the bytes of every compressor's payload for a Gaussian vector and for a
- * gradient, with float32 values, beside a bound. The bound of a sparsifier is log₂ C(d,k) + 32 k bits, where a seed gives the positions 32 k; of a
- * quantiser the order-0 entropy of the symbols that it emitted, plus 32 bits a scale; of a low-rank matrix its factors.
+ * The benchmark {@code bench wire}: compares every compressor's payload size with a theoretical bound, for a Gaussian vector and a
+ * gradient. Values are float32. The bound of a sparsifier is log₂ C(d,k) + 32 k bits, where a seed gives the positions 32 k; of a quantiser
+ * the order-0 entropy of the symbols that it emitted, plus 32 bits a scale; of a low-rank matrix its factors.
  */
 public final class WireBench {
 

@@ -1,5 +1,2 @@
-/**
- * The measurements behind {@code laconic bench}, one class each: every one stands beside a limit or a baseline that is measured in
- * the same run.
- */
+/** The benchmarks of {@code laconic bench}, one class each. Each measures a limit or a baseline in the same run. */
 package laconic.lab.bench;

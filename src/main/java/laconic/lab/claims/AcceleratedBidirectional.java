@@ -7,7 +7,7 @@ import laconic.lab.claims.Finding.Measured;
 import laconic.node.Row;
 import laconic.report.page.Plot;
 
-/** 2Direction: Tyurin and Richtárik 2023, arXiv:2305.12379: acceleration with compression both ways. */
+/** Tests 2Direction's claim of acceleration with compression both ways (Tyurin, Richtárik 2023, arXiv:2305.12379). */
 final class AcceleratedBidirectional {
 
     private static final String PAPER = "Tyurin, Richtárik 2023, arXiv:2305.12379";

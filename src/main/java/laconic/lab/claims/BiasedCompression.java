@@ -16,7 +16,7 @@ import laconic.math.Purpose;
 import laconic.math.SeededRandomness;
 import laconic.node.Row;
 
-/** Beznosikov et al. 2020, arXiv:2002.12410: biased compressors lose less than unbiased ones, and train faster. */
+/** Tests the claim that biased compressors lose less than unbiased ones, and train faster. Beznosikov et al. 2020, arXiv:2002.12410. */
 final class BiasedCompression {
 
     private static final String PAPER = "Beznosikov, Horváth, Richtárik, Safaryan 2020, arXiv:2002.12410";

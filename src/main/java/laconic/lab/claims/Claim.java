@@ -1,7 +1,7 @@
 package laconic.lab.claims;
 
 /**
- * What a paper says that its method does, as an experiment with a verdict.
+ * A paper's claim about its method, with the experiment that tests it.
  *
  * @param group the paper, by which several claims are chosen
  * @param name unique

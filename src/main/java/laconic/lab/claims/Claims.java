@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import laconic.experiment.BadInputException;
 
-/** The catalogue of claims. */
+/** The catalogue of all claims of papers that Laconic tests by experiment. */
 public final class Claims {
 
     public static final List<Claim> ALL = Stream.of(

@@ -11,7 +11,7 @@ import laconic.report.page.Plot;
 import laconic.topology.Graph;
 import laconic.topology.MixingMatrix;
 
-/** CHOCO: Koloskova, Stich and Jaggi 2019, arXiv:1902.00340: gossip that converges whatever the compression. */
+/** Tests CHOCO's claim that gossip converges under any compression (Koloskova, Stich, Jaggi 2019, arXiv:1902.00340). */
 final class CompressedGossip {
 
     private static final String PAPER = "Koloskova, Stich, Jaggi 2019, arXiv:1902.00340";

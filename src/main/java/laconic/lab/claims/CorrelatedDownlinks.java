@@ -9,7 +9,7 @@ import laconic.lab.claims.Finding.Measured;
 import laconic.node.Row;
 import laconic.report.page.Plot;
 
-/** MARINA-P and M3: Gruntkowska, Tyurin, Richtárik 2024, arXiv:2402.06412: what the server sends falls with n. */
+/** Tests the claim that MARINA-P and M3 send less downlink traffic as n grows (Gruntkowska, Tyurin, Richtárik 2024, arXiv:2402.06412). */
 final class CorrelatedDownlinks {
 
     private static final String PAPER = "Gruntkowska, Tyurin, Richtárik 2024, arXiv:2402.06412";
@@ -42,8 +42,8 @@ final class CorrelatedDownlinks {
     }
 
     /**
-     * Coordinates per worker until the relative gap is reached, mean over seeds: down as the bits on the wire say, or in
-     * both directions as the paper counts them.
+     * Coordinates per worker until the relative gap is reached, mean over seeds: on the downlink by the bits on the wire, or in both
+     * directions as the paper counts them.
      */
     private static double[] coordinates(
             Laboratory laboratory, int[] ns, List<String> methods, double target, boolean up, int seeds)

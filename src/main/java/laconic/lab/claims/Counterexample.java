@@ -7,7 +7,7 @@ import laconic.lab.claims.Finding.Measured;
 import laconic.node.Row;
 import laconic.report.page.Plot;
 
-/** Beznosikov et al. 2020, arXiv:2002.12410, example 1: three workers on which naive Top-1 compression diverges. */
+/** Reproduces a case of three workers on which naive Top-1 compression diverges. Beznosikov et al. 2020, arXiv:2002.12410, example 1. */
 final class Counterexample {
 
     private static final String PAPER = "Beznosikov et al. 2020, arXiv:2002.12410, example 1";

@@ -9,9 +9,9 @@ import laconic.node.Row;
 import laconic.report.page.Plot;
 
 /**
- * CHOCO-SGD in deep learning: Koloskova, Lin, Stich and Jaggi 2020, arXiv:1907.09356, over user devices. Smaller networks and data take
- * the place of the paper's, ten epochs that of 300; there is no momentum, and one constant step. Accuracy and loss are those of the test
- * data, as means over the peers' own models.
+ * Experiments that test CHOCO-SGD's claims about training neural networks over user devices. Source: Koloskova, Lin, Stich, Jaggi 2020,
+ * arXiv:1907.09356. Smaller networks and data take the place of the paper's, ten epochs that of 300; there is no momentum, and one constant
+ * step. Accuracy and loss are those of the test data, as means over the peers' own models.
  */
 final class DeepGossip {
 
@@ -155,7 +155,7 @@ final class DeepGossip {
                                     curve("centralised", this.centralised.get(0).rows()))));
         }
 
-        /** The short course is the beginning of the long one, with more looks. */
+        /** The short run is the beginning of the long run, with more evaluations. */
         private List<Row> exactFromItsBeginning() {
             List<Row> rows = new ArrayList<>(early.get(0).rows());
             exact.get(0).rows().stream()

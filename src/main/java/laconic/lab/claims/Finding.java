@@ -9,7 +9,7 @@ import laconic.experiment.Decimal;
 import laconic.report.page.Plot;
 
 /**
- * What an experiment found.
+ * The result of testing a paper's claim: the expected and the measured values, and the verdict.
  *
  * @param expected what was claimed, in numbers
  * @param measured what came out; what does not fit is marked
@@ -23,7 +23,7 @@ public record Finding(Verdict verdict, String expected, String measured, Plot pl
     /** Where bounds come from on numbers that the papers compare, but do not foretell. */
     static final String BOUNDS = "bounds of this check";
 
-    /** Whether a claim stands. */
+    /** Whether a claim holds. */
     public enum Verdict {
         HOLDS,
         FAILS,
@@ -31,11 +31,10 @@ public record Finding(Verdict verdict, String expected, String measured, Plot pl
     }
 
     /**
-     * One measured number, and what it is judged by. Whatever figure is expected stands here, so that none is said without being
-     * judged.
+     * One measured number and its criterion. Every expected figure belongs here, so that none is printed without being checked.
      *
-     * @param expected with its tolerance; empty for what others are judged by
-     * @param holds whether it is as expected
+     * @param expected with its tolerance; empty for a baseline of other numbers
+     * @param holds whether the number is as expected
      */
     record Measured(String label, String expected, String value, boolean holds) {
 
@@ -54,12 +53,10 @@ public record Finding(Verdict verdict, String expected, String measured, Plot pl
             return new Measured(label, text(format, expected) + " within a factor of 1.5", text(format, value), holds);
         }
 
-        /** A number at most a bound. */
         static Measured atMost(String label, double bound, double value) {
             return new Measured(label, "at most " + number(bound), number(value), value <= bound);
         }
 
-        /** A number at least a bound. */
         static Measured atLeast(String label, double bound, double value) {
             return new Measured(label, "at least " + number(bound), number(value), value >= bound);
         }

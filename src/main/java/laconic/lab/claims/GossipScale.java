@@ -8,7 +8,7 @@ import laconic.node.Column;
 import laconic.node.Row;
 import laconic.report.page.Plot;
 
-/** CHOCO-SGD on more peers, a social graph and a slow network: arXiv:1902.00340 and arXiv:1907.09356. */
+/** Experiments that test CHOCO-SGD on more peers, a social graph and a slow network. Sources: arXiv:1902.00340, arXiv:1907.09356. */
 final class GossipScale {
 
     private static final String CONVEX = "Koloskova, Stich, Jaggi 2019, arXiv:1902.00340";

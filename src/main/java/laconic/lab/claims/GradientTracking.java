@@ -6,7 +6,7 @@ import java.util.Map;
 import laconic.node.Row;
 import laconic.report.page.Plot;
 
-/** BEER, arXiv:2201.13320, and MoTEF, arXiv:2405.20114: gossip whose peers track the mean gradient. */
+/** Tests the claims of BEER (arXiv:2201.13320) and MoTEF (arXiv:2405.20114), gossip methods whose peers track the mean gradient. */
 final class GradientTracking {
 
     private GradientTracking() {}

@@ -25,7 +25,7 @@ import laconic.sim.Simulation;
 import laconic.trial.Trial;
 
 /**
- * Where claims are checked: it runs experiments over all cores, and knows where data lie.
+ * Runs the experiments that test papers' claims, in parallel on all cores, and locates their data files.
  *
  * @param data the directory of data files
  * @param seeds over which a mean is where a run takes minutes
@@ -33,7 +33,7 @@ import laconic.trial.Trial;
  */
 public record Laboratory(Path data, SeedRange seeds, Path files) {
 
-    /** How many seeds a mean is over where chance matters. */
+    /** The number of seeds to average over where randomness matters. */
     static final int SEEDS = 3;
 
     /** A claim's data file is absent. */
@@ -173,7 +173,7 @@ public record Laboratory(Path data, SeedRange seeds, Path files) {
                 .toList();
     }
 
-    /** As that, but one after the other: for experiments of which each keeps all cores busy. */
+    /** Runs experiments sequentially; for those that each use all cores. */
     List<List<RunHistory>> runInTurn(List<String> texts) throws InterruptedException {
         write(texts);
         endWhereWritten();
@@ -226,7 +226,7 @@ public record Laboratory(Path data, SeedRange seeds, Path files) {
     /**
      * Where experiments settle: the mean gap of the last third of their rounds, over {@link #SEEDS}.
      *
-     * @param texts by name, in the order in which they are told
+     * @param texts by name, in the order in which they are reported
      * @param expected each within a factor of 1.5
      * @param against what is drawn along x
      */

@@ -9,7 +9,7 @@ import laconic.lab.claims.Finding.Measured;
 import laconic.node.Row;
 import laconic.report.page.Plot;
 
-/** Local steps: FedAvg, DiLoCo and SparseLoCo, and SCAFFOLD and Scaffnew, which correct them. */
+/** Experiments that test methods with local steps: FedAvg, DiLoCo and SparseLoCo, and the drift corrections SCAFFOLD and Scaffnew. */
 final class LocalTraining {
 
     /** After single rounds of SGD the gap varies much from seed to seed. */

@@ -17,8 +17,8 @@ import laconic.node.Row;
 import laconic.report.page.Plot;
 
 /**
- * What lost and repeated messages and restarted processes do to methods whose state several nodes hold: as their boxes
- * read ({@link Unprotected}), and with this system's protocol in the simulator, under the same shares of faults.
+ * Experiments that compare methods under lost messages, duplicates and restarts, with Laconic's protocol and without it
+ * ({@link Unprotected}). Both have the same fault rates; the protocol runs in the simulator.
  */
 final class LostMessages {
 
@@ -37,7 +37,7 @@ final class LostMessages {
     private static final String RAND = "{ type = rand-k, k = 6 }";
     private static final String TOP = "{ type = top-k, k = 6 }";
 
-    /** By name, in the order in which they are told. */
+    /** By name, in the order in which they are reported. */
     private static final Map<String, Faults> FAULTS = new LinkedHashMap<>();
 
     static {
@@ -78,7 +78,7 @@ final class LostMessages {
         String text(long seed, Faults faults, long ticks) {
             String deadline =
                     gossips() || faults == Faults.NONE ? "" : "participation { quorum = 0.1, deadline = 8ms }\n";
-            // A peer that returns waits for the next look at the run.
+            // A peer that returns waits for the next evaluation.
             long every = gossips() && faults.restart() > 0 ? 1 : Math.min(ticks, rounds / POINTS);
             return text + deadline + "seed = " + seed + ", evaluate.every = " + every + ", stop.rounds = " + ticks
                     + "\nfaults { loss = " + faults.loss() + ", duplicate = " + faults.duplicate() + ", crash = ["

@@ -11,10 +11,7 @@ import laconic.objective.ReferenceOptimum;
 import laconic.report.page.Plot;
 import laconic.trial.Trial;
 
-/**
- * Where runs end that lose workers for good whose data are of another kind than the others': with what the server remembers of the
- * lost standing in for them, and with its means taken without them.
- */
+/** Tests the permanent loss of workers with atypical data: the server either continues to use their memories, or averages without them. */
 final class LostWorkers {
 
     /** Virtual time of a round. */
@@ -108,7 +105,7 @@ final class LostWorkers {
         return Laboratory.curve(label, end.history, Row::round, Row::gap);
     }
 
-    /** Runs a trial, and looks at its model with the data of the first {@code left} workers alone. */
+    /** Runs a trial, and evaluates its model with the data of the first {@code left} workers alone. */
     private static End end(Trial trial, int left) {
         RunHistory history = Laboratory.simulated(trial);
         Problem all = trial.problem();

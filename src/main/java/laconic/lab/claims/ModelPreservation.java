@@ -11,7 +11,7 @@ import laconic.lab.claims.Finding.Measured;
 import laconic.node.Row;
 import laconic.report.page.Plot;
 
-/** MCM: Philippenko and Dieuleveut 2021, arXiv:2102.12528: compressing the downlink need not degrade the model. */
+/** Tests MCM's claim that compressing the downlink need not degrade the model (Philippenko, Dieuleveut 2021, arXiv:2102.12528). */
 final class ModelPreservation {
 
     private static final String PAPER = "Philippenko, Dieuleveut 2021, arXiv:2102.12528";

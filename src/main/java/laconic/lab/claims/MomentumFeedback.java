@@ -8,7 +8,7 @@ import laconic.lab.claims.Finding.Measured;
 import laconic.node.Row;
 import laconic.report.page.Plot;
 
-/** EF21-SGDM, arXiv:2305.15155, and EF21-Muon, arXiv:2510.00643: momentum under error feedback. */
+/** Experiments that test momentum with error feedback: EF21-SGDM (arXiv:2305.15155) and EF21-Muon (arXiv:2510.00643). */
 final class MomentumFeedback {
 
     private MomentumFeedback() {}

@@ -24,9 +24,9 @@ import laconic.replica.Replica;
 import laconic.trial.Trial;
 
 /**
- * A method run as its paper's box reads, on a network with faults and without any protocol: whoever writes an increment
- * advances at once, whoever gets one folds it, as often as it comes. What a box sends whole (an uncompressed model)
- * arrives whole. The methods' halves are those of every other host; only the care is missing.
+ * Runs a method as its paper's pseudocode reads, on a faulty network without acknowledgements or retries, as a baseline. A writer applies
+ * its increment at once, and a reader applies it as often as it arrives. What the pseudocode sends whole (an uncompressed model) arrives
+ * whole. The methods' halves are those of every other host; only the protocol is missing.
  *
  * @param faults what happens to messages and processes
  */

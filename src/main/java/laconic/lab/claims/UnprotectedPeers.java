@@ -11,7 +11,7 @@ import laconic.replica.Increment;
 import laconic.replica.Outlet;
 import laconic.replica.Replica;
 
-/** The peers of an {@link Unprotected} run of a method without a server. */
+/** Runs gossip peers on a faulty network without acknowledgements or retries, for the baseline {@link Unprotected}. */
 final class UnprotectedPeers {
 
     private final Unprotected run;
@@ -25,7 +25,6 @@ final class UnprotectedPeers {
         Arrays.setAll(peers, Peer::new);
     }
 
-    /** Runs for so many ticks. */
     List<Point> gossip(long ticks, long every) throws DecodeException {
         double[] start = mean();
         double spread = Arrays.stream(peers)
