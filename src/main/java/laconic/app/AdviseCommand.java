@@ -38,7 +38,7 @@ import picocli.CommandLine.Option;
 final class AdviseCommand extends Subcommand {
 
     /** Evaluations of a script's model in one probe. */
-    private static final int LOOKS = 20;
+    private static final int EVALUATIONS = 20;
 
     @Mixin
     private ExperimentOptions experiment;
@@ -234,7 +234,7 @@ final class AdviseCommand extends Subcommand {
         long rounds = Math.min(probe, full.stop().rounds());
         overrides.add("stop={ rounds = " + rounds + (gap == null ? "" : ", gap = " + gap) + " }");
         if (full.hasScript()) {
-            overrides.add("evaluate.every=" + Math.max(1, rounds / LOOKS));
+            overrides.add("evaluate.every=" + Math.max(1, rounds / EVALUATIONS));
         }
         return experiment.read(onLink(overrides));
     }
@@ -326,7 +326,7 @@ final class AdviseCommand extends Subcommand {
                             dense.rounds().isEmpty()
                                     ? "-"
                                     : String.format(Locale.ROOT, "%.3g", dense.seconds() / forecast.seconds()),
-                            pays(forecast, dense)));
+                            describePayoff(forecast, dense)));
         }
         Advice best = ranked.get(0);
         if (best.forecast.rounds().isPresent()) {
@@ -339,7 +339,7 @@ final class AdviseCommand extends Subcommand {
                                 + time(ring.roundSeconds()) + " a round and " + time(ring.seconds())
                                 // A break-even bandwidth makes sense only if both use the same link.
                                 + (link.equals(own)
-                                        ? "; against that the fastest here pays " + pays(best.forecast, ring)
+                                        ? "; against that the fastest here pays " + describePayoff(best.forecast, ring)
                                         : ""));
             }
         } else {
@@ -356,7 +356,7 @@ final class AdviseCommand extends Subcommand {
     }
 
     /** Describes the links on which a forecast beats the uncompressed one. */
-    private static String pays(Forecast forecast, Forecast dense) {
+    private static String describePayoff(Forecast forecast, Forecast dense) {
         if (forecast == dense || dense.rounds().isEmpty()) {
             return "-";
         }

@@ -41,10 +41,10 @@ final class ClusterProgram implements Program.Assembler {
     private static final long WAITING_MINUTES = 10;
 
     /** A training loop that was started to complete an experiment's settings. It keeps running and becomes worker 0. */
-    private record Waiting(String asked, Trial trial) {}
+    private record Waiting(String submittedText, Trial trial) {}
 
     private final boolean hosts;
-    private final boolean keeps;
+    private final boolean persistent;
     private final Scripts scripts;
     private final AtomicReference<Waiting> waiting = new AtomicReference<>();
     private volatile WeakReference<Trial> hosted = new WeakReference<>(null);
@@ -54,12 +54,12 @@ final class ClusterProgram implements Program.Assembler {
 
     /**
      * @param hosts whether this member hosts workers or peers
-     * @param keeps whether its hubs persist their state as the experiment's durability requires
+     * @param persistent whether its hubs persist their state as the experiment's durability requires
      * @param scripts the scripts that it may run; null for none
      */
-    ClusterProgram(boolean hosts, boolean keeps, Scripts scripts) {
+    ClusterProgram(boolean hosts, boolean persistent, Scripts scripts) {
         this.hosts = hosts;
-        this.keeps = keeps;
+        this.persistent = persistent;
         this.scripts = scripts;
     }
 
@@ -69,7 +69,7 @@ final class ClusterProgram implements Program.Assembler {
     }
 
     /** Assigns worker 0 to {@code member}, which runs in the server's JVM. */
-    void beside(String member) {
+    void assignFirstWorker(String member) {
         firstMember = member;
     }
 
@@ -105,7 +105,7 @@ final class ClusterProgram implements Program.Assembler {
     @Override
     public String resolve(String text) {
         Waiting earlier = waiting.get();
-        if (earlier != null && earlier.asked.equals(text)) { // The client missed the reply.
+        if (earlier != null && earlier.submittedText.equals(text)) { // The client missed the reply.
             return earlier.trial.experiment().text();
         }
         Trial trial = trial(text, List.of());
@@ -180,7 +180,7 @@ final class ClusterProgram implements Program.Assembler {
             stateless.close();
             throw e;
         }
-        Trial trial = keeps ? stateless.withLog() : stateless;
+        Trial trial = persistent ? stateless.withLog() : stateless;
         hosted = new WeakReference<>(trial);
         SortedMap<String, String> contract = new TreeMap<>();
         contract.put("version", COMPUTES_AS);

@@ -21,12 +21,12 @@ record ClusterRun(long session, String cluster) {
     /** @throws BadInputException if the file is damaged */
     static ClusterRun of(RunFolder folder) throws IOException {
         Path file = folder.checkpoint().resolve(NAME);
-        Properties said = new Properties();
+        Properties properties = new Properties();
         try (Reader in = Files.newBufferedReader(file)) {
-            said.load(in);
+            properties.load(in);
         }
-        String run = said.getProperty("run", "");
-        String cluster = said.getProperty("cluster", "");
+        String run = properties.getProperty("run", "");
+        String cluster = properties.getProperty("cluster", "");
         if (!run.matches("[0-9a-f]{16}") || cluster.isEmpty()) {
             throw new BadInputException(file + " does not name a run of 16 hexadecimal digits and a cluster");
         }
@@ -37,13 +37,13 @@ record ClusterRun(long session, String cluster) {
         Files.createDirectories(folder.checkpoint());
         String text = "# The server of this cluster keeps the run; laconic resume goes on with it.\nrun = "
                 + HexFormat.of().toHexDigits(session) + "\ncluster = " + cluster + "\n";
-        Path aside = folder.checkpoint().resolve(NAME + ".tmp");
-        Files.write(aside, text.getBytes(StandardCharsets.UTF_8));
-        Files.move(aside, folder.checkpoint().resolve(NAME), java.nio.file.StandardCopyOption.REPLACE_EXISTING);
+        Path temporary = folder.checkpoint().resolve(NAME + ".tmp");
+        Files.write(temporary, text.getBytes(StandardCharsets.UTF_8));
+        Files.move(temporary, folder.checkpoint().resolve(NAME), java.nio.file.StandardCopyOption.REPLACE_EXISTING);
     }
 
     /** Deletes the file when there is nothing left to resume. */
-    static void forget(RunFolder folder) throws IOException {
+    static void delete(RunFolder folder) throws IOException {
         Files.deleteIfExists(folder.checkpoint().resolve(NAME));
         if (!JoinState.isIn(folder)) {
             Files.deleteIfExists(folder.checkpoint());

@@ -9,6 +9,7 @@ final class ExitCodes {
     static final int DONE = 0;
     /** A claim, invariant or target failed, or the run diverged. */
     static final int FAILED = 1;
+
     static final int BAD_INPUT = 2;
     /** The run could not be finished. */
     static final int UNFINISHED = 3;

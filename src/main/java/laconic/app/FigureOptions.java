@@ -77,11 +77,11 @@ final class FigureOptions {
 
     /** Writes the figure in the format of the file's extension, by default gap or loss against bits. Returns the caption, or empty. */
     String write(List<Run> runs, Path file) throws IOException {
-        if (!FigureFile.knows(file)) {
+        if (!FigureFile.supports(file)) {
             throw new BadInputException(
                     "--out " + file + " is no name of a figure: it must end in .pdf, .svg, .tex or .csv");
         }
-        boolean gap = runs.stream().anyMatch(run -> run.knows(Column.GAP));
+        boolean gap = runs.stream().anyMatch(run -> run.hasValues(Column.GAP));
         String[] both = (asked() ? axes : (gap ? "gap" : "loss") + ":total-bits").split(":", -1);
         if (both.length != 2) {
             throw new BadInputException("--figure " + axes + " is not of the form Y:X, such as gap:total-bits");

@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
 final class JoinCommand extends Subcommand {
 
     /** How long a run that fails at once waits for the other machines, to notify them. */
-    private static final Duration LATECOMERS = Duration.ofSeconds(30);
+    private static final Duration LATE_MEMBER_TIMEOUT = Duration.ofSeconds(30);
 
     private static final long POLL_MILLIS = 200;
 
@@ -108,7 +108,7 @@ final class JoinCommand extends Subcommand {
             try {
                 elected.bind(settings.address());
             } catch (BindException e) {
-                return stay(ClusterMember.start(settings.worker(), Version.text(), workers));
+                return hostWorkers(ClusterMember.start(settings.worker(), Version.text(), workers));
             }
             try (JoinState state = JoinState.open(checked, members, out, anew)) {
                 return serve(checked, state);
@@ -145,7 +145,7 @@ final class JoinCommand extends Subcommand {
         // The script starts while the cluster forms.
         CompletableFuture<Experiment> complete = CompletableFuture.supplyAsync(
                 () -> completed(checked, state), task -> new Thread(task, "laconic-script").start());
-        ClusterProgram hubs = new ClusterProgram(false, settings.keepsState(), null);
+        ClusterProgram hubs = new ClusterProgram(false, settings.isPersistent(), null);
         ClusterMember hub = ClusterMember.start(settings.server(state.server()), Version.text(), hubs);
         long listens = System.nanoTime();
         Thread interruption = new Thread(() -> interrupted(hub), "laconic-leave");
@@ -155,7 +155,7 @@ final class JoinCommand extends Subcommand {
         try {
             MemberConfig beside = settings.workerBesideServer();
             own = ClusterMember.start(beside, Version.text(), workers);
-            hubs.beside(beside.host() + ":" + own.port());
+            hubs.assignFirstWorker(beside.host() + ":" + own.port());
             code = train(complete.join(), state);
         } catch (Exception e) {
             code = Main.failed(
@@ -179,7 +179,7 @@ final class JoinCommand extends Subcommand {
 
     /** Completes the experiment with the script's model description. A resumed run uses its stored experiment. */
     private Experiment completed(Experiment checked, JoinState state) {
-        if (state.continues()) {
+        if (state.isResumed()) {
             notices.accept("continuing the run in " + state.folder().path() + "; --new would begin another");
             return Experiment.read(state.folder().file("experiment.conf"), List.of());
         }
@@ -192,12 +192,12 @@ final class JoinCommand extends Subcommand {
     }
 
     private int train(Experiment complete, JoinState state) throws Exception {
-        Training training =
-                new Training(complete, state.folder(), ShowOptions.of(strict), this).beside(workers::newestModel);
+        Training training = new Training(complete, state.folder(), ShowOptions.of(strict), this)
+                .withNewestModel(workers::newestModel);
         ClusterSubmission.Client client =
                 new ClusterSubmission.Client(settings.worker().certificates(), null);
         String cluster = settings.seed();
-        if (state.continues()) {
+        if (state.isResumed()) {
             long session = ClusterRun.of(state.folder()).session();
             return training.resumeOnCluster(
                     round -> ClusterSubmission.resume(cluster, client, session, round, notices));
@@ -208,12 +208,12 @@ final class JoinCommand extends Subcommand {
         return training.onCluster(
                 cluster,
                 trial -> ClusterSubmission.submit(
-                        cluster, client, members, trial.experiment().text(), !settings.keepsState(), notices));
+                        cluster, client, members, trial.experiment().text(), !settings.isPersistent(), notices));
     }
 
     /** @param listens when the server began to listen */
     private void awaitLatecomers(ClusterMember hub, long listens) throws InterruptedException {
-        long until = listens + LATECOMERS.toNanos();
+        long until = listens + LATE_MEMBER_TIMEOUT.toNanos();
         while (hub.workerMembers() < members && System.nanoTime() < until) {
             Thread.sleep(POLL_MILLIS);
         }
@@ -225,12 +225,12 @@ final class JoinCommand extends Subcommand {
         hub.dismissAll(new Control.Dismiss(
                 ExitCodes.UNFINISHED,
                 "the server's member was stopped"
-                        + (settings.keepsState() ? ", and the run with it; " + JoinState.HOW_TO_GO_ON : "")));
+                        + (settings.isPersistent() ? ", and the run with it; " + JoinState.RESUME_HINT : "")));
         hub.await();
     }
 
     /** Hosts workers until the server dismisses this member or is unreachable for too long. */
-    private int stay(ClusterMember member) throws Exception {
+    private int hostWorkers(ClusterMember member) throws Exception {
         Runtime.getRuntime().addShutdownHook(new Thread(() -> leave(member), "laconic-leave"));
         CompletableFuture<Control.Dismiss> dismissal = member.dismissal();
         CompletableFuture<Integer> end =

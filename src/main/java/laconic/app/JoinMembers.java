@@ -165,7 +165,7 @@ final class JoinMembers {
     }
 
     /** Whether the run persists its state. An empty {@code LACONIC_STATE} turns that off. */
-    boolean keepsState() {
+    boolean isPersistent() {
         return worker.recovery().workers() != WorkerFolders.NONE;
     }
 
@@ -175,7 +175,7 @@ final class JoinMembers {
                 "server",
                 seed(),
                 binding + "host = " + ConfigUtil.quoteString(serverHost) + ", port = " + address.getPort()
-                        + ", state = " + ConfigUtil.quoteString(keepsState() ? states.toString() : ""));
+                        + ", state = " + ConfigUtil.quoteString(isPersistent() ? states.toString() : ""));
         return new MemberConfig(
                 server.role(),
                 server.host(),

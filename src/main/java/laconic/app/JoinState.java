@@ -19,7 +19,7 @@ import laconic.store.TemporaryFolder;
  */
 final class JoinState implements AutoCloseable {
 
-    static final String HOW_TO_GO_ON = "the same laconic join on each machine continues it";
+    static final String RESUME_HINT = "the same laconic join on each machine continues it";
 
     private static final String COMMAND = "join";
 
@@ -27,12 +27,12 @@ final class JoinState implements AutoCloseable {
     private static final String REPLACED = "replaced";
 
     private final RunFolder folder;
-    private final boolean continues;
+    private final boolean isResumed;
     private final FileChannel lock;
 
-    private JoinState(RunFolder folder, boolean continues) throws IOException {
+    private JoinState(RunFolder folder, boolean isResumed) throws IOException {
         this.folder = folder;
-        this.continues = continues;
+        this.isResumed = isResumed;
         lock = FileChannel.open(
                 folder.checkpoint().resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         if (lock.tryLock() == null) {
@@ -129,8 +129,8 @@ final class JoinState implements AutoCloseable {
     }
 
     /** Whether an earlier process has begun the run. */
-    boolean continues() {
-        return continues;
+    boolean isResumed() {
+        return isResumed;
     }
 
     Path server() {

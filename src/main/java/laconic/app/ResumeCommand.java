@@ -58,7 +58,7 @@ final class ResumeCommand extends Subcommand {
     public Integer call() throws Exception {
         RunFolder folder = RunFolder.interrupted(directory, !changes.isEmpty());
         if (JoinState.isIn(folder)) {
-            throw new BadInputException(directory + " is of a run of laconic join: " + JoinState.HOW_TO_GO_ON);
+            throw new BadInputException(directory + " is of a run of laconic join: " + JoinState.RESUME_HINT);
         }
         if (!changes.isEmpty()) {
             if (ClusterRun.isIn(folder)) {

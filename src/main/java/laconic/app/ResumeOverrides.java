@@ -19,7 +19,7 @@ import laconic.trial.ResumeRules;
 final class ResumeOverrides {
 
     /** The first line of an extended run's experiment: the hash of the original experiment, then its own. */
-    private static final String BEGUN = "# goes on with the run of experiment %s as %s\n";
+    private static final String ORIGIN_LINE = "# goes on with the run of experiment %s as %s\n";
 
     private final RunFolder folder;
     private final Experiment experiment;
@@ -38,13 +38,13 @@ final class ResumeOverrides {
         Experiment old = Experiment.read(conf, List.of());
         Experiment longer = Experiment.read(conf, changes);
         long done;
-        try (Checkpoint kept = Checkpoint.open(folder.state(), contract(before), old.workers() + 1)) {
-            done = kept.newest().map(GlobalSnapshot::round).orElse(0L);
+        try (Checkpoint checkpoint = Checkpoint.open(folder.state(), contract(before), old.workers() + 1)) {
+            done = checkpoint.newest().map(GlobalSnapshot::round).orElse(0L);
         }
         ResumeRules.check(old, longer, done, folder.hasEnded() ? folder.stopReason() : "");
         String text = noted(longer.text(), withoutChoice(before).replaceFirst("^# goes on with .*\\R", ""));
-        String begun = String.format(BEGUN, contract(before).replaceFirst(".* ", ""), hash(text));
-        return new ResumeOverrides(folder, longer, begun + text);
+        String originLine = String.format(ORIGIN_LINE, contract(before).replaceFirst(".* ", ""), hash(text));
+        return new ResumeOverrides(folder, longer, originLine + text);
     }
 
     Experiment experiment() {
@@ -53,11 +53,11 @@ final class ResumeOverrides {
 
     /** Rewrites the directory for the extended run, whose state is then in {@link RunFolder#checkpoint}. */
     void begin() throws IOException {
-        Path aside = folder.file("experiment.conf.tmp");
-        Files.writeString(aside, text);
+        Path temporary = folder.file("experiment.conf.tmp");
+        Files.writeString(temporary, text);
         folder.reopen();
         Files.move(
-                aside,
+                temporary,
                 folder.file("experiment.conf"),
                 StandardCopyOption.REPLACE_EXISTING,
                 StandardCopyOption.ATOMIC_MOVE);
@@ -66,11 +66,11 @@ final class ResumeOverrides {
     /** The contract that a checkpoint must have for a run of this experiment text to resume from it. */
     static String contract(String text) {
         String own = hash(text);
-        String begun = text.lines().findFirst().orElse("");
-        String[] words = begun.split(" ");
+        String originLine = text.lines().findFirst().orElse("");
+        String[] words = originLine.split(" ");
         boolean longer = words.length > 2
-                && begun.equals(
-                        String.format(BEGUN, words[words.length - 3], own).strip());
+                && originLine.equals(
+                        String.format(ORIGIN_LINE, words[words.length - 3], own).strip());
         return "experiment " + (longer ? words[words.length - 3] : own);
     }
 

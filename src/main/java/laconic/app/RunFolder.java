@@ -119,7 +119,7 @@ record RunFolder(Path path, boolean made, boolean fresh) {
     }
 
     /** Retains the checkpoint as the run's final state. */
-    void keepEnd() throws IOException {
+    void retainFinalState() throws IOException {
         Files.move(checkpoint(), end(), StandardCopyOption.ATOMIC_MOVE);
     }
 
@@ -131,14 +131,14 @@ record RunFolder(Path path, boolean made, boolean fresh) {
     }
 
     /** Deletes the states of training loops, which only resuming needs. */
-    void forgetLoops() throws IOException {
+    void deleteLoopStates() throws IOException {
         if (!Files.isDirectory(state()) && Files.isDirectory(file(Script.STATES))) {
             TemporaryFolder.remove(file(Script.STATES));
         }
     }
 
     /** Moves loop states that release 467f363 left in the run directory into their private folder. */
-    void gatherLoops() throws IOException {
+    void migrateLoopStates() throws IOException {
         try (DirectoryStream<Path> saved = Files.newDirectoryStream(path, "worker-*.state*")) {
             for (Path each : saved) {
                 Files.move(

@@ -104,7 +104,7 @@ final class RunText {
                         case STOPPED ->
                             Report.Finished.isTrainedToEnd(finished.reason())
                                     ? "finished"
-                                    : finished.deserted()
+                                    : finished.isDeserted()
                                             ? "stopped because " + finished.reason() + ","
                                             : "stopped by " + finished.reason();
                         case DIVERGED -> "diverged: " + finished.reason();
@@ -174,7 +174,7 @@ final class RunText {
     }
 
     private void warn(Recorder recorder) {
-        recorder.unsaid().stream()
+        recorder.unprintedWarnings().stream()
                 .filter(each -> !shown.contains(each.text()))
                 .forEach(each -> err.println("warning: " + each.text()));
         if (!shown.isEmpty()) {

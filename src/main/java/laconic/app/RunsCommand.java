@@ -112,10 +112,11 @@ final class RunsCommand extends Subcommand {
     }
 
     private int followed(long session, Consumer<String> notices) throws Exception {
-        try (ClusterSubmission there = ClusterSubmission.resume(cluster, client.client(), session, -1, notices)) {
-            Experiment experiment = Experiment.parse(there.experiment(), "the server's answer", Path.of(""), List.of());
+        try (ClusterSubmission submission = ClusterSubmission.resume(cluster, client.client(), session, -1, notices)) {
+            Experiment experiment =
+                    Experiment.parse(submission.experiment(), "the server's answer", Path.of(""), List.of());
             return new Training(experiment, output.folder(experiment.name()), output, this)
-                    .onCluster(cluster, trial -> there);
+                    .onCluster(cluster, trial -> submission);
         }
     }
 }

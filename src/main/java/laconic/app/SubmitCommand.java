@@ -93,7 +93,7 @@ final class SubmitCommand extends Subcommand {
 
     private int detached(Experiment checked, Consumer<String> notices) throws Exception {
         try (ClusterSubmission run = submit(Trial.of(checked, null, null), notices)) {
-            if (!run.kept()) {
+            if (!run.isPersistent()) {
                 throw new BadInputException("--detach: this server keeps no runs, so that they end with their client;"
                         + " its file needs state = DIR");
             }

@@ -155,7 +155,7 @@ final class SweepCommand extends Subcommand {
         String experiments = Experiment.hash(
                 points.stream().map(each -> read(each.values()).text()).collect(Collectors.joining()));
         Experiment first = read(points.get(0).values());
-        if (by != null && by.cost() && first.stop().gap() < 0) {
+        if (by != null && by.isCost() && first.stop().gap() < 0) {
             throw new BadInputException("--by " + by
                     + " needs stop.gap: what a run costs says something where all come to" + " the same gap");
         }
@@ -188,10 +188,12 @@ final class SweepCommand extends Subcommand {
         Thread interruption = new Thread(this::interrupted, "laconic-interruption");
         Runtime.getRuntime().addShutdownHook(interruption);
         try {
-            for (List<Sweep.Point> more = points; !more.isEmpty(); more = study.beyond(sweep.outcomes(), criterion())) {
+            for (List<Sweep.Point> more = points;
+                    !more.isEmpty();
+                    more = study.extensionRuns(sweep.outcomes(), criterion())) {
                 sweep.run(more);
             }
-            List<Sweep.Point> again = study.again(sweep.outcomes(), criterion());
+            List<Sweep.Point> again = study.validation(sweep.outcomes(), criterion());
             if (!again.isEmpty()) {
                 sweep.run(again);
             }
@@ -255,11 +257,11 @@ final class SweepCommand extends Subcommand {
 
     private void progress(String line) {
         if (!quiet) {
-            say(line);
+            printNotice(line);
         }
     }
 
-    private void say(String line) {
+    private void printNotice(String line) {
         PrintWriter err = err();
         err.println(line);
         err.flush();
@@ -289,7 +291,7 @@ final class SweepCommand extends Subcommand {
         concluded = true;
         SweepResult result =
                 new SweepResult(study, sweep.outcomes(), criterion(), gap, criterion.obstacle(criterion()));
-        Optional.ofNullable(criterion.caution(criterion())).ifPresent(caution -> say("warning: " + caution));
+        Optional.ofNullable(criterion.caution(criterion())).ifPresent(caution -> printNotice("warning: " + caution));
         PrintWriter out = out();
         Map<String, List<String>> best = new LinkedHashMap<>();
         result.best()
@@ -339,7 +341,7 @@ final class SweepCommand extends Subcommand {
                 if (!sweep.outcomes().isEmpty()) {
                     conclude();
                 }
-                say("interrupted; laconic sweep --resume " + folder.path() + " goes on");
+                printNotice("interrupted; laconic sweep --resume " + folder.path() + " goes on");
             }
         } catch (IOException e) {
             System.err.println("laconic: what was found could not be written: " + e);

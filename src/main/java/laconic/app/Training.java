@@ -48,7 +48,7 @@ final class Training {
     private final RunText text;
     private volatile Recorder recorder;
     private volatile ProgressLine progress;
-    private volatile Checkpoint kept;
+    private volatile Checkpoint activeCheckpoint;
     private volatile boolean interrupted;
     private volatile Supplier<Report.ModelFile> newestModel = () -> null;
 
@@ -64,10 +64,10 @@ final class Training {
     /** Runs to the end on a host that injects the experiment's faults. Returns the exit code. */
     int run(Function<Trial, TrialHost> host) throws Exception {
         return interruptible(() -> {
-            try (Trial trial = trial(here())) {
-                Recorder begun = new Recorder(folder.path(), trial);
-                begun.injectsFaults();
-                return run(trial, begun, host.apply(trial), true);
+            try (Trial trial = trial(localScripts())) {
+                Recorder openRecorder = new Recorder(folder.path(), trial);
+                openRecorder.markInjectedFaults();
+                return run(trial, openRecorder, host.apply(trial), true);
             }
         });
     }
@@ -84,20 +84,20 @@ final class Training {
     }
 
     /** For a command that is also a member: sets the source of the newest model after an interruption. The source may return null. */
-    Training beside(Supplier<Report.ModelFile> newest) {
+    Training withNewestModel(Supplier<Report.ModelFile> newest) {
         newestModel = newest;
         return this;
     }
 
     /** Submits a run to a cluster. */
     @FunctionalInterface
-    interface Reaching {
+    interface Submitter {
 
         ClusterSubmission reach(Trial trial) throws Exception;
     }
 
     /** Follows a run on a cluster (a member's host:port) to the end. Until then the directory has what {@link #resumeOnCluster} needs. */
-    int onCluster(String cluster, Reaching how) throws Exception {
+    int onCluster(String cluster, Submitter how) throws Exception {
         return interruptible(() -> {
             Trial trial = trial(null);
             ClusterSubmission run;
@@ -108,7 +108,7 @@ final class Training {
                 throw e;
             }
             try (run) {
-                if (run.kept()) {
+                if (run.isPersistent()) {
                     new ClusterRun(run.session(), cluster).writeTo(folder);
                 }
                 return follow(run, trial, new Recorder(folder.path(), trial));
@@ -118,12 +118,12 @@ final class Training {
 
     /** Reconnects to a run on a cluster. {@code round} is that of the newest recorded row; -1 for none. */
     @FunctionalInterface
-    interface Finding {
+    interface Reconnector {
         ClusterSubmission after(long round) throws Exception;
     }
 
     /** Follows a run on a cluster from this directory's last row. */
-    int resumeOnCluster(Finding cluster) throws Exception {
+    int resumeOnCluster(Reconnector cluster) throws Exception {
         return interruptible(() -> {
             Trial trial = trial(null);
             try (ClusterSubmission run = cluster.after(RoundsCsv.lastRound(folder.file("rounds.csv")))) {
@@ -136,9 +136,9 @@ final class Training {
         });
     }
 
-    private int follow(ClusterSubmission run, Trial trial, Recorder begun) throws Exception {
+    private int follow(ClusterSubmission run, Trial trial, Recorder openRecorder) throws Exception {
         try {
-            int code = run(trial, begun, (assembled, reports) -> run.follow(reports), false);
+            int code = run(trial, openRecorder, (assembled, reports) -> run.follow(reports), false);
             Report.Finished end = recorder.finished();
             // A finished run has a model. A failure without one means that the server could not continue.
             if (end != null
@@ -146,29 +146,29 @@ final class Training {
                     && !end.hasModel()
                     && !end.cancelled()
                     && recorder.scriptExitCode() == 0) {
-                sayHowToGoOn("the server keeps the run's state; once the cause is fixed, laconic resume "
+                printResumeHint("the server keeps the run's state; once the cause is fixed, laconic resume "
                         + folder.path() + " continues the run");
             } else if (end != null) {
-                ClusterRun.forget(folder);
+                ClusterRun.delete(folder);
             }
             return code;
         } catch (ClusterException e) {
             if (e.isOver()) {
-                ClusterRun.forget(folder);
+                ClusterRun.delete(folder);
                 if (recorder.last() == null) {
                     folder.abandonRecorded();
                 }
             } else {
-                sayHowToGoOn("the run continues on its server; laconic resume " + folder.path() + " follows it");
+                printResumeHint("the run continues on its server; laconic resume " + folder.path() + " follows it");
             }
             throw e;
         }
     }
 
     /** Prints how to resume, if a server stores the run. */
-    private void sayHowToGoOn(String sentence) {
+    private void printResumeHint(String sentence) {
         if (ClusterRun.isIn(folder) && !interrupted) {
-            err.println(JoinState.isIn(folder) ? JoinState.HOW_TO_GO_ON : sentence);
+            err.println(JoinState.isIn(folder) ? JoinState.RESUME_HINT : sentence);
             err.flush();
         }
     }
@@ -177,12 +177,12 @@ final class Training {
     int run() throws Exception {
         return interruptible(() -> {
             int code;
-            try (Trial trial = trial(here());
+            try (Trial trial = trial(localScripts());
                     Checkpoint checkpoint =
                             checkpoint(folder, trial, trial.experiment().text())) {
                 code = run(trial, new Recorder(folder.path(), trial), checkpoint);
             }
-            folder.forgetLoops();
+            folder.deleteLoopStates();
             return code;
         });
     }
@@ -196,12 +196,12 @@ final class Training {
     int resume(Preparation preparation) throws Exception {
         return interruptible(() -> {
             int code;
-            try (Trial trial = trial(here())) {
+            try (Trial trial = trial(localScripts())) {
                 preparation.make();
-                folder.gatherLoops();
+                folder.migrateLoopStates();
                 code = resumed(trial);
             }
-            folder.forgetLoops();
+            folder.deleteLoopStates();
             return code;
         });
     }
@@ -218,13 +218,13 @@ final class Training {
         }
     }
 
-    private int run(Trial trial, Recorder begun, Checkpoint checkpoint) throws Exception {
+    private int run(Trial trial, Recorder openRecorder, Checkpoint checkpoint) throws Exception {
         boolean resumed = checkpoint.round() >= 0;
-        checkpoint.after(begun::force);
+        checkpoint.after(openRecorder::force);
         if (trial.keepsEnd()) {
             checkpoint.untilEnd();
         }
-        List<Row> past = begun.rows();
+        List<Row> past = openRecorder.rows();
         InjectedFaults injectedFaults = new InjectedFaults(
                 trial.experiment().faults(), trial.experiment().seed());
         TrialHost host = (assembled, reports) -> EmbeddedRun.run(
@@ -234,14 +234,14 @@ final class Training {
                 reports,
                 checkpoint,
                 injectedFaults);
-        kept = trial.withSnapshots().durability().keeps() ? checkpoint : null;
-        int code = run(trial, begun, host, false);
-        Report.Finished end = begun.finished();
-        if (end != null && end.outcome() == Report.Outcome.STOPPED && !end.deserted() && trial.keepsEnd()) {
+        activeCheckpoint = trial.withSnapshots().durability().keeps() ? checkpoint : null;
+        int code = run(trial, openRecorder, host, false);
+        Report.Finished end = openRecorder.finished();
+        if (end != null && end.outcome() == Report.Outcome.STOPPED && !end.isDeserted() && trial.keepsEnd()) {
             checkpoint.close();
-            folder.keepEnd();
+            folder.retainFinalState();
         } else if (resumed && end != null && end.outcome() == Report.Outcome.FAILED) {
-            err.println("laconic: the run failed" + howToGoOn()); // The checkpoint survives a failed attempt.
+            err.println("laconic: the run failed" + resumeHint()); // The checkpoint survives a failed attempt.
             err.flush();
         } else if (end != null) {
             checkpoint.discard();
@@ -255,7 +255,7 @@ final class Training {
     }
 
     /** Allows the scripts beside the experiment file. Their output goes to the run directory. */
-    private Scripts here() {
+    private Scripts localScripts() {
         return experiment.scripts().printingTo(folder.scriptOutput().toAbsolutePath());
     }
 
@@ -272,8 +272,8 @@ final class Training {
     }
 
     /** @param virtual whether the host uses virtual time */
-    private int run(Trial trial, Recorder begun, TrialHost host, boolean virtual) throws Exception {
-        recorder = begun;
+    private int run(Trial trial, Recorder openRecorder, TrialHost host, boolean virtual) throws Exception {
+        recorder = openRecorder;
         if (trial.runsScripts()) {
             newestModel = () -> newestModel(trial);
         }
@@ -281,7 +281,7 @@ final class Training {
             recorder.recordEvents();
         }
         Experiment resolved = trial.experiment();
-        progress = new ProgressLine(err, ProgressLine.onTerminal(), resolved.stop(), terms(resolved), virtual);
+        progress = new ProgressLine(err, ProgressLine.onTerminal(), resolved.stop(), waitReason(resolved), virtual);
         if (!options.quiet()) {
             text.introduce(trial);
         }
@@ -310,12 +310,12 @@ final class Training {
             }
             Throwable reason = e instanceof UncheckedIOException ? e.getCause() : e;
             throw new IOException(
-                    folder.path() + ": " + (reason.getMessage() == null ? reason : reason.getMessage()) + howToGoOn(),
+                    folder.path() + ": " + (reason.getMessage() == null ? reason : reason.getMessage()) + resumeHint(),
                     e);
         }
         text.conclude(recorder, progress.seconds(), virtual);
         int code = recorder.scriptExitCode() == 0 ? ExitCodes.of(recorder.finished()) : recorder.scriptExitCode();
-        return code == ExitCodes.DONE && options.strict() && recorder.suffered() ? ExitCodes.FAILED : code;
+        return code == ExitCodes.DONE && options.strict() && recorder.isDegraded() ? ExitCodes.FAILED : code;
     }
 
     /** Prints rank 0's output and Laconic's messages about the scripts. */
@@ -334,7 +334,7 @@ final class Training {
     }
 
     /** The end of the message about a waiting round: the settings that make it wait. */
-    private static String terms(Experiment resolved) {
+    private static String waitReason(Experiment resolved) {
         if (resolved.gossips()) {
             return "";
         }
@@ -353,30 +353,32 @@ final class Training {
         if (progress != null) {
             progress.close();
         }
-        if (kept != null && recorder.finished() == null) {
-            kept.awaitNext(TIMEOUT_SECONDS);
+        if (activeCheckpoint != null && recorder.finished() == null) {
+            activeCheckpoint.awaitNext(TIMEOUT_SECONDS);
         }
         try {
             recorder.interrupt(newestModel);
         } catch (IOException e) {
             System.err.println("laconic: what was recorded could not be completed: " + e);
         }
-        System.err.println("laconic: interrupted" + howToGoOn());
+        System.err.println("laconic: interrupted" + resumeHint());
     }
 
-    private String howToGoOn() {
+    private String resumeHint() {
         if (!Files.isDirectory(folder.checkpoint())) {
             return "";
         }
         if (JoinState.isIn(folder)) {
-            return "; " + JoinState.HOW_TO_GO_ON;
+            return "; " + JoinState.RESUME_HINT;
         }
         String resume = " laconic resume " + folder.path();
         if (ClusterRun.isIn(folder)) {
             return "; the run continues on its cluster, and" + resume + " follows it";
         }
         return ";" + resume + " continues the run"
-                + (kept == null || kept.round() < 0 ? "" : " after round " + kept.round());
+                + (activeCheckpoint == null || activeCheckpoint.round() < 0
+                        ? ""
+                        : " after round " + activeCheckpoint.round());
     }
 
     static void removed(Thread hook) {

@@ -40,21 +40,21 @@ public record Combination(Map<String, String> values, List<RunOutcome> runs) {
     }
 
     /** Whether every seed reached {@code stop.gap}. */
-    public boolean met() {
-        return runs.stream().allMatch(RunOutcome::met);
+    public boolean reachedGap() {
+        return runs.stream().allMatch(RunOutcome::reachedGap);
     }
 
     /** Orders the best first. By a cost metric, combinations that missed the target gap come last, ordered by gap. */
     public static Comparator<Combination> by(RankingMetric by) {
         Comparator<Combination> diverged = Comparator.comparing(Combination::diverged);
-        return by.cost()
-                ? diverged.thenComparing(each -> !each.met())
-                        .thenComparingDouble(each -> each.of(each.met() ? by : RankingMetric.GAP))
+        return by.isCost()
+                ? diverged.thenComparing(each -> !each.reachedGap())
+                        .thenComparingDouble(each -> each.of(each.reachedGap() ? by : RankingMetric.GAP))
                 : diverged.thenComparingDouble(each -> by.highest() ? -each.of(by) : each.of(by));
     }
 
     /** Whether it may be the best: it did not diverge, has a value of the metric, and for a cost metric reached the target gap. */
-    public boolean ranks(RankingMetric by) {
-        return !diverged() && !Double.isNaN(of(by)) && (!by.cost() || met());
+    public boolean isRankable(RankingMetric by) {
+        return !diverged() && !Double.isNaN(of(by)) && (!by.isCost() || reachedGap());
     }
 }

@@ -17,19 +17,19 @@ public final class Criterion {
 
     private static final RankingMetric TEST_LOSS = RankingMetric.of(new Measure("test_loss", false));
 
-    private final RankingMetric asked;
+    private final RankingMetric requested;
     private final Experiment experiment;
     private final String changing;
 
     /**
-     * @param asked the requested metric; null for the default
+     * @param requested the requested metric; null for the default
      * @param experiment any of the sweep
      * @param compared the keys among whose values the best is chosen
      * @param tunes whether these are tuned, so that the sweep needs a best
      * @throws BadInputException if it would tune by the gaps of different functions
      */
-    public Criterion(RankingMetric asked, Experiment experiment, Collection<String> compared, boolean tunes) {
-        this.asked = asked;
+    public Criterion(RankingMetric requested, Experiment experiment, Collection<String> compared, boolean tunes) {
+        this.requested = requested;
         this.experiment = experiment;
         changing = experiment.hasScript()
                 ? null
@@ -39,7 +39,7 @@ public final class Criterion {
                         .orElse(null);
         if (tunes
                 && changing != null
-                && (asked != null ? asked.needsOneFunction() : measure() == null && !experiment.hasTestSet())) {
+                && (requested != null ? requested.needsOneFunction() : measure() == null && !experiment.hasTestSet())) {
             throw new BadInputException(
                     "--tune " + changing
                             + " makes different functions, whose gaps cannot be compared: give problem.test and no --by, and the test set decides");
@@ -54,8 +54,8 @@ public final class Criterion {
 
     /** The requested metric; else the experiment's own measure; else a default that these runs have. */
     public RankingMetric of(List<RunOutcome> outcomes) {
-        if (asked != null) {
-            return asked;
+        if (requested != null) {
+            return requested;
         }
         boolean toGap = experiment.stop().gap() >= 0;
         if (measure() != null && (!toGap || changing != null)) {
@@ -63,7 +63,7 @@ public final class Criterion {
         }
         Stream<RankingMetric> tests = changing == null ? Stream.of() : Stream.of(TEST_LOSS, RankingMetric.ACCURACY);
         return Stream.concat(tests, Stream.of(toGap ? RankingMetric.BITS : RankingMetric.GAP))
-                .filter(by -> by.cost() || outcomes.stream().anyMatch(each -> !Double.isNaN(each.of(by))))
+                .filter(by -> by.isCost() || outcomes.stream().anyMatch(each -> !Double.isNaN(each.of(by))))
                 .findFirst()
                 .orElse(RankingMetric.LOSS);
     }

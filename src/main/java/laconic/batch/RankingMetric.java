@@ -50,13 +50,13 @@ public record RankingMetric(String name, String column, boolean highest) {
     }
 
     /** Whether this metric is a cost, such as bits or time. Costs are comparable only between runs that reached the same gap. */
-    public boolean cost() {
+    public boolean isCost() {
         return List.of(BITS, ROUNDS, SECONDS).contains(this) || FURTHER_COSTS.contains(column);
     }
 
     /** Whether this metric depends on the optimum, and so is comparable only for the same objective. */
     public boolean needsOneFunction() {
-        return cost() || equals(GAP);
+        return isCost() || equals(GAP);
     }
 
     @Override

@@ -33,13 +33,13 @@ final class RunLabels {
             List<String> before = List.copyOf(names);
             for (int i = 0; i < names.size(); i++) {
                 String value = all.get(i).get(path);
-                boolean tells = false;
+                boolean distinguishes = false;
                 for (int j = 0; j < names.size(); j++) {
-                    tells |= before.get(i).equals(before.get(j))
+                    distinguishes |= before.get(i).equals(before.get(j))
                             && !String.valueOf(value)
                                     .equals(String.valueOf(all.get(j).get(path)));
                 }
-                if (tells && value != null) {
+                if (distinguishes && value != null) {
                     String text = last(path).equals(TYPE) ? value : last(path) + " " + value;
                     names.set(i, before.get(i).isEmpty() ? text : before.get(i) + ", " + text);
                 }

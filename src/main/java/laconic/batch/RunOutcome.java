@@ -28,7 +28,7 @@ public record RunOutcome(Map<String, String> values, Path directory, Run run, bo
     }
 
     /** Whether the run reached {@code stop.gap}. */
-    boolean met() {
+    boolean reachedGap() {
         return "gap".equals(run.summary().get("stop_reason"));
     }
 

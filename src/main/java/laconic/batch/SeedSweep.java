@@ -81,15 +81,15 @@ public final class SeedSweep {
                     .parallel()
                     .mapToObj(seed -> run(seed, variant, can))
                     .toList();
-            long here = 0;
+            long variantViolations = 0;
             for (Found each : found) {
-                here += each.violations.size();
-                tell(each, variant);
+                variantViolations += each.violations.size();
+                printResult(each, variant);
             }
-            violations += here;
+            violations += variantViolations;
             runs += found.size();
             if (!quiet && allMethods) {
-                out.println(found.get(0).method + ": " + here + " violations");
+                out.println(found.get(0).method + ": " + variantViolations + " violations");
             }
             out.flush();
         }
@@ -177,7 +177,7 @@ public final class SeedSweep {
 
     private static List<String> violations(Experiment experiment, Trial trial) {
         Simulation simulation = Simulation.of(trial);
-        Invariants invariants = new Invariants(simulation.patient(trial), experiment.faults());
+        Invariants invariants = new Invariants(simulation.withRetryTimeout(trial), experiment.faults());
         List<String> found;
         try {
             found = new ArrayList<>(invariants.violations(simulation.run(trial, invariants, invariants)));
@@ -186,7 +186,7 @@ public final class SeedSweep {
             found.add(e.toString());
         }
         if (found.isEmpty() && experiment.seed() % SEEDS_PER_REPEAT == 0) {
-            Invariants again = new Invariants(simulation.patient(trial), experiment.faults());
+            Invariants again = new Invariants(simulation.withRetryTimeout(trial), experiment.faults());
             simulation.run(trial, again, again);
             if (again.trace() != invariants.trace()) {
                 found.add("the same seed gave two traces");
@@ -195,7 +195,7 @@ public final class SeedSweep {
         return found;
     }
 
-    private void tell(Found found, List<String> variant) throws IOException {
+    private void printResult(Found found, List<String> variant) throws IOException {
         if (json) {
             if (!found.violations.isEmpty()) {
                 Map<String, Object> object = new LinkedHashMap<>();

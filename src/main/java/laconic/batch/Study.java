@@ -213,7 +213,7 @@ public final class Study {
     }
 
     /** Further runs that extend a range whose boundary value is best; none once the range has grown enough. */
-    public List<Sweep.Point> beyond(List<RunOutcome> outcomes, RankingMetric by) {
+    public List<Sweep.Point> extensionRuns(List<RunOutcome> outcomes, RankingMetric by) {
         List<Sweep.Point> points = new ArrayList<>();
         for (Configuration each : configurations) {
             Tuning tuning = tuning(each, outcomes, by);
@@ -233,7 +233,7 @@ public final class Study {
     }
 
     /** The validation runs: each configuration's best values with the fresh seeds. */
-    public List<Sweep.Point> again(List<RunOutcome> outcomes, RankingMetric by) {
+    public List<Sweep.Point> validation(List<RunOutcome> outcomes, RankingMetric by) {
         List<Sweep.Point> points = new ArrayList<>();
         if (others != null) {
             others.each()
@@ -244,7 +244,7 @@ public final class Study {
     }
 
     /** The validation result of one combination; null if it was not run. */
-    public Combination again(Combination best, List<RunOutcome> outcomes) {
+    public Combination validation(Combination best, List<RunOutcome> outcomes) {
         return Combination.of(outcomes.stream()
                         .filter(each -> isOther(each.values().get(Combination.SEED)))
                         .toList())

@@ -30,18 +30,18 @@ public final class Sweep {
     /**
      * One planned run.
      *
-     * @param kin equal for runs of probably equal duration
+     * @param durationGroup equal for runs of probably equal duration
      * @param label of the experiment, without the seed
      * @param name of its directory
      * @param values of the keys that vary
      */
-    public record Point(String kin, String label, String name, Map<String, String> values) {}
+    public record Point(String durationGroup, String label, String name, Map<String, String> values) {}
 
     private final Path directory;
     private final Function<Point, Experiment> experiments;
     private final Consumer<RunOutcome> watcher;
     private final List<RunOutcome> outcomes = new ArrayList<>();
-    private final Map<Point, Long> begun = new HashMap<>();
+    private final Map<Point, Long> startNanos = new HashMap<>();
     private final List<Point> open = new ArrayList<>();
     private final Map<String, List<Double>> seconds = new LinkedHashMap<>();
 
@@ -83,24 +83,24 @@ public final class Sweep {
 
     /** The run directory appears atomically. */
     private void make(Point point, Path own, Path cache) throws IOException {
-        Path aside = directory.resolve("." + point.name);
-        delete(aside);
-        Files.createDirectory(aside);
+        Path temporary = directory.resolve("." + point.name);
+        delete(temporary);
+        Files.createDirectory(temporary);
         synchronized (this) {
-            begun.put(point, System.nanoTime());
+            startNanos.put(point, System.nanoTime());
         }
         try (Trial trial = Trial.of(experiments.apply(point), cache)) {
-            Recorder recorder = new Recorder(aside, trial);
+            Recorder recorder = new Recorder(temporary, trial);
             try {
                 run(trial, recorder);
             } finally {
                 recorder.close("nothing was left to happen");
             }
         } catch (RuntimeException e) {
-            delete(aside);
+            delete(temporary);
             throw e;
         }
-        Files.move(aside, own);
+        Files.move(temporary, own);
     }
 
     private static void run(Trial trial, Recorder recorder) {
@@ -109,7 +109,7 @@ public final class Sweep {
         if (experiment.network().instant() && experiment.faults().none() && !experiment.asynchronous()) {
             RunHistory.loop(trial, reports);
         } else {
-            recorder.injectsFaults();
+            recorder.markInjectedFaults();
             Simulation.of(trial).run(trial, reports);
         }
     }
@@ -117,8 +117,9 @@ public final class Sweep {
     private synchronized void ended(Point point, RunOutcome outcome, boolean there) {
         open.remove(point);
         if (!there) {
-            double took = (System.nanoTime() - begun.remove(point)) / NANOS;
-            seconds.computeIfAbsent(point.kin, any -> new ArrayList<>()).add(took);
+            double took = (System.nanoTime() - startNanos.remove(point)) / NANOS;
+            seconds.computeIfAbsent(point.durationGroup, any -> new ArrayList<>())
+                    .add(took);
         }
         outcomes.add(outcome);
         watcher.accept(outcome);
@@ -140,9 +141,9 @@ public final class Sweep {
         double all = mean(seconds.values().stream().flatMap(List::stream));
         double sum = 0;
         for (Point point : open) {
-            List<Double> kin = seconds.get(point.kin);
-            double so = begun.containsKey(point) ? (System.nanoTime() - begun.get(point)) / NANOS : 0;
-            sum += Math.max(0, (kin == null ? all : mean(kin.stream())) - so);
+            List<Double> durationGroup = seconds.get(point.durationGroup);
+            double so = startNanos.containsKey(point) ? (System.nanoTime() - startNanos.get(point)) / NANOS : 0;
+            sum += Math.max(0, (durationGroup == null ? all : mean(durationGroup.stream())) - so);
         }
         return sum / Math.min(Math.max(1, open.size()), Runtime.getRuntime().availableProcessors());
     }

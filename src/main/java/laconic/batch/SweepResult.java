@@ -23,15 +23,15 @@ public final class SweepResult {
     private final List<Found> found = new ArrayList<>();
 
     /** One configuration's result: its tuning, its best combination, and that combination with the validation seeds (null for none). */
-    private record Found(Study.Configuration configuration, Tuning tuning, Combination best, Combination again) {
+    private record Found(Study.Configuration configuration, Tuning tuning, Combination best, Combination validation) {
 
         List<Combination> combinations() {
-            return Stream.concat(tuning.tried().stream(), Stream.ofNullable(again))
+            return Stream.concat(tuning.tried().stream(), Stream.ofNullable(validation))
                     .toList();
         }
 
         Combination result() {
-            return again == null ? best : again;
+            return validation == null ? best : validation;
         }
     }
 
@@ -47,7 +47,7 @@ public final class SweepResult {
             Tuning tuning = study.tuning(each, outcomes, by);
             if (tuning != null) {
                 Combination best = tuning.best();
-                found.add(new Found(each, tuning, best, study.again(best, outcomes)));
+                found.add(new Found(each, tuning, best, study.validation(best, outcomes)));
             }
         }
         this.obstacle = found.size() > 1 ? obstacle : null;
@@ -61,7 +61,7 @@ public final class SweepResult {
     }
 
     private List<Found> ranked() {
-        return ordered().stream().filter(each -> each.result().ranks(by)).toList();
+        return ordered().stream().filter(each -> each.result().isRankable(by)).toList();
     }
 
     public boolean none() {
@@ -71,14 +71,14 @@ public final class SweepResult {
     private boolean isBest(Found of, Combination combination) {
         return study.keys().isEmpty()
                 ? obstacle == null && !none() && ranked().get(0) == of
-                : combination == of.best && combination.ranks(by);
+                : combination == of.best && combination.isRankable(by);
     }
 
     private List<Combination> all() {
         return found.stream().flatMap(each -> each.tuning.tried().stream()).toList();
     }
 
-    private boolean knows(RankingMetric what) {
+    private boolean hasValues(RankingMetric what) {
         return all().stream().anyMatch(each -> !Double.isNaN(each.of(what)));
     }
 
@@ -87,7 +87,7 @@ public final class SweepResult {
         return Stream.concat(RankingMetric.USUAL.stream(), Stream.of(by))
                 .distinct()
                 .filter(what -> what.equals(RankingMetric.ACCURACY) || what.equals(RankingMetric.GAP)
-                        ? knows(what)
+                        ? hasValues(what)
                         : what.equals(by)
                                 || !what.equals(RankingMetric.CONSENSUS) && !what.equals(RankingMetric.SECONDS)
                                 || all().stream().anyMatch(each -> each.of(what) > 0))
@@ -107,19 +107,21 @@ public final class SweepResult {
                 lines.add(line(each, combination, isBest(each, combination)));
             }
         }
-        ordered().stream().filter(each -> each.again != null).forEach(each -> lines.add(line(each, each.again, false)));
+        ordered().stream()
+                .filter(each -> each.validation != null)
+                .forEach(each -> lines.add(line(each, each.validation, false)));
         return lines;
     }
 
     private SweepPage.Line line(Found of, Combination combination, boolean best) {
         List<String> cells = new ArrayList<>();
         cells.add(study.label(of.configuration, combination.values())
-                + (combination == of.again ? ", seeds " + study.others() : ""));
+                + (combination == of.validation ? ", seeds " + study.others() : ""));
         columns().forEach(column -> cells.add(text(column, combination.of(column))));
         cells.add(
                 combination.diverged()
                         ? "diverged"
-                        : best ? "best" : by.cost() && !combination.met() ? "not there" : "");
+                        : best ? "best" : by.isCost() && !combination.reachedGap() ? "not there" : "");
         return new SweepPage.Line(cells, best);
     }
 
@@ -132,14 +134,14 @@ public final class SweepResult {
             case "rounds" -> String.format(Locale.ROOT, "%.0f", value);
             case "accuracy" -> String.format(Locale.ROOT, "%.4f", value);
             case "gap", "consensus" -> String.format(Locale.ROOT, "%.3g", value);
-            default -> what.cost() ? Units.bits(value) : String.format(Locale.ROOT, "%.6g", value);
+            default -> what.isCost() ? Units.bits(value) : String.format(Locale.ROOT, "%.6g", value);
         };
     }
 
     /** The conclusion and its caveats, as sentences. */
     public List<String> sentences() {
         List<String> sentences = new ArrayList<>();
-        String what = by + (by.cost() ? " to a gap of " + Decimal.exact(gap) : "");
+        String what = by + (by.isCost() ? " to a gap of " + Decimal.exact(gap) : "");
         List<Found> ranked = ranked();
         if (ranked.isEmpty()) {
             sentences.add(
@@ -181,7 +183,7 @@ public final class SweepResult {
                 object.putAll(combination.values());
                 object.put("runs", combination.runs().size());
                 object.put("diverged", combination.diverged());
-                object.put("met", combination.met());
+                object.put("met", combination.reachedGap());
                 object.put("rounds", known(combination.of(RankingMetric.ROUNDS)));
                 object.put("loss", known(combination.of(RankingMetric.LOSS)));
                 object.put("gap", known(combination.of(RankingMetric.GAP)));
@@ -231,7 +233,7 @@ public final class SweepResult {
                     continue;
                 }
                 List<Combination> points = each.tuning.along(key).stream()
-                        .filter(combination -> combination.ranks(by))
+                        .filter(combination -> combination.isRankable(by))
                         .toList();
                 if (!points.isEmpty()) {
                     curves.add(Plot.curve(
@@ -239,7 +241,7 @@ public final class SweepResult {
                 }
             }
             if (!curves.isEmpty()) {
-                String result = by.cost()
+                String result = by.isCost()
                         ? (by.equals(RankingMetric.BITS) ? "total bits" : by.name()) + " to a gap of "
                                 + Decimal.exact(gap)
                         : by.toString();

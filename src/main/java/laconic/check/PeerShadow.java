@@ -220,7 +220,7 @@ final class PeerShadow implements GossipMethod {
         /** The last tick took the flow of every edge, but for those that are suspended. */
         private void checkFlows(Epoch epoch) {
             for (int other : trial.mixing().neighbours(peer)) {
-                boolean due = !ticking(peer).suspends(other) && replay.weight(peer, other, tick, epoch) > 0;
+                boolean due = !ticking(peer).isSuspended(other) && replay.weight(peer, other, tick, epoch) > 0;
                 if (due && !taken.get(other)) {
                     violate("peer " + peer + " took no flow from peer " + other + " in tick " + tick);
                 }
@@ -252,7 +252,7 @@ final class PeerShadow implements GossipMethod {
         public void absorb(double weight, double[] mine, double[] theirs) {
             AsynchronousPeerNode node = free(peer);
             int other = whose(peer, node::copyOf, theirs);
-            long shown = node.shownTo(other);
+            long shown = node.versionSentTo(other);
             long seen = node.copyOf(other).version();
             Exchange edge = new Exchange(Math.min(peer, other), Math.max(peer, other), node.exchanges(other));
             List<Long> versions = peer < other ? List.of(shown, seen) : List.of(seen, shown);

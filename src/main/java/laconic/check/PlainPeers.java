@@ -96,7 +96,7 @@ public final class PlainPeers {
 
     /** What a peer takes of another in a tick of an epoch. */
     public double weight(int peer, int other, long tick, Epoch epoch) {
-        Mixing among = mixings.computeIfAbsent(epoch.number(), number -> epoch.of(mixing));
+        Mixing among = mixings.computeIfAbsent(epoch.number(), number -> epoch.mixing(mixing));
         return epoch.scale() * among.weight(tick, peer, other);
     }
 
@@ -146,8 +146,8 @@ public final class PlainPeers {
                 own.renumber(tick);
             }
             gradients.begin(tick);
-            half.step(tick, gradients.awaited());
-            half.finish(tick, gradients.awaited());
+            half.step(tick, gradients.blocking());
+            half.finish(tick, gradients.blocking());
             gradients.settle(true);
             show(tick);
             last = tick;

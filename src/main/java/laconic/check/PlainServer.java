@@ -202,9 +202,9 @@ public final class PlainServer {
                                     : history.get(copy).get(step.versions[s]));
                 }
             }
-            streams.tell(server.coins());
+            streams.setCoins(server.coins());
             gradients.begin(step.round);
-            half.step(step.round, gradients.awaited());
+            half.step(step.round, gradients.blocking());
             streams.endStep(step.round);
         }
 

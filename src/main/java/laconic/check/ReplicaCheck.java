@@ -22,7 +22,7 @@ import laconic.trial.Trial;
 /** Checks the replicas in a simulated run: equal versions must have equal digests, and both ends of a gossip edge must agree. */
 final class ReplicaCheck {
 
-    private static final long VERSIONS_KEPT = 1000;
+    private static final long VERSIONS_RETAINED = 1000;
 
     private final Trial trial;
     private final Node[] nodes;
@@ -111,7 +111,7 @@ final class ReplicaCheck {
         shown.get(i)
                 .computeIfAbsent(peer.shown().version(), any -> new HashSet<>())
                 .add(peer.shown().digest());
-        shown.get(i).headMap(peer.shown().version() - VERSIONS_KEPT).clear();
+        shown.get(i).headMap(peer.shown().version() - VERSIONS_RETAINED).clear();
         for (int j : trial.mixing().neighbours(i)) {
             Set<Long> expected = shown.get(j).get(peer.copyOf(j).version());
             compared += expected == null ? 0 : 1;
@@ -150,8 +150,8 @@ final class ReplicaCheck {
                     || peer.epoch() == null
                     || other.epoch() == null
                     || peer.epoch().number() != other.epoch().number()
-                    || peer.suspends(j)
-                    || other.suspends(i)
+                    || peer.isSuspended(j)
+                    || other.isSuspended(i)
                     || weight == other.weight(i);
             if (weight < 0 || !agree) {
                 wrong.accept("edge " + i + "-" + j + " weighs " + weight + " and " + other.weight(i));

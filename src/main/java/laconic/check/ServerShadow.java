@@ -65,10 +65,10 @@ final class ServerShadow {
      */
     void delivered(int worker, Message.Uplink uplink) {
         Message.Uplink last = newest[worker];
-        boolean news = last == null
+        boolean isNewer = last == null
                 || uplink.incarnation() > last.incarnation()
                 || uplink.incarnation() == last.incarnation() && uplink.round() > last.round();
-        if (news) {
+        if (isNewer) {
             newest[worker] = uplink;
         }
     }

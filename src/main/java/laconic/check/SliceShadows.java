@@ -122,7 +122,7 @@ final class SliceShadows implements SlicedNode.Observer {
     }
 
     @Override
-    public void takesOver(int slice, int term, List<Replica> replicas) {
+    public void onTakeOver(int slice, int term, List<Replica> replicas) {
         moves++;
         ServerMethod method = setup.slices().methods().get(slice);
         WorkerStreams probe = new WorkerStreams(setup.plan(), method.streams(), 0);
@@ -133,7 +133,7 @@ final class SliceShadows implements SlicedNode.Observer {
     }
 
     @Override
-    public void reports(int slice, int term, ServerNode server, Report report) {
+    public void onReport(int slice, int term, ServerNode server, Report report) {
         Shadow shadow = shadows.get(List.of(slice, term));
         if (report instanceof Report.RoundClosed closed) {
             progress.run();

@@ -90,10 +90,10 @@ public final class Source {
     }
 
     /** Scans the next {@code count} floats, which {@link #require} has found present, and advances past them. */
-    public Float32Summary look(int count) {
+    public Float32Summary scanFloats(int count) {
         int start = position;
         position += 4 * count;
-        return new Float32Summary(Kernels.over(count, (kernels, j, n) -> kernels.look(bytes, start + 4 * j, n)));
+        return new Float32Summary(Kernels.over(count, (kernels, j, n) -> kernels.scan(bytes, start + 4 * j, n)));
     }
 
     /** Adds rate times the next {@code count} floats to the entries of v from {@code to} on, and goes behind them. */

@@ -90,7 +90,7 @@ final class DenseCode implements Code {
         boolean any = false;
         boolean finite = true;
         if (in.wire == Wire.FLOAT32) {
-            Float32Summary seen = in.source.look(m);
+            Float32Summary seen = in.source.scanFloats(m);
             any = seen.any();
             finite = seen.finite();
         } else {

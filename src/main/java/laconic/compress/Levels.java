@@ -31,7 +31,7 @@ final class Levels {
     /** By the place where the code of their levels begins. */
     private Map<Integer, Part> parts = Map.of();
 
-    private int kept;
+    private int cachedLevels;
 
     /** Parts of signs, likewise. */
     private Map<Integer, Signs> signs = Map.of();
@@ -41,7 +41,7 @@ final class Levels {
             parts = new HashMap<>();
         }
         parts.put(begin, part);
-        kept += part.level.length;
+        cachedLevels += part.level.length;
     }
 
     /** What was written from there on is written anew. */
@@ -55,7 +55,7 @@ final class Levels {
     }
 
     /** Caches the signs of the part whose code starts at {@code begin}. */
-    void keep(int begin, Signs read) {
+    void cache(int begin, Signs read) {
         if (signs.isEmpty()) {
             signs = new HashMap<>();
         }
@@ -95,7 +95,7 @@ final class Levels {
     }
 
     private boolean hasRoom(int levels) {
-        return levels >= LEAST && levels <= ALL_MOST - kept;
+        return levels >= LEAST && levels <= ALL_MOST - cachedLevels;
     }
 
     /** Goes over the levels of the part that comes next, from memory or from their code. */

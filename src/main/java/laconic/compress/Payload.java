@@ -22,7 +22,7 @@ public final class Payload {
     /** Null if the entries are many, or not decoded yet. */
     private Entries entries;
 
-    private boolean looked;
+    private boolean entriesDecoded;
 
     /** Null until it is needed, or where the vector has to be read whole. */
     private Ranged ranged;
@@ -62,7 +62,7 @@ public final class Payload {
         double theoryBits = entries == null ? Format.check(bytes, dimension, draw, levels) : entries.theoryBits();
         Payload payload = new Payload(bytes, dimension, draw, levels, theoryBits);
         payload.entries = entries;
-        payload.looked = entries != null;
+        payload.entriesDecoded = entries != null;
         return payload;
     }
 
@@ -70,7 +70,7 @@ public final class Payload {
     public static Payload nothing(int dimension, Draw draw) {
         Payload payload = new Payload(new byte[0], dimension, draw, new Levels(), 0);
         payload.entries = Entries.NONE;
-        payload.looked = true;
+        payload.entriesDecoded = true;
         return payload;
     }
 
@@ -135,8 +135,8 @@ public final class Payload {
 
     /** What is sparse is mostly added to several vectors, and decoded once for all of them. */
     private Entries entries() {
-        if (!looked) {
-            looked = true;
+        if (!entriesDecoded) {
+            entriesDecoded = true;
             entries = Format.entries(bytes, dimension, draw, levels);
             theoryBits = entries == null ? theoryBits : entries.theoryBits();
         }
@@ -154,7 +154,7 @@ public final class Payload {
         rest();
         if (bytes.length > 0) {
             entries = null;
-            looked = false;
+            entriesDecoded = false;
         }
     }
 

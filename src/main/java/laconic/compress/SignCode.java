@@ -11,7 +11,7 @@ import laconic.math.ParallelPasses;
 final class SignCode implements Code {
 
     /** Shorter ones are read again in no time. */
-    private static final int KEPT_FROM = 512;
+    private static final int CACHED_FROM = 512;
 
     /** Writes signs; the words are those of {@link Signs}. */
     static void write(int m, double scale, int[] below, int[] zero, Output out) {
@@ -33,8 +33,8 @@ final class SignCode implements Code {
             out.sink.bits(without(zero[w], below[w]), size - Integer.bitCount(zero[w]));
         }
         out.sink.align();
-        if (m >= KEPT_FROM) {
-            out.levels.keep(begin, new Signs(scale, below, zero, out.sink.position()));
+        if (m >= CACHED_FROM) {
+            out.levels.cache(begin, new Signs(scale, below, zero, out.sink.position()));
         }
     }
 
@@ -123,8 +123,8 @@ final class SignCode implements Code {
         }
         bits.close(in.source);
         Signs read = new Signs(scale, below, zero, in.source.position());
-        if (m >= KEPT_FROM) {
-            in.levels.keep(begin, read);
+        if (m >= CACHED_FROM) {
+            in.levels.cache(begin, read);
         }
         return read;
     }

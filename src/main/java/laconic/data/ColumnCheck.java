@@ -41,7 +41,7 @@ final class ColumnCheck {
         checkTop();
         for (Field field : used) {
             Column column = column(field);
-            boolean mixed = column.numbers > 0 && field != layout.label() && !field.said();
+            boolean mixed = column.numbers > 0 && field != layout.label() && !field.declaredWords();
             if (column.words > 0 && (field.words() == null || mixed)) {
                 throw refuse(
                         column.word,

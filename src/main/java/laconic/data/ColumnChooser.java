@@ -36,8 +36,8 @@ final class ColumnChooser {
 
     Layout choose() {
         int width = table.columns.size();
-        int said = reading.label() == null ? -1 : column(reading.label());
-        leaveOut(said);
+        int specified = reading.label() == null ? -1 : column(reading.label());
+        leaveOut(specified);
         List<Integer> rest = IntStream.range(0, width)
                 .filter(i -> !leftOut.containsKey(i))
                 .boxed()
@@ -50,8 +50,8 @@ final class ColumnChooser {
                                     + named(leftOut).keySet())
                     + "; one of labels and at least one of features are needed");
         }
-        int usual = said >= 0 ? -1 : usual(rest);
-        int label = said >= 0 ? said : usual >= 0 ? usual : rest.get(rest.size() - 1);
+        int usual = specified >= 0 ? -1 : usual(rest);
+        int label = specified >= 0 ? specified : usual >= 0 ? usual : rest.get(rest.size() - 1);
         List<Integer> words = reading.words().stream().map(this::column).toList();
         List<Field> features = rest.stream()
                 .filter(i -> i != label)
@@ -61,14 +61,14 @@ final class ColumnChooser {
                 width,
                 names,
                 field(label, words.contains(label)),
-                said >= 0 ? "as said" : usual >= 0 ? "by its name" : "the last column",
+                specified >= 0 ? "as said" : usual >= 0 ? "by its name" : "the last column",
                 features,
                 named(leftOut));
     }
 
-    private Field field(int column, boolean said) {
-        boolean words = said || !table.columns.get(column).isNumeric();
-        return new Field(column, shown(column), words ? List.of() : null, said);
+    private Field field(int column, boolean specified) {
+        boolean words = specified || !table.columns.get(column).isNumeric();
+        return new Field(column, shown(column), words ? List.of() : null, specified);
     }
 
     private Map<String, String> named(Map<Integer, String> columns) {
@@ -130,13 +130,13 @@ final class ColumnChooser {
     }
 
     /** The column that a person means by a name, or by a number from 1. */
-    private int column(String said) {
-        if (names.contains(said)) {
-            return only(names.indexOf(said));
+    private int column(String specified) {
+        if (names.contains(specified)) {
+            return only(names.indexOf(specified));
         }
-        int number = said.matches("\\d{1,9}") ? Integer.parseInt(said) : 0;
+        int number = specified.matches("\\d{1,9}") ? Integer.parseInt(specified) : 0;
         if (number < 1 || number > table.columns.size()) {
-            throw new DataException(table.file + " has no column " + said + "; its columns are "
+            throw new DataException(table.file + " has no column " + specified + "; its columns are "
                     + (names.isEmpty() ? "" : String.join(", ", names) + ", or ") + "1 to " + table.columns.size());
         }
         return number - 1;

@@ -20,7 +20,7 @@ record Dialect(char separator, Charset encoding) {
     private static final Pattern PAIR =
             Pattern.compile("\\s*[+-]?[.\\d]+([eE][+-]?\\d+)?\\s+(qid:\\S+\\s+)?[^\\s:,;]+:[^\\s:,;]*(\\s|$)");
     /** A first line for Excel. */
-    private static final Pattern SAID = Pattern.compile("\"?sep=(.)\"?[\r\n]");
+    private static final Pattern DECLARED_SEPARATOR = Pattern.compile("\"?sep=(.)\"?[\r\n]");
     /** Numbers with decimal commas, and blanks between them. */
     private static final Pattern COMMAS = Pattern.compile("\\s*[+-]?\\d+(,\\d+)?( +[+-]?\\d+(,\\d+)?)+\\s*");
 
@@ -30,9 +30,9 @@ record Dialect(char separator, Charset encoding) {
         if (lines.stream().anyMatch(line -> PAIR.matcher(line).lookingAt())) {
             return 0;
         }
-        Matcher said = SAID.matcher(head);
-        if (said.lookingAt()) {
-            return said.group(1).charAt(0);
+        Matcher declaration = DECLARED_SEPARATOR.matcher(head);
+        if (declaration.lookingAt()) {
+            return declaration.group(1).charAt(0);
         }
         if (lines.size() > 1
                 && lines.stream().skip(1).allMatch(line -> COMMAS.matcher(line).matches())) {

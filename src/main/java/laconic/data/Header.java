@@ -20,15 +20,15 @@ record Header(List<String> names, boolean skipped) {
                 .toList();
     }
 
-    private static final String SAY = "; header = true or false says which";
+    private static final String HINT = "; header = true or false says which";
 
     /**
      * Detects the header from the table's contents.
      *
-     * @param said the user's setting; null if there is none
+     * @param specified the user's setting; null if there is none
      * @throws DataException if the first line may be either, or neither
      */
-    static Header of(TableSurvey table, Boolean said) {
+    static Header of(TableSurvey table, Boolean specified) {
         List<String> first = table.first;
         int width = table.columns.size();
         if (table.rows == 0 && first.stream().noneMatch(Header::isNumber)) {
@@ -40,11 +40,11 @@ record Header(List<String> names, boolean skipped) {
         while (filled > 0 && first.get(filled - 1).isEmpty()) {
             filled--;
         }
-        if (!Boolean.FALSE.equals(said) && sizes(table)) {
+        if (!Boolean.FALSE.equals(specified) && sizes(table)) {
             return new Header(first.size() == width ? first : List.of(), true);
         }
         if (first.size() == width || filled == width || emptyEnd && filled == width - 1) {
-            if (said == null ? guess(table) : said) {
+            if (specified == null ? guess(table) : specified) {
                 return new Header(
                         IntStream.range(0, width)
                                 .mapToObj(i -> i < first.size() ? first.get(i) : "")
@@ -55,7 +55,7 @@ record Header(List<String> names, boolean skipped) {
         }
         int columns = emptyEnd ? width - 1 : width;
         if (filled == columns - 1
-                && !Boolean.FALSE.equals(said)
+                && !Boolean.FALSE.equals(specified)
                 && first.stream().noneMatch(Header::isNumber)) {
             // R names its rows, and has no name for their names.
             List<String> names = new ArrayList<>(List.of(""));
@@ -123,7 +123,7 @@ record Header(List<String> names, boolean skipped) {
             return false;
         }
         throw new DataException(table.file + ", line " + table.firstLine + ": '"
-                + String.join(", ", shortened(table.first)) + "' may be a header or a sample" + SAY);
+                + String.join(", ", shortened(table.first)) + "' may be a header or a sample" + HINT);
     }
 
     private static List<String> shortened(List<String> cells) {

@@ -21,9 +21,9 @@ record Layout(
      *
      * @param name or its number
      * @param words ascending, each of which is a feature, or a class; empty where they are not known yet, null for a column of numbers
-     * @param said whether the user declared the column categorical, so that its cells are taken literally
+     * @param declaredWords whether the user declared the column categorical, so that its cells are taken literally
      */
-    record Field(int at, String name, List<String> words, boolean said) {
+    record Field(int at, String name, List<String> words, boolean declaredWords) {
 
         private Field in(TableSurvey table, List<String> others) {
             int there = others.indexOf(name);
@@ -32,7 +32,7 @@ record Layout(
                         table.file + (there < 0 ? " has no column " : " has two columns that are called ") + name
                                 + ", which the training data have; its columns are " + String.join(", ", others));
             }
-            return new Field(there, name, words, said);
+            return new Field(there, name, words, declaredWords);
         }
     }
 

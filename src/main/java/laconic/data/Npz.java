@@ -61,17 +61,17 @@ record Npz(Path file, List<Npy> all, List<String> parts) {
             throw new DataException(file + " holds a sparse matrix of SciPy, without labels;"
                     + " sklearn.datasets.dump_svmlight_file(X, y, file) keeps both");
         }
-        Npy said = label == null ? null : named(label);
+        Npy specified = label == null ? null : named(label);
         Npy x = features != null
                 ? named(features)
                 : only(
                         "features",
-                        array -> array != said && array.rows() > 0 && array.columns() > 0,
+                        array -> array != specified && array.rows() > 0 && array.columns() > 0,
                         array -> array.hasNumbers() ? array.columns() > 1 ? 0 : 1 : 2,
                         this::part,
                         array -> usual(array, FEATURES, LABELS));
-        Npy y = said != null
-                ? said
+        Npy y = specified != null
+                ? specified
                 : only(
                         "labels",
                         array -> array != x && array.rows() == x.rows() && array.columns() > 0,

@@ -135,7 +135,7 @@ final class SampleTable extends CellReader {
 
     private int number(int place) {
         Field field = fields.get(place);
-        String other = field.said() ? null : words[place].otherSpelling(texts[place]);
+        String other = field.declaredWords() ? null : words[place].otherSpelling(texts[place]);
         if (other != null) {
             throw refuse(
                     place,
@@ -207,7 +207,7 @@ final class SampleTable extends CellReader {
         List<Field> many = new ArrayList<>();
         for (int i = 0; i < words.length; i++) {
             Field field = fields.get(i);
-            if (words[i] == null || !field.words().isEmpty() || field.said()) {
+            if (words[i] == null || !field.words().isEmpty() || field.declaredWords()) {
                 continue;
             }
             Place word = table.columns.get(field.at()).text();
@@ -254,7 +254,8 @@ final class SampleTable extends CellReader {
         List<Field> found = new ArrayList<>();
         for (int i = 0; i < words.length; i++) {
             Field field = fields.get(i);
-            found.add(new Field(field.at(), field.name(), words[i] == null ? null : words[i].sorted(), field.said()));
+            found.add(new Field(
+                    field.at(), field.name(), words[i] == null ? null : words[i].sorted(), field.declaredWords()));
         }
         return new Layout(
                 layout.width(),

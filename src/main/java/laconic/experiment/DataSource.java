@@ -148,10 +148,10 @@ public record DataSource(String file, Settings options, int rows, int features, 
             return "{ type = synthetic, rows = " + rows + ", features = " + features + ", classes = " + classes + " }";
         }
         String name = ConfigUtil.quoteString(file);
-        List<String> said = options.text().lines().toList();
-        return said.isEmpty()
+        List<String> optionLines = options.text().lines().toList();
+        return optionLines.isEmpty()
                 ? name
-                : Stream.concat(Stream.of("file = " + name), said.stream())
+                : Stream.concat(Stream.of("file = " + name), optionLines.stream())
                         .collect(Collectors.joining(", ", "{ ", " }"));
     }
 

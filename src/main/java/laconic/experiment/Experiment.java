@@ -17,7 +17,6 @@ import laconic.node.ModelRetention;
 import laconic.node.Stop;
 import laconic.node.gossip.CoordinatorNode;
 import laconic.process.Scripts;
-import laconic.trial.Trial;
 
 /** A parsed and validated experiment file; immutable. Data files are opened later, by {@link laconic.trial.Trial}. */
 public final class Experiment {
@@ -26,7 +25,7 @@ public final class Experiment {
     private static final int PEERS_MAX = 5000;
 
     /** The minimum mean number of sampled workers per round. An empty sample is drawn again. */
-    private static final double ASKED_LEAST = 0.01;
+    private static final double SAMPLED_MIN = 0.01;
 
     private final Settings settings;
     private final Path directory;
@@ -92,9 +91,9 @@ public final class Experiment {
         }
         settings = settings.with(ExperimentKeys.STOP, StopConfig.complete(settings.get(ExperimentKeys.STOP)), null);
         if (settings.get(ExperimentKeys.PROBLEM).name().equals(ProcessProblem.NAME)) {
-            settings = ProcessProblem.suited(settings);
+            settings = ProcessProblem.withScriptDefaults(settings);
         }
-        return new Experiment(ExperimentKeys.suited(LocalConfig.suited(settings)), directory);
+        return new Experiment(ExperimentKeys.withoutStalenessBound(LocalConfig.withDefaultStep(settings)), directory);
     }
 
     private void checkParts() {
@@ -143,7 +142,7 @@ public final class Experiment {
                             + " takes bernoulli or fixed");
         }
         if (participation.rule() == ParticipationConfig.Rule.BERNOULLI
-                && participation.fraction() * workers() < ASKED_LEAST) {
+                && participation.fraction() * workers() < SAMPLED_MIN) {
             throw settings.place(ExperimentKeys.PARTICIPATION)
                     .refuse("fraction = " + Decimal.exact(participation.fraction()) + " of " + workers()
                             + " workers is almost always nobody; take sampling = fixed, which asks one at least");

@@ -151,7 +151,7 @@ public final class ExperimentKeys {
     private ExperimentKeys() {}
 
     /** Removes a staleness bound that always holds, and records that in a note on {@link #MODE}. */
-    static Settings suited(Settings experiment) {
+    static Settings withoutStalenessBound(Settings experiment) {
         Settings mode = experiment.get(MODE);
         boolean met = asynchronous(mode)
                 && mode.get(STALENESS_MAX) != null
@@ -206,8 +206,8 @@ public final class ExperimentKeys {
     }
 
     static Durable.Policy durability(Settings durability, Durable.Mode usual) {
-        Durability said = durability.get(DURABILITY_MODE);
-        Durable.Mode mode = said == null ? usual : Durable.Mode.valueOf(said.name());
+        Durability configured = durability.get(DURABILITY_MODE);
+        Durable.Mode mode = configured == null ? usual : Durable.Mode.valueOf(configured.name());
         return new Durable.Policy(mode, durability.get(DURABILITY_EVERY));
     }
 

@@ -133,11 +133,11 @@ public record FaultsConfig(
             List.of(),
             "partitions between some workers and all others: { nodes = [worker-0], way = out, at = 1s, back "
                     + "= 3s }. way: both, out or in");
-    private static final Key<Long> STANDS = Key.required("at", Kind.duration(), "start of the pause");
-    private static final Key<Long> GOES_ON = Key.required("back", Kind.duration(), "end of the pause");
+    private static final Key<Long> PAUSE_START = Key.required("at", Kind.duration(), "start of the pause");
+    private static final Key<Long> PAUSE_END = Key.required("back", Kind.duration(), "end of the pause");
     private static final Key<List<Settings>> PAUSE = Key.of(
             "pause",
-            Kind.listOf(Settings.kind(List.of(NODE, STANDS, GOES_ON), "a pause")),
+            Kind.listOf(Settings.kind(List.of(NODE, PAUSE_START, PAUSE_END), "a pause")),
             List.of(),
             "processes that pause: { node = worker-3, at = 2s, back = 4s }");
     private static final Key<Long> LATE = Key.required("delay", Kind.duration(), "delay of each message");
@@ -209,8 +209,8 @@ public record FaultsConfig(
     }
 
     private static Pause pause(Settings s, int workers) {
-        checkBack(s, STANDS, GOES_ON);
-        return new Pause(number(s.get(NODE), s.place(NODE), workers), s.get(STANDS), s.get(GOES_ON));
+        checkBack(s, PAUSE_START, PAUSE_END);
+        return new Pause(number(s.get(NODE), s.place(NODE), workers), s.get(PAUSE_START), s.get(PAUSE_END));
     }
 
     private static List<Integer> numbers(Settings s, int workers) {
@@ -255,16 +255,16 @@ public record FaultsConfig(
                         + span(each.atNanos, each.backNanos),
                 parts);
         list(PAUSE, pauses, each -> "node = worker-" + each.worker + span(each.atNanos, each.backNanos), parts);
-        list(SLOW, slow, each -> names(each.workers) + ", " + said(LATE, each.delayNanos), parts);
+        list(SLOW, slow, each -> names(each.workers) + ", " + assignment(LATE, each.delayNanos), parts);
         list(
                 BANDWIDTH,
                 limits,
-                each -> names(each.workers) + ", " + said(RATE, each.bitsPerSecond)
+                each -> names(each.workers) + ", " + assignment(RATE, each.bitsPerSecond)
                         + span(each.atNanos, each.backNanos),
                 parts);
         if (!disk.equals(Disk.FAST)) {
-            parts.add(
-                    DISK.name() + " { " + said(DISK_LATENCY, disk.latencyNanos) + ", " + said(TORN, disk.torn) + " }");
+            parts.add(DISK.name() + " { " + assignment(DISK_LATENCY, disk.latencyNanos) + ", "
+                    + assignment(TORN, disk.torn) + " }");
         }
         unusual(UNTIL, untilNanos == Long.MAX_VALUE ? null : untilNanos, parts);
         return parts.isEmpty() ? "{}" : "{\n  " + String.join("\n  ", parts) + "\n}";
@@ -272,11 +272,11 @@ public record FaultsConfig(
 
     private static <T> void unusual(Key<T> key, T value, List<String> into) {
         if (!Objects.equals(value, key.fallback())) {
-            into.add(said(key, value));
+            into.add(assignment(key, value));
         }
     }
 
-    private static <T> String said(Key<T> key, T value) {
+    private static <T> String assignment(Key<T> key, T value) {
         return key.name() + " = " + key.kind().text(value);
     }
 
@@ -292,7 +292,7 @@ public record FaultsConfig(
     }
 
     private static String span(long at, long back) {
-        return ", " + said(AT, at) + (back < Long.MAX_VALUE ? ", " + said(BACK, back) : "");
+        return ", " + assignment(AT, at) + (back < Long.MAX_VALUE ? ", " + assignment(BACK, back) : "");
     }
 
     /** The number of server crashes. */

@@ -41,7 +41,7 @@ public final class KeepConfig {
     }
 
     /** Whether the final state is retained. {@code numbers} is the length of one vector, summed over all nodes. */
-    public static boolean keepsEnd(Settings keep, long numbers) {
+    public static boolean retainsFinalState(Settings keep, long numbers) {
         return keep == null || keep.get(STATE) == null ? numbers <= NUMBERS_MAX : keep.get(STATE);
     }
 }

@@ -99,7 +99,7 @@ public final class LocalConfig {
     }
 
     /** With local steps, the method's step size defaults to 1. */
-    static Settings suited(Settings experiment) {
+    static Settings withDefaultStep(Settings experiment) {
         Part<MethodMaker> method = experiment.get(ExperimentKeys.METHOD);
         Settings how = method.settings();
         return experiment.get(ExperimentKeys.LOCAL) == null || !how.has(MethodKeys.STEP) || how.given(MethodKeys.STEP)

@@ -60,9 +60,9 @@ public final class OptimumCache {
         String json = "{\"optimum\": " + found.value + ", \"note\": " + ConfigUtil.quoteString(found.note)
                 + ", \"problem\": " + ConfigUtil.quoteString(identity) + "}\n";
         try {
-            Path aside = Files.createTempFile(file.getParent(), ".laconic-optimum-", ".tmp");
-            Files.writeString(aside, json);
-            Files.move(aside, file, StandardCopyOption.REPLACE_EXISTING);
+            Path temporary = Files.createTempFile(file.getParent(), ".laconic-optimum-", ".tmp");
+            Files.writeString(temporary, json);
+            Files.move(temporary, file, StandardCopyOption.REPLACE_EXISTING);
         } catch (IOException e) {
             // The cache is optional: the optimum is computed again next time.
         }

@@ -80,7 +80,7 @@ public record Part<B>(Entry<B> entry, Settings settings) {
                             + ", which is not on the class path here; LACONIC_CLASSPATH must name its jar");
                 }
                 List<String> names = parts.get().stream().map(Entry::name).toList();
-                throw names.size() <= Settings.ALL_SAID
+                throw names.size() <= Settings.LISTED_MAX
                         ? at.refuse(type, "one of " + names())
                         : at.refuse("= " + name + " is not allowed; the nearest are " + Settings.nearest(name, names)
                                 + "; laconic list has all " + names.size() + more);

@@ -97,7 +97,7 @@ public final class ProcessProblem {
 
     private static ScriptModel model(ModelProcesses processes, Problems.Given given, Settings s) {
         if (given.rounds().isAutomatic()) {
-            processes.calibrates();
+            processes.enableCalibration();
         }
         int rows = s.get(EVALUATION_ROWS) == null
                 ? Integer.MAX_VALUE
@@ -137,10 +137,10 @@ public final class ProcessProblem {
             boolean earlier = given.scripts().closed() && s.get(LAYERS) != null && s.get(LOOP) == null;
             boolean loop = model.loop() && !earlier;
             String digest = digest(model, model.start());
-            String said = s.get(SampleKeys.DATA_DIGEST);
-            if (loop && !given.scripts().workers().isEmpty() && said != null && !said.equals(digest)) {
-                processes.lacksStart(start -> digest(model, start).equals(said));
-                digest = said;
+            String configured = s.get(SampleKeys.DATA_DIGEST);
+            if (loop && !given.scripts().workers().isEmpty() && configured != null && !configured.equals(digest)) {
+                processes.requireStart(start -> digest(model, start).equals(configured));
+                digest = configured;
             }
             Settings found = s.with(SCRIPT, name, null)
                     .with(LOOP, loop ? true : null, null)
@@ -233,10 +233,12 @@ public final class ProcessProblem {
                         + model.test() + " to test";
     }
 
-    private static void check(Key<?> key, Settings said, Settings found) {
-        if (said.get(key) != null && !said.get(key).equals(found.get(key))) {
-            throw said.place(key)
-                    .refuse("= " + said.textOf(key.name()) + ", but the script here has " + found.textOf(key.name())
+    private static void check(Key<?> key, Settings configured, Settings found) {
+        if (configured.get(key) != null && !configured.get(key).equals(found.get(key))) {
+            throw configured
+                    .place(key)
+                    .refuse("= " + configured.textOf(key.name()) + ", but the script here has "
+                            + found.textOf(key.name())
                             + ": this is another model, another start or other data; seed what draws them, and take equal"
                             + " versions of the libraries");
         }
@@ -249,7 +251,7 @@ public final class ProcessProblem {
     }
 
     /** Applies the defaults for a script's model to keys that the file omits. */
-    static Settings suited(Settings experiment) {
+    static Settings withScriptDefaults(Settings experiment) {
         Settings evaluate = experiment.get(ExperimentKeys.EVALUATE);
         if (!evaluate.given(ExperimentKeys.EVERY)) {
             evaluate = evaluate.with(ExperimentKeys.EVERY, EVALUATE_EVERY, null);

@@ -17,10 +17,10 @@ import java.util.stream.Stream;
 public final class Settings {
 
     /** An error message lists up to this many names; of more, only the nearest. */
-    static final int ALL_SAID = 10;
+    static final int LISTED_MAX = 10;
 
     /** Obsolete keys of earlier releases. They are accepted and ignored. */
-    private static final Set<String> GONE = Set.of("evaluate.by");
+    private static final Set<String> OBSOLETE = Set.of("evaluate.by");
 
     private final List<Key<?>> keys;
     private final Place place;
@@ -77,7 +77,7 @@ public final class Settings {
         for (Map.Entry<String, ConfigValue> entry : given) {
             String name = entry.getKey();
             Place at = place.inside(name, entry.getValue().origin());
-            if (GONE.contains(at.path())) {
+            if (OBSOLETE.contains(at.path())) {
                 places.put(name, at);
                 continue;
             }
@@ -116,7 +116,7 @@ public final class Settings {
         return at.refuse("is not a key of " + owner + "; "
                 + (names.isEmpty()
                         ? "it has none"
-                        : names.size() <= ALL_SAID
+                        : names.size() <= LISTED_MAX
                                 ? "its keys are " + String.join(", ", names)
                                 : "the nearest are " + nearest(name, names)));
     }
@@ -162,11 +162,11 @@ public final class Settings {
     }
 
     /** The paths of the obsolete keys in the file. */
-    public List<String> gone() {
-        Stream<String> own = places.values().stream().map(Place::path).filter(GONE::contains);
+    public List<String> obsoleteKeys() {
+        Stream<String> own = places.values().stream().map(Place::path).filter(OBSOLETE::contains);
         Stream<String> inside = values.values().stream()
                 .filter(Settings.class::isInstance)
-                .flatMap(section -> ((Settings) section).gone().stream());
+                .flatMap(section -> ((Settings) section).obsoleteKeys().stream());
         return Stream.concat(own, inside).toList();
     }
 

@@ -46,12 +46,12 @@ public final class StopConfig {
         if (given.isEmpty()) {
             return s.with(ROUNDS, ROUNDS_DEFAULT, null);
         }
-        return OPEN.containsAll(given) ? s.with(ROUNDS, Stop.ROUNDS_MOST, null) : s;
+        return OPEN.containsAll(given) ? s.with(ROUNDS, Stop.DEFAULT_ROUND_LIMIT, null) : s;
     }
 
     /** If the file gives no criterion, the end of the script's training loop ends the run. */
     public static Settings withScript(Settings s) {
-        return isGiven(s) ? s : s.with(ROUNDS, Stop.ROUNDS_MOST, "the script ends the run");
+        return isGiven(s) ? s : s.with(ROUNDS, Stop.DEFAULT_ROUND_LIMIT, "the script ends the run");
     }
 
     static boolean isGiven(Settings s) {

@@ -52,10 +52,10 @@ public final class CompositeBufferWriter {
         }
         buffer.spares(spared);
         CompositeBuffer behind = next.get();
-        boolean goesOn = behind != null && behind.parts().stream().anyMatch(part -> find(part, parts) >= 0);
-        held = goesOn ? parts : List.of();
+        boolean sharesParts = behind != null && behind.parts().stream().anyMatch(part -> find(part, parts) >= 0);
+        held = sharesParts ? parts : List.of();
         heldSums = sums;
-        out.writeInt(goesOn ? HOLD : END);
+        out.writeInt(sharesParts ? HOLD : END);
     }
 
     private static int find(Part part, List<Part> among) {

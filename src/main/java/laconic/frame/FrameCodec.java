@@ -156,7 +156,7 @@ public final class FrameCodec {
             PeerFrames.grant(grant, start(out, Kind.GRANT, from));
         } else if (message instanceof Message.PeerStatus status) {
             PeerFrames.status(status, start(out, Kind.PEER_STATUS, from));
-        } else if (message instanceof Message.Meeting meeting) {
+        } else if (message instanceof Message.AsyncExchange meeting) {
             PeerFrames.meeting(meeting, start(out, Kind.MEETING, from));
         } else if (message instanceof Message.Ask ask) {
             PeerFrames.ask(ask, start(out, Kind.ASK, from));
@@ -164,12 +164,12 @@ public final class FrameCodec {
             PeerFrames.progress(progress, start(out, Kind.PROGRESS, from));
         } else if (message instanceof Message.Recall recall) {
             PeerFrames.recall(recall, start(out, Kind.RECALL, from));
-        } else if (message instanceof Message.Recollection held) {
+        } else if (message instanceof Message.RecallReply held) {
             PeerFrames.recollection(held, start(out, Kind.RECOLLECTION, from));
-        } else if (message instanceof Message.Broken broken) {
+        } else if (message instanceof Message.NodeFailure broken) {
             start(out, Kind.BROKEN, from).varint(broken.outcome().ordinal()).text(broken.reason());
-        } else if (message instanceof Message.Working working) {
-            start(out, Kind.WORKING, from).zigzag(working.round()).varint(working.againNanos());
+        } else if (message instanceof Message.Heartbeat working) {
+            start(out, Kind.WORKING, from).zigzag(working.round()).varint(working.nextHeartbeatNanos());
         } else if (message instanceof Message.EvaluationRequest request) {
             start(out, Kind.EVALUATION_REQUEST, from).varint(request.round()).floats(request.x());
         } else if (message instanceof Message.EvaluationResult result) {
@@ -316,8 +316,8 @@ public final class FrameCodec {
             case PROGRESS -> message(from, PeerFrames.progress(in));
             case RECALL -> message(from, PeerFrames.recall(in));
             case RECOLLECTION -> message(from, PeerFrames.recollection(in));
-            case BROKEN -> message(from, new Message.Broken(in.choice(Report.Outcome.values()), in.text()));
-            case WORKING -> message(from, new Message.Working(in.zigzag(), in.varint()));
+            case BROKEN -> message(from, new Message.NodeFailure(in.choice(Report.Outcome.values()), in.text()));
+            case WORKING -> message(from, new Message.Heartbeat(in.zigzag(), in.varint()));
             case EVALUATION_REQUEST -> message(from, new Message.EvaluationRequest(in.varint(), in.floats()));
             case EVALUATION_RESULT -> message(from, ReportFrames.result(in));
             case EVALUATION_FAILURE -> message(from, new Message.EvaluationFailure(in.varint(), in.text()));

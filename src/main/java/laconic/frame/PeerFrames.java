@@ -20,8 +20,8 @@ final class PeerFrames {
 
     static void progress(Message.Progress progress, FrameWriter out) {
         status(progress.status(), out);
-        out.varint(progress.heard());
-        out.varint((long) progress.lagMax() << 1 | (progress.rests() ? 1 : 0)).varint(progress.exchanges().length);
+        out.varint(progress.lastAskNumber());
+        out.varint((long) progress.lagMax() << 1 | (progress.paused() ? 1 : 0)).varint(progress.exchanges().length);
         for (long exchanges : progress.exchanges()) {
             out.varint(exchanges);
         }
@@ -46,7 +46,7 @@ final class PeerFrames {
         }
     }
 
-    static void meeting(Message.Meeting meeting, FrameWriter out) {
+    static void meeting(Message.AsyncExchange meeting, FrameWriter out) {
         out.varint(meeting.epoch()).varint(meeting.number());
         offer(meeting.offer(), out);
         out.fixed64(meeting.digest());
@@ -56,7 +56,7 @@ final class PeerFrames {
         out.varint((long) recall.epoch() << 1 | (recall.whole() ? 1 : 0));
     }
 
-    static void recollection(Message.Recollection held, FrameWriter out) {
+    static void recollection(Message.RecallReply held, FrameWriter out) {
         out.varint(held.epoch()).varint(held.version()).fixed64(held.digest()).vector(held.state());
     }
 
@@ -123,8 +123,8 @@ final class PeerFrames {
         return new Message.Exchange(epoch, offer, offer.version() - in.zigzag(), in.fixed64());
     }
 
-    static Message.Meeting meeting(FrameReader in) throws DecodeException {
-        return new Message.Meeting(in.number(), in.varint(), edgeOffer(in), in.fixed64());
+    static Message.AsyncExchange meeting(FrameReader in) throws DecodeException {
+        return new Message.AsyncExchange(in.number(), in.varint(), edgeOffer(in), in.fixed64());
     }
 
     static Message.Recall recall(FrameReader in) throws DecodeException {
@@ -132,8 +132,8 @@ final class PeerFrames {
         return new Message.Recall(both >>> 1, (both & 1) == 1);
     }
 
-    static Message.Recollection recollection(FrameReader in) throws DecodeException {
-        return new Message.Recollection(in.number(), in.varint(), in.fixed64(), in.vector());
+    static Message.RecallReply recollection(FrameReader in) throws DecodeException {
+        return new Message.RecallReply(in.number(), in.varint(), in.fixed64(), in.vector());
     }
 
     static Message.Ask ask(FrameReader in) throws DecodeException {

@@ -28,7 +28,7 @@ public interface Kernels {
     long put(double[] x, double[] y, int from, int count, byte[] bytes, int at);
 
     /** Scans {@code count} float32 values, and returns their flags. */
-    long look(byte[] bytes, int at, int count);
+    long scan(byte[] bytes, int at, int count);
 
     /** Adds rate times so many values to those of v from {@code to} on. Returns 0. */
     long add(byte[] bytes, int at, int count, double rate, double[] v, int to);

@@ -33,7 +33,7 @@ final class PlainKernels implements Kernels {
             for (int j = 0; j < n; j++) {
                 block[j] = (float) (factor * x[from + done + j]);
             }
-            seen += look(block, n);
+            seen += scan(block, n);
             put(block, n, bytes, at + 4 * done);
         }
         return seen;
@@ -48,20 +48,20 @@ final class PlainKernels implements Kernels {
             for (int j = 0; j < n; j++) {
                 block[j] = (float) (x[from + done + j] - y[from + done + j]);
             }
-            seen += look(block, n);
+            seen += scan(block, n);
             put(block, n, bytes, at + 4 * done);
         }
         return seen;
     }
 
     @Override
-    public long look(byte[] bytes, int at, int count) {
+    public long scan(byte[] bytes, int at, int count) {
         float[] block = block(count);
         long seen = 0;
         for (int done = 0; done < count; done += BLOCK) {
             int n = Math.min(BLOCK, count - done);
             get(bytes, at + 4 * done, n, block);
-            seen += look(block, n);
+            seen += scan(block, n);
         }
         return seen;
     }
@@ -108,7 +108,7 @@ final class PlainKernels implements Kernels {
         return new float[Math.min(count, BLOCK)];
     }
 
-    private static long look(float[] value, int n) {
+    private static long scan(float[] value, int n) {
         int carry = 0;
         int some = 0;
         for (int j = 0; j < n; j++) {

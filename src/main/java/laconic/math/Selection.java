@@ -136,9 +136,9 @@ public final class Selection {
      * The index of the sample from the i-th block of the vector. The offset within the block varies: a layer's rows are often a multiple of
      * the block length, and a fixed offset would sample only a few columns.
      */
-    static int sample(int i, int stretch) {
+    static int sample(int i, int blockLength) {
         long share = i * 0x9E3779B9L & 0xFFFFFFFFL; // of 2^32, spread evenly by the golden ratio
-        return i * stretch + (int) (share * stretch >>> 32);
+        return i * blockLength + (int) (share * blockLength >>> 32);
     }
 
     /** More candidates than this take longer than to begin again. */

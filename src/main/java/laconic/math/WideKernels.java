@@ -72,7 +72,7 @@ final class WideKernels implements Kernels {
             narrow.reinterpretAsBytes().intoArray(bytes, at + 4 * j);
         }
         PLAIN.put(factor, x, from + whole, count - whole, bytes, at + 4 * whole);
-        return look(bytes, at, count);
+        return scan(bytes, at, count);
     }
 
     @Override
@@ -85,11 +85,11 @@ final class WideKernels implements Kernels {
             narrow.reinterpretAsBytes().intoArray(bytes, at + 4 * j);
         }
         PLAIN.put(x, y, from + whole, count - whole, bytes, at + 4 * whole);
-        return look(bytes, at, count);
+        return scan(bytes, at, count);
     }
 
     @Override
-    public long look(byte[] bytes, int at, int count) {
+    public long scan(byte[] bytes, int at, int count) {
         int whole = count - count % N;
         IntVector some = IntVector.zero(INTS);
         IntVector carry = some;
@@ -102,7 +102,7 @@ final class WideKernels implements Kernels {
         }
         long any = some.reduceLanes(VectorOperators.OR) == 0 ? 0 : SOME;
         long notFinite = carry.reduceLanes(VectorOperators.OR) >= 0 ? 0 : NOT_FINITE;
-        return any + notFinite + PLAIN.look(bytes, at + 4 * whole, count - whole);
+        return any + notFinite + PLAIN.scan(bytes, at + 4 * whole, count - whole);
     }
 
     @Override

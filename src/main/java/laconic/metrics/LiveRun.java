@@ -47,7 +47,7 @@ public final class LiveRun implements Consumer<Report> {
     /** What the round that is open has of its answers; null while it does not wait for long. */
     private String wanted;
     /** The latest note about the cluster since the newest round; null for none. */
-    private String said;
+    private String clusterNote;
 
     private long began;
     private long newestRound = -1;
@@ -98,7 +98,7 @@ public final class LiveRun implements Consumer<Report> {
         }
         return "round " + (newestRound + 1)
                 + (wanted == null ? "" : ", which waits: " + wanted)
-                + (said == null ? "" : "; " + said);
+                + (clusterNote == null ? "" : "; " + clusterNote);
     }
 
     /** Records that the run was refused, or cannot continue here. */
@@ -121,7 +121,7 @@ public final class LiveRun implements Consumer<Report> {
     /** Something happened in the cluster that a person may want to know. */
     public synchronized void notice(String text) {
         waiting = text;
-        said = text;
+        clusterNote = text;
         event(newestRound, "cluster", -1, text);
     }
 
@@ -133,7 +133,7 @@ public final class LiveRun implements Consumer<Report> {
         if (report instanceof Report.RoundClosed closed) {
             newestRound = closed.round();
             wanted = null;
-            said = null;
+            clusterNote = null;
             participants = closed.participants();
             responders = new BitSet();
             Arrays.stream(closed.responders()).forEach(responders::set);
@@ -141,7 +141,7 @@ public final class LiveRun implements Consumer<Report> {
             evaluated(evaluated.row());
         } else if (report instanceof Report.Incident incident) {
             incident(incident);
-        } else if (LoopProgress.isIn(report)) {
+        } else if (LoopProgress.isProgressReport(report)) {
             wanted = loops.accept(report) ? null : wanted; // Slices report few of their rounds.
         } else if (report instanceof Report.Finished finished) {
             active = false;

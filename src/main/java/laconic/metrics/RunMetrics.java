@@ -227,7 +227,7 @@ public final class RunMetrics implements Consumer<Report> {
             evaluated(evaluated.row());
         } else if (report instanceof Report.Incident incident) {
             incident(incident);
-        } else if (LoopProgress.isIn(report)) {
+        } else if (LoopProgress.isProgressReport(report)) {
             progress(report);
         } else if (report instanceof Report.Finished finished) {
             finished(finished);

@@ -71,7 +71,8 @@ public final class StopProgress implements Consumer<Report> {
                     : Math.max(0, Math.log(firstGap / row.gap()) / Math.log(firstGap / stop.gap()));
             all.add(new Criterion("gap", stop.gap(), share));
         }
-        if (stop.rounds() != Stop.ROUNDS_MOST) { // That is only the limit of a run that something else is to end.
+        if (stop.rounds()
+                != Stop.DEFAULT_ROUND_LIMIT) { // That is only the limit of a run that something else is to end.
             add(all, "rounds", stop.rounds(), round, 1);
         }
         add(all, "total-bits", stop.totalBits(), bits, 1);

@@ -5,10 +5,10 @@ package laconic.node;
  *
  * @param measure null for none: then no row is the best
  * @param row null until a row has a value for the metric
- * @param since the number of rows after the best one
- * @param last the round of the newest row
+ * @param rowsSinceBest the number of rows after the best one
+ * @param lastRound the round of the newest row
  */
-record BestRow(Measure measure, Row row, long since, long last) {
+record BestRow(Measure measure, Row row, long rowsSinceBest, long lastRound) {
 
     static BestRow by(Measure measure) {
         return new BestRow(measure, null, 0, -1);
@@ -16,20 +16,20 @@ record BestRow(Measure measure, Row row, long since, long last) {
 
     /** Returns the state after one more row. A repeated row changes nothing. */
     BestRow after(Row next) {
-        if (measure == null || next.round() <= last) {
+        if (measure == null || next.round() <= lastRound) {
             return this;
         }
         return measure.isBetter(next, row)
                 ? new BestRow(measure, next, 0, next.round())
-                : new BestRow(measure, row, row == null ? 0 : since + 1, next.round());
+                : new BestRow(measure, row, row == null ? 0 : rowsSinceBest + 1, next.round());
     }
 
     boolean isNewest() {
-        return row != null && row.round() == last;
+        return row != null && row.round() == lastRound;
     }
 
     /** Whether no row has had the metric although training has begun. Then no later row will have it. */
-    boolean isInVain() {
-        return measure != null && row == null && last > 0;
+    boolean isMetricMissing() {
+        return measure != null && row == null && lastRound > 0;
     }
 }

@@ -71,7 +71,7 @@ public enum Column {
             ALL.stream().collect(Collectors.toUnmodifiableMap(Column::key, column -> column));
 
     /** Names that {@code summary.json} and the report pages use besides the columns. */
-    private static final Set<String> TAKEN = Set.of(
+    private static final Set<String> RESERVED_NAMES = Set.of(
             ("name method seed rounds_per_second digest version outcome stop_reason optimum step workers epochs_per_round"
                             + " classes warnings peers_gap_max total_bits bits bits_per_worker epochs")
                     .split(" "));
@@ -96,7 +96,7 @@ public enum Column {
 
     /** Whether a problem may use this name for a custom column. */
     public static boolean isFree(String name) {
-        return name.matches("[A-Za-z][A-Za-z0-9_./-]{0,63}") && of(name) == null && !TAKEN.contains(name);
+        return name.matches("[A-Za-z][A-Za-z0-9_./-]{0,63}") && of(name) == null && !RESERVED_NAMES.contains(name);
     }
 
     /** The name in the header of {@code rounds.csv} and in {@code summary.json}. */

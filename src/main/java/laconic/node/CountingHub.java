@@ -23,7 +23,7 @@ public final class CountingHub extends ForwardingOutbox implements Node {
         return host;
     }
 
-    private Outbox around(Outbox out) {
+    private Outbox wrap(Outbox out) {
         host = out;
         return this;
     }
@@ -44,23 +44,23 @@ public final class CountingHub extends ForwardingOutbox implements Node {
 
     @Override
     public void onStart(Outbox out) {
-        hub.onStart(around(out));
+        hub.onStart(wrap(out));
     }
 
     @Override
     public void onMessage(int from, Message message, Outbox out) {
         bytes += message.otherBytes();
-        hub.onMessage(from, message, around(out));
+        hub.onMessage(from, message, wrap(out));
     }
 
     @Override
     public void onTimer(Timer timer, Outbox out) {
-        hub.onTimer(timer, around(out));
+        hub.onTimer(timer, wrap(out));
     }
 
     @Override
     public void onPeers(BitSet reachable, Outbox out) {
-        hub.onPeers(reachable, around(out));
+        hub.onPeers(reachable, wrap(out));
     }
 
     @Override

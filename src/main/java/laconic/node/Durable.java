@@ -6,11 +6,11 @@ import laconic.coding.SavedState;
 /**
  * A checkpoint or log entry that a node asks its host to store, so that its state survives a crash.
  *
- * @param whole true for a checkpoint, which replaces everything stored before; false for a log entry
+ * @param isCheckpoint true for a checkpoint, which replaces everything stored before; false for a log entry
  * @param round the number of finished rounds or ticks
  * @param saved the bytes, in the node's own format
  */
-public record Durable(boolean whole, long round, SavedState saved) {
+public record Durable(boolean isCheckpoint, long round, SavedState saved) {
 
     /** When the server or coordinator stores its state. */
     public enum Mode {

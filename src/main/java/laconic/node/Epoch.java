@@ -54,7 +54,7 @@ public record Epoch(int number, long tick, double scale, long[] processes, BitSe
     }
 
     /** This epoch with every process number reset to {@link #FIRST}, for a run whose peers all restart from a checkpoint. */
-    public Epoch anew() {
+    public Epoch withFirstProcesses() {
         return new Epoch(number, tick, scale, new long[processes.length], returning);
     }
 
@@ -71,7 +71,7 @@ public record Epoch(int number, long tick, double scale, long[] processes, BitSe
     }
 
     /** The mixing weights among this epoch's members, by the same rule as the whole graph's. */
-    public Mixing of(Mixing whole) {
+    public Mixing mixing(Mixing whole) {
         return number == 0 ? whole : whole.among(members());
     }
 

@@ -12,7 +12,7 @@ public final class EvaluatingNode implements Node {
     private final Node node;
     private final AsyncEvaluator evaluator;
     private final int hub;
-    private final ProgressHeartbeat longWork;
+    private final ProgressHeartbeat heartbeat;
     private long round;
     private AsyncEvaluator.Pending pending;
     /** A request that waits until the node holds the model to evaluate; null for none. */
@@ -24,7 +24,7 @@ public final class EvaluatingNode implements Node {
         this.node = node;
         this.evaluator = evaluator;
         hub = plan.hub();
-        longWork = new ProgressHeartbeat(Timer.Cause.EVALUATION_HEARTBEAT, plan);
+        heartbeat = new ProgressHeartbeat(Timer.Cause.EVALUATION_HEARTBEAT, plan);
     }
 
     @Override
@@ -77,9 +77,9 @@ public final class EvaluatingNode implements Node {
         Message answer = pending.answer();
         if (answer == null) {
             out.wakeWhenDone(pending, new Timer(Timer.Cause.EVALUATION, round));
-            longWork.begins(round, out);
+            heartbeat.start(round, out);
         } else {
-            longWork.ends();
+            heartbeat.stop();
             pending = null;
             out.send(hub, answer);
         }
@@ -91,7 +91,7 @@ public final class EvaluatingNode implements Node {
             node.onTimer(timer, out);
             beginEvaluation(out);
         } else if (pending != null && timer.number() == round) {
-            Message.Working working = longWork.due(timer, out);
+            Message.Heartbeat working = heartbeat.onTimer(timer, out);
             if (working == null) {
                 answer(out);
             } else {

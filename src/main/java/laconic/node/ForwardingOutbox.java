@@ -22,8 +22,8 @@ public abstract class ForwardingOutbox implements Outbox {
     }
 
     @Override
-    public void wakeWhenDone(NodeFuture of, Timer timer) {
-        host().wakeWhenDone(of, timer);
+    public void wakeWhenDone(NodeFuture future, Timer timer) {
+        host().wakeWhenDone(future, timer);
     }
 
     @Override

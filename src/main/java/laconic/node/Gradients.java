@@ -76,7 +76,7 @@ public interface Gradients extends NodeFuture {
     default void load(StateReader in) throws DecodeException {}
 
     /** A blocking view of this source: it waits for each gradient, and rejects one that is not finite. */
-    default Oracle awaited() {
+    default Oracle blocking() {
         return (x, h, into) -> {
             batch(h);
             while (!gradient(x, into)) {

@@ -29,7 +29,7 @@ public final class Hub {
     private long fetched = -1;
 
     /** Whether the run was known to end when the inquiry began. */
-    private boolean last;
+    private boolean isFinal;
     /** What had crossed the network by then. */
     private long wireBytes;
 
@@ -37,13 +37,13 @@ public final class Hub {
     private double gap = Double.NaN;
 
     private BestRow stopping;
-    private BestRow keeping;
-    private List<Row> before = List.of();
+    private BestRow retaining;
+    private List<Row> earlierRows = List.of();
     private long kept;
     private long stateBytes;
     private long logBytes;
     /** Why the run goes on no more; null while it does. */
-    private String over;
+    private String endReason;
 
     private boolean finished;
     private PendingEvaluation evaluation;
@@ -55,7 +55,7 @@ public final class Hub {
         this.model = model;
         this.absent = absent;
         stopping = BestRow.by(schedule.stop().measure());
-        keeping = BestRow.by(schedule.keep().best());
+        retaining = BestRow.by(schedule.retention().best());
     }
 
     public void save(StateWriter out) {
@@ -68,18 +68,18 @@ public final class Hub {
     }
 
     /** Takes what hubs of this run have reported before this one; rows of rounds that were lost do not count. */
-    public void recall(List<Row> rows) {
-        before = rows;
+    public void restoreRows(List<Row> rows) {
+        earlierRows = rows;
     }
 
     private void count(Row row) {
         stopping = stopping.after(row);
-        keeping = keeping.after(row);
+        retaining = retaining.after(row);
     }
 
     private void recallUntil(long rounds) {
-        before.stream().filter(row -> row.round() <= rounds).forEach(this::count);
-        before = List.of();
+        earlierRows.stream().filter(row -> row.round() <= rounds).forEach(this::count);
+        earlierRows = List.of();
     }
 
     /** Keeps the state with which a server begins: nobody hears of its term before that is durable. */
@@ -181,7 +181,7 @@ public final class Hub {
     private boolean seemsMet(Evaluator.Evaluation at, Row row, Outbox out) {
         BestRow earlier = stopping;
         stopping = stopping.after(row);
-        boolean met = at.isLost() || met(row.round(), row.gap(), row, out) != null;
+        boolean met = at.hasDiverged() || met(row.round(), row.gap(), row, out) != null;
         stopping = earlier; // A row counts when it is reported.
         return met;
     }
@@ -190,68 +190,68 @@ public final class Hub {
      * Has a node look at the model while the others go on, if it is nodes that measure it and none is at it. The question's number is
      * below 0, so that no late answer is taken for one about the same round when all stand.
      */
-    public void evaluateConcurrently(long rounds, Row counts, BitSet there, Outbox out) {
+    public void evaluateConcurrently(long rounds, Row counts, BitSet available, Outbox out) {
         if (schedule.evaluator() == null && evaluation == null) {
-            requestEvaluation(~rounds, stamped(rounds, counts, out), there, out);
+            requestEvaluation(~rounds, stamped(rounds, counts, out), available, out);
         }
     }
 
-    private void requestEvaluation(long number, Row counts, BitSet there, Outbox out) {
+    private void requestEvaluation(long number, Row counts, BitSet available, Outbox out) {
         evaluation = new PendingEvaluation(number, counts, model, plan.timeoutNanos());
-        last = met(counts.round(), gap, counts, out) != null;
+        isFinal = met(counts.round(), gap, counts, out) != null;
         wireBytes = out.wireBytes();
         share(out);
-        onPeers(there, out);
+        onPeers(available, out);
     }
 
     private void share(Outbox out) {
         if (!schedule.remote().sendsModel()) {
-            model.share(last, out);
+            model.share(isFinal, out);
         }
     }
 
     /** The run goes on no more: {@link #continues} ends it, after a last look at the model if somebody can take it. */
     public void end(String why) {
-        over = why;
+        endReason = why;
     }
 
     /** The model has changed under it: forgets the evaluation that is under way, and that the run was to end. */
     public void abandon() {
         evaluation = null;
-        over = null;
+        endReason = null;
     }
 
     /** Whether {@link #end} was said. */
-    public boolean ends() {
-        return over != null;
+    public boolean isEnding() {
+        return endReason != null;
     }
 
     private String met(long rounds, double gap, Row counts, Outbox out) {
-        if (over != null) {
-            return over;
+        if (endReason != null) {
+            return endReason;
         }
-        String met =
-                schedule.stop().met(rounds, gap, counts.upBits(), counts.downBits(), counts.gossipBits(), out.nanos());
-        return met == null ? schedule.stop().met(stopping) : met;
+        String met = schedule.stop()
+                .metCriterion(rounds, gap, counts.upBits(), counts.downBits(), counts.gossipBits(), out.nanos());
+        return met == null ? schedule.stop().metCriterion(stopping) : met;
     }
 
     /**
      * Looks at the run after {@code rounds} rounds; true if it goes on.
      *
-     * @param there the nodes that can be asked what the model is like; while one of them is, see {@link #isEvaluating}, the run does not go on
+     * @param available the nodes that can be asked what the model is like; while one of them is, see {@link #isEvaluating}, the run does not go on
      */
-    public boolean continues(long rounds, Row counts, BitSet there, Outbox out) {
+    public boolean continues(long rounds, Row counts, BitSet available, Outbox out) {
         recallUntil(rounds);
         gap = evaluated == rounds ? gap : Double.NaN;
-        if (over == null && schedule.remote().cancelled().getAsBoolean()) {
-            over = Report.Finished.CANCELLED;
+        if (endReason == null && schedule.remote().cancelled().getAsBoolean()) {
+            endReason = Report.Finished.CANCELLED;
         }
         String met = met(rounds, gap, counts, out);
         boolean lacksFile = fetched != rounds && schedule.remote().files() != RemoteEvaluation.Files.ATTACHED;
         boolean due =
                 evaluated != rounds ? rounds % schedule.evaluateEvery() == 0 || met != null : met != null && lacksFile;
         if (schedule.evaluator() == null && due) {
-            requestEvaluation(rounds, stamped(rounds, counts, out), there, out);
+            requestEvaluation(rounds, stamped(rounds, counts, out), available, out);
             return false;
         }
         if (due && evaluated != rounds) {
@@ -276,28 +276,30 @@ public final class Hub {
      *
      * @return whether to ask again what {@link #continues} says; of a look beside the run, whether a criterion {@link #seemsMet}
      */
-    public boolean onAnswer(int node, Message answer, BitSet there, Outbox out) {
+    public boolean onAnswer(int node, Message answer, BitSet available, Outbox out) {
         if (answer instanceof Message.EvaluationFailure failure
                 && evaluation != null
-                && evaluation.isOf(failure.round())) {
+                && evaluation.matches(failure.round())) {
             long round = evaluation.counts().round();
             out.report(new Report.Incident(Report.Incident.Kind.DECLINED, node, round, failure.why()));
-            if (!evaluation.refused(node, there, out)) {
-                String why = over == null ? failure.why() : over;
-                finish(over == null ? Report.Outcome.FAILED : Report.Outcome.STOPPED, why, out);
+            if (!evaluation.refused(node, available, out)) {
+                String why = endReason == null ? failure.why() : endReason;
+                finish(endReason == null ? Report.Outcome.FAILED : Report.Outcome.STOPPED, why, out);
             }
         } else if (answer instanceof Message.EvaluationResult result
                 && evaluation != null
-                && evaluation.isOf(result.round())) {
+                && evaluation.matches(result.round())) {
             return evaluation.result() == null && onResult(node, result, out);
-        } else if (answer instanceof Message.FileChunk chunk && evaluation != null && evaluation.isOf(chunk.round())) {
-            Chunks file = evaluation.take(node, chunk, schedule.remote().spools(), out);
+        } else if (answer instanceof Message.FileChunk chunk
+                && evaluation != null
+                && evaluation.matches(chunk.round())) {
+            Chunks file = evaluation.onChunk(node, chunk, schedule.remote().spools(), out);
             if (file != null) {
-                boolean common = last
+                boolean common = isFinal
                         || !model.isHeldBy(node)
                         || IntStream.range(0, plan.n()).allMatch(model::isHeldBy);
                 fetched = common ? evaluation.counts().round() : fetched;
-                return conclude(evaluation.result(), file, out);
+                return complete(evaluation.result(), file, out);
             }
         }
         return false;
@@ -316,19 +318,19 @@ public final class Hub {
                     case KEPT ->
                         met
                                 || row.round() == evaluated
-                                || schedule.keep().takes(row.round())
-                                || keeping.after(row).isNewest();
+                                || schedule.retention().isPeriodic(row.round())
+                                || retaining.after(row).isNewest();
                     case ALL -> true;
                 };
         if (wanted) {
             evaluation.fetch(node, result, out);
             return false;
         }
-        return conclude(result, Chunks.of(List.of(result.file())), out);
+        return complete(result, Chunks.of(List.of(result.file())), out);
     }
 
     /** Reports an evaluation. A round that is evaluated again, for its file alone, gets no second row. */
-    private boolean conclude(Message.EvaluationResult result, Chunks file, Outbox out) {
+    private boolean complete(Message.EvaluationResult result, Chunks file, Outbox out) {
         Row row = evaluation.counts();
         evaluation = null;
         if (schedule.remote().files() == RemoteEvaluation.Files.KEPT && row.count(Column.WIRE_BYTES) >= 0) {
@@ -344,49 +346,49 @@ public final class Hub {
     }
 
     /** A node is at work on something that takes long: on a look, if it was asked for one. */
-    public void onHeartbeat(int node, Message.Working working, Outbox out) {
-        if (evaluation != null && evaluation.isOf(working.round())) {
-            evaluation.works(node, working.againNanos(), out);
+    public void onHeartbeat(int node, Message.Heartbeat working, Outbox out) {
+        if (evaluation != null && evaluation.matches(working.round())) {
+            evaluation.onHeartbeat(node, working.nextHeartbeatNanos(), out);
         }
     }
 
     /** Other nodes are there than before: who was to look at the model may be gone. */
-    public void onPeers(BitSet there, Outbox out) {
-        if (evaluation == null || evaluation.asked() >= 0 && there.get(evaluation.asked())) {
+    public void onPeers(BitSet available, Outbox out) {
+        if (evaluation == null || evaluation.asked() >= 0 && available.get(evaluation.asked())) {
             return;
         }
-        if (over != null && there.isEmpty()) {
-            finish(Report.Outcome.STOPPED, over, out);
+        if (endReason != null && available.isEmpty()) {
+            finish(Report.Outcome.STOPPED, endReason, out);
         } else {
-            evaluation.ask(there, out);
+            evaluation.ask(available, out);
         }
     }
 
     /** A new process stands for a node, and has not heard what the one before was asked. */
-    public void onJoin(int node, BitSet there, Outbox out) {
+    public void onJoin(int node, BitSet available, Outbox out) {
         if (evaluation != null && evaluation.asked() == node) {
-            evaluation.ask(there, out);
+            evaluation.ask(available, out);
         }
     }
 
     /** Nobody has said for long what the model is like. */
-    public void onTimer(Timer timer, BitSet there, Outbox out) {
-        if (evaluation != null && evaluation.isOf(timer.number())) {
+    public void onTimer(Timer timer, BitSet available, Outbox out) {
+        if (evaluation != null && evaluation.matches(timer.number())) {
             share(out);
-            evaluation.onTimer(there, out);
+            evaluation.onTimer(available, out);
         }
     }
 
     /** True, unless the loss is lost or the experiment looks for a column that rows do not have: then the run ends. */
     private boolean isUsable(Evaluator.Evaluation at, Row row, Outbox out) {
-        if (at.isLost()) {
+        if (at.hasDiverged()) {
             String when = row.round() == 0
                     ? " before any training: look at the data and at the model's start"
                     : " after round " + row.round();
             return finish(Report.Outcome.DIVERGED, "the loss is " + row.loss() + when, out);
         }
-        for (BestRow each : List.of(stopping, keeping)) {
-            if (each.isInVain()) {
+        for (BestRow each : List.of(stopping, retaining)) {
+            if (each.isMetricMissing()) {
                 Stream<String> known = Stream.of(Column.LOSS, Column.ACCURACY)
                         .filter(column -> !Double.isNaN(row.get(column)))
                         .map(Column::key);
@@ -411,7 +413,7 @@ public final class Hub {
     }
 
     private Row row(Evaluator.Evaluation at, Row counts) {
-        at.to(counts);
+        at.writeTo(counts);
         return counts.set(Column.GAP, at.loss() - schedule.optimum());
     }
 
@@ -420,7 +422,7 @@ public final class Hub {
         evaluated = row.round();
         gap = row.gap();
         count(row);
-        if (x != null && (schedule.keep().takes(evaluated) || keeping.isNewest())) {
+        if (x != null && (schedule.retention().isPeriodic(evaluated) || retaining.isNewest())) {
             out.report(Report.ModelFile.of(evaluated, x));
         }
         out.report(new Report.Evaluated(row));

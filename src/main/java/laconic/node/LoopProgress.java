@@ -38,7 +38,7 @@ public record LoopProgress(List<Line> lines) {
     private static final double BUSY = 0.15;
 
     /** How long a worker is measured before it or its link is called slow. The first steps of a process load libraries. */
-    private static final double SURE_SECONDS = 20;
+    private static final double WARM_UP_SECONDS = 20;
 
     /** The columns in file order. Those up to {@link #VALIDATION_LOSS} are current values; the others cover the preceding window. */
     public enum Field {
@@ -113,7 +113,7 @@ public record LoopProgress(List<Line> lines) {
         return new LoopProgress(lines);
     }
 
-    public static boolean isIn(Report report) {
+    public static boolean isProgressReport(Report report) {
         return report instanceof Report.Script script && script.kind() == Report.Script.Kind.PROGRESS;
     }
 
@@ -128,7 +128,7 @@ public record LoopProgress(List<Line> lines) {
 
     /** Adds a progress report, and retains the recent lines of the workers in it. Any other report changes nothing. */
     public LoopProgress after(Report report) {
-        if (!isIn(report)) {
+        if (!isProgressReport(report)) {
             return this;
         }
         Map<Integer, List<Line>> before = byWorker();
@@ -211,20 +211,20 @@ public record LoopProgress(List<Line> lines) {
 
     /** Whether a worker's steps take much longer than the others'. This and the methods below need {@link #merged} lines. */
     public boolean isSlow(Line worker) {
-        return worker.get(Field.WINDOW_S) >= SURE_SECONDS
-                && worker.get(Field.STEP_S) > SLOW_STEP * ofOthers(worker, Field.STEP_S);
+        return worker.get(Field.WINDOW_S) >= WARM_UP_SECONDS
+                && worker.get(Field.STEP_S) > SLOW_STEP * medianOfOthers(worker, Field.STEP_S);
     }
 
     /** Whether a worker's link is busy much longer than the others'. */
     public boolean hasSlowLink(Line worker) {
         double busy = worker.get(Field.LINK_BUSY_SHARE);
-        return worker.get(Field.WINDOW_S) >= SURE_SECONDS
+        return worker.get(Field.WINDOW_S) >= WARM_UP_SECONDS
                 && busy >= BUSY
-                && busy > SLOW_LINK * ofOthers(worker, Field.LINK_BUSY_SHARE);
+                && busy > SLOW_LINK * medianOfOthers(worker, Field.LINK_BUSY_SHARE);
     }
 
     /** The other workers' median. Of two middle values the larger: a worker on the server's machine has next to no link time. */
-    private double ofOthers(Line worker, Field field) {
+    private double medianOfOthers(Line worker, Field field) {
         double[] others = new LoopProgress(
                         lines.stream().filter(line -> line != worker).toList())
                 .known(field)
@@ -243,7 +243,7 @@ public record LoopProgress(List<Line> lines) {
                         Locale.ROOT,
                         "Worker %d is slow: its steps take %.1f times as long as the others'.",
                         line.worker(),
-                        seconds / ofOthers(line, Field.STEP_S)));
+                        seconds / medianOfOthers(line, Field.STEP_S)));
             }
             if (hasSlowLink(line)) {
                 findings.add(String.format(
@@ -251,7 +251,7 @@ public record LoopProgress(List<Line> lines) {
                         "The link of worker %d is slow: it is busy for %.0f %% of the time, and the others for %.0f %%.",
                         line.worker(),
                         100 * line.get(Field.LINK_BUSY_SHARE),
-                        100 * ofOthers(line, Field.LINK_BUSY_SHARE)));
+                        100 * medianOfOthers(line, Field.LINK_BUSY_SHARE)));
             }
         }
         return findings;

@@ -11,7 +11,7 @@ public record Measure(String column, boolean highest) {
     public static final String ALLOWED =
             "a column of evaluations, such as accuracy, test_loss or perplexity; others with highest or lowest before them, as in highest f1";
 
-    private static final Pattern SAID = Pattern.compile("(?:(highest|lowest) +)?(\\S+)");
+    private static final Pattern SYNTAX = Pattern.compile("(?:(highest|lowest) +)?(\\S+)");
 
     /** The built-in columns that an evaluation fills. */
     private static final Set<Column> MEASURED =
@@ -19,15 +19,15 @@ public record Measure(String column, boolean highest) {
 
     /** Null if the text names no column, or does not say which values are better. */
     public static Measure parse(String text) {
-        Matcher said = SAID.matcher(text.strip());
-        if (!said.matches()) {
+        Matcher match = SYNTAX.matcher(text.strip());
+        if (!match.matches()) {
             return null;
         }
-        String column = said.group(2);
+        String column = match.group(2);
         boolean named = Column.of(column) == null ? Column.isFree(column) : MEASURED.contains(Column.of(column));
-        Boolean highest = said.group(1) == null
+        Boolean highest = match.group(1) == null
                 ? highestIsBest(column)
-                : Boolean.valueOf(said.group(1).equals("highest"));
+                : Boolean.valueOf(match.group(1).equals("highest"));
         return named && highest != null ? new Measure(column, highest) : null;
     }
 

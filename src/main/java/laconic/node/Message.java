@@ -143,7 +143,7 @@ public sealed interface Message {
      * @param offer brings the neighbour's replica from the sender's x̂ at the previous exchange to its x̂ at this one
      * @param digest of the sender's x̂ after the offer
      */
-    record Meeting(int epoch, long number, CatchUp offer, long digest) implements Gossip {
+    record AsyncExchange(int epoch, long number, CatchUp offer, long digest) implements Gossip {
 
         @Override
         public long payloadBits() {
@@ -164,7 +164,7 @@ public sealed interface Message {
      * @param version 0 if the sender has no replica
      * @param state shape (d), or empty
      */
-    record Recollection(int epoch, long version, long digest, double[] state) implements Gossip {
+    record RecallReply(int epoch, long version, long digest, double[] state) implements Gossip {
 
         @Override
         public long payloadBits() {
@@ -173,7 +173,7 @@ public sealed interface Message {
 
         @Override
         public boolean equals(Object other) {
-            return other instanceof Recollection that
+            return other instanceof RecallReply that
                     && epoch == that.epoch
                     && version == that.version
                     && digest == that.digest
@@ -251,12 +251,13 @@ public sealed interface Message {
      * Peer to coordinator, in asynchronous gossip: the peer's progress.
      *
      * @param status its tick is the number of the peer's own steps
-     * @param heard the number of the newest {@link Ask} received
-     * @param rests whether the peer has paused and has no open exchange
+     * @param lastAskNumber the number of the newest {@link Ask} received
+     * @param paused whether the peer has paused and has no open exchange
      * @param lagMax the most steps that the peer has been ahead of an edge's last exchange
      * @param exchanges completed on each edge, in the order of neighbours; an edge counts from its epoch times 2^32
      */
-    record Progress(PeerStatus status, long heard, boolean rests, int lagMax, long[] exchanges) implements Message {
+    record Progress(PeerStatus status, long lastAskNumber, boolean paused, int lagMax, long[] exchanges)
+            implements Message {
 
         @Override
         public long otherBytes() {
@@ -264,7 +265,7 @@ public sealed interface Message {
         }
 
         /** Whether this report is at least as new as another of the same peer. */
-        public boolean after(Progress other) {
+        public boolean isAtLeastAsNewAs(Progress other) {
             long more = Arrays.stream(exchanges).sum()
                     - Arrays.stream(other.exchanges).sum();
             return more > 0 || more == 0 && status.tick >= other.status.tick;
@@ -274,8 +275,8 @@ public sealed interface Message {
         public boolean equals(Object other) {
             return other instanceof Progress that
                     && status.equals(that.status)
-                    && heard == that.heard
-                    && rests == that.rests
+                    && lastAskNumber == that.lastAskNumber
+                    && paused == that.paused
                     && lagMax == that.lagMax
                     && Arrays.equals(exchanges, that.exchanges);
         }
@@ -291,15 +292,15 @@ public sealed interface Message {
      * from mistaking the delay for a lost message.
      *
      * @param round the round or tick of the step or evaluation
-     * @param againNanos the time until the next heartbeat, if the work lasts
+     * @param nextHeartbeatNanos the time until the next heartbeat, if the work lasts
      */
-    record Working(long round, long againNanos) implements Message {}
+    record Heartbeat(long round, long nextHeartbeatNanos) implements Message {}
 
     /**
      * Node to hub: a peer cannot continue, or a worker's gradient failed, which matters only if the round has too few others. With the
      * outcome {@link Report.Outcome#STOPPED}, the node has left the run.
      */
-    record Broken(Report.Outcome outcome, String reason) implements Message {}
+    record NodeFailure(Report.Outcome outcome, String reason) implements Message {}
 
     /**
      * Hub to node: evaluate the model x. For models that the hub cannot evaluate itself.

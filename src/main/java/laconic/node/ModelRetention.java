@@ -11,7 +11,7 @@ public record ModelRetention(long every, Measure best) {
     public static final ModelRetention NOTHING = new ModelRetention(0, null);
 
     /** Whether this round's model is one of the periodic ones. */
-    public boolean takes(long round) {
+    public boolean isPeriodic(long round) {
         return every > 0 && round > 0 && round % every == 0;
     }
 }

@@ -17,9 +17,9 @@ public interface NodeFactory extends AutoCloseable {
     Node start(int number, long process, boolean returning, UnaryOperator<Gradients> watch);
 
     /** Releases the resources that can be acquired again, because the nodes will get no events for a while. */
-    default void rest() {}
+    default void releaseResources() {}
 
-    default ModelRetention keep() {
+    default ModelRetention retention() {
         return ModelRetention.NOTHING;
     }
 

@@ -19,7 +19,7 @@ public interface Outbox {
     void wakeAfter(long nanos, Timer timer);
 
     /** Schedules {@link Node#onTimer} for when the future may be done. The wake-up can be spurious. Other events continue meanwhile. */
-    void wakeWhenDone(NodeFuture of, Timer timer);
+    void wakeWhenDone(NodeFuture future, Timer timer);
 
     /** Returns a task that any thread may run to trigger {@link Node#onTimer}. In virtual time the task has no effect. */
     default Runnable alarm(Timer timer) {

@@ -24,7 +24,7 @@ final class PendingEvaluation {
     private float[] x;
 
     private int asked = NOBODY;
-    private long until;
+    private long deadlineNanos;
     private boolean armed;
 
     private Message.EvaluationResult result;
@@ -59,7 +59,7 @@ final class PendingEvaluation {
         return counts;
     }
 
-    boolean isOf(long round) {
+    boolean matches(long round) {
         return number == round;
     }
 
@@ -69,22 +69,22 @@ final class PendingEvaluation {
     }
 
     /** Sends the request to the next available node, if there is one. The first choice is a node that holds the model. */
-    void ask(BitSet there, Outbox out) {
-        BitSet left = (BitSet) there.clone();
-        left.andNot(refused);
+    void ask(BitSet available, Outbox out) {
+        BitSet remaining = (BitSet) available.clone();
+        remaining.andNot(refused);
         int next = asked == NOBODY
-                ? left.stream().filter(model::isHeldBy).findFirst().orElse(NOBODY)
-                : left.nextSetBit(asked + 1);
-        asked = next < 0 ? left.nextSetBit(0) : next;
+                ? remaining.stream().filter(model::isHeldBy).findFirst().orElse(NOBODY)
+                : remaining.nextSetBit(asked + 1);
+        asked = next < 0 ? remaining.nextSetBit(0) : next;
         result = null;
         if (asked != NOBODY) {
             out.send(asked, new Message.EvaluationRequest(number, model.isHeldBy(asked) ? HELD : x()));
         }
-        await(out);
+        restartTimeout(out);
     }
 
-    private void await(Outbox out) {
-        until = out.nanos() + timeoutNanos;
+    private void restartTimeout(Outbox out) {
+        deadlineNanos = out.nanos() + timeoutNanos;
         wakeAfter(timeoutNanos, out);
     }
 
@@ -105,7 +105,7 @@ final class PendingEvaluation {
 
     private void fetchNext(Outbox out) {
         out.send(asked, new Message.Fetch(number, fetched));
-        await(out);
+        restartTimeout(out);
     }
 
     /** The result whose model file is being fetched; null before that. */
@@ -114,7 +114,7 @@ final class PendingEvaluation {
     }
 
     /** Accepts a chunk. Returns the file if it is now complete; else null. */
-    Chunks take(int node, Message.FileChunk chunk, Supplier<Chunks.Spool> spools, Outbox out) {
+    Chunks onChunk(int node, Message.FileChunk chunk, Supplier<Chunks.Spool> spools, Outbox out) {
         if (result == null || node != asked || chunk.index() != fetched) {
             return null;
         }
@@ -131,34 +131,34 @@ final class PendingEvaluation {
     }
 
     /** Extends the time-out after a heartbeat of the node that was asked. */
-    void works(int node, long againNanos, Outbox out) {
+    void onHeartbeat(int node, long againNanos, Outbox out) {
         if (node == asked) {
-            until = out.nanos() + againNanos + timeoutNanos;
+            deadlineNanos = out.nanos() + againNanos + timeoutNanos;
         }
     }
 
     /** After a time-out, asks another node. A missing chunk is requested again from the same node, if that is still available. */
-    void onTimer(BitSet there, Outbox out) {
+    void onTimer(BitSet available, Outbox out) {
         armed = false;
-        long left = until - out.nanos();
-        if (left > 0) {
-            wakeAfter(left, out);
-        } else if (result != null && there.get(asked)) {
+        long remaining = deadlineNanos - out.nanos();
+        if (remaining > 0) {
+            wakeAfter(remaining, out);
+        } else if (result != null && available.get(asked)) {
             fetchNext(out);
         } else {
-            ask(there, out);
+            ask(available, out);
         }
     }
 
     /** Records that a node cannot evaluate, and asks another. Returns false if none is left. */
-    boolean refused(int node, BitSet there, Outbox out) {
+    boolean refused(int node, BitSet available, Outbox out) {
         refused.set(node);
-        BitSet left = (BitSet) there.clone();
-        left.andNot(refused);
-        if (left.isEmpty()) {
+        BitSet remaining = (BitSet) available.clone();
+        remaining.andNot(refused);
+        if (remaining.isEmpty()) {
             return false;
         }
-        ask(there, out);
+        ask(available, out);
         return true;
     }
 }

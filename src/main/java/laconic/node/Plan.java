@@ -28,17 +28,17 @@ public record Plan(int n, Randomness randomness, Wire wire, RetryBounds retry, P
 
     /** A plan with a fixed time-out. */
     public Plan(int n, Randomness randomness, Wire wire, long retryNanos) {
-        this(n, randomness, wire, RetryBounds.every(retryNanos));
+        this(n, randomness, wire, RetryBounds.fixed(retryNanos));
     }
 
     /** The interval at which messages without a payload are resent, and at which the time-outs of others are checked. */
     public long retryNanos() {
-        return retry.leastNanos();
+        return retry.minNanos();
     }
 
     /** The time-out while no response time has been measured. */
     public long timeoutNanos() {
-        return retry.firstNanos();
+        return retry.initialNanos();
     }
 
     /** The number of the server or coordinator. */

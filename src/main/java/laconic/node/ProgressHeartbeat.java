@@ -19,7 +19,7 @@ final class ProgressHeartbeat {
     }
 
     /** Starts the heartbeats for a round, unless they are already running. */
-    void begins(long round, Outbox out) {
+    void start(long round, Outbox out) {
         if (this.round != round) {
             this.round = round;
             nanos = firstNanos;
@@ -27,17 +27,17 @@ final class ProgressHeartbeat {
         }
     }
 
-    void ends() {
+    void stop() {
         round = NONE;
     }
 
     /** The heartbeat to send for this timer; null if the timer is stale or has another cause. Schedules the next one. */
-    Message.Working due(Timer timer, Outbox out) {
+    Message.Heartbeat onTimer(Timer timer, Outbox out) {
         if (timer.cause() != cause || timer.number() != round) {
             return null;
         }
         nanos *= 2;
         out.wakeAfter(nanos, timer);
-        return new Message.Working(round, nanos);
+        return new Message.Heartbeat(round, nanos);
     }
 }

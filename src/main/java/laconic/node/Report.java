@@ -225,7 +225,7 @@ public sealed interface Report {
         }
 
         /** Whether the run ended because nodes that it needs have left. The others may be in the middle of a round. */
-        public boolean deserted() {
+        public boolean isDeserted() {
             return outcome == Outcome.STOPPED && reason.contains(LEFT);
         }
 

@@ -10,11 +10,11 @@ import java.util.TreeMap;
  */
 public final class Row {
 
-    private static final double[] NOTHING = Column.ALL.stream()
+    private static final double[] EMPTY_VALUES = Column.ALL.stream()
             .mapToDouble(column -> column.kind() == Column.Kind.COUNT || column == Column.TIME_S ? 0 : Double.NaN)
             .toArray();
 
-    private final double[] values = NOTHING.clone();
+    private final double[] values = EMPTY_VALUES.clone();
     private final SortedMap<String, Double> further = new TreeMap<>();
 
     /** An empty row: the time and the counts that every run has are 0, and all other values are unknown. */

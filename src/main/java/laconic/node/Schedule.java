@@ -6,7 +6,7 @@ package laconic.node;
  * @param evaluator null if workers or peers evaluate the model
  * @param evaluateEvery rounds between evaluations, ≥ 1
  * @param optimum f*, NaN if unknown
- * @param keep the models that the hub reports
+ * @param retention the models that the hub reports
  * @param remote how workers or peers evaluate the model, if they do
  */
 public record Schedule(
@@ -15,7 +15,7 @@ public record Schedule(
         double optimum,
         Stop stop,
         Durable.Policy durability,
-        ModelRetention keep,
+        ModelRetention retention,
         RemoteEvaluation remote) {
 
     /** A schedule in which the hub sends the model with each evaluation request. */
@@ -25,8 +25,8 @@ public record Schedule(
             double optimum,
             Stop stop,
             Durable.Policy durability,
-            ModelRetention keep) {
-        this(evaluator, evaluateEvery, optimum, stop, durability, keep, RemoteEvaluation.SENDING);
+            ModelRetention retention) {
+        this(evaluator, evaluateEvery, optimum, stop, durability, retention, RemoteEvaluation.SENDING);
     }
 
     /** A schedule that saves only the final model. */

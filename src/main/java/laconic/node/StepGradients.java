@@ -17,12 +17,12 @@ import laconic.method.Oracle;
 public final class StepGradients {
 
     /** Aborts a step whose gradient is not ready. It is an error, so that a method's {@code catch (Exception e)} lets it pass. */
-    private static final class NotYet extends Error {
+    private static final class NotReady extends Error {
 
         private static final long serialVersionUID = 1;
-        private static final NotYet SIGNAL = new NotYet();
+        private static final NotReady SIGNAL = new NotReady();
 
-        private NotYet() {
+        private NotReady() {
             super("a gradient is not there yet", null, false, false);
         }
     }
@@ -30,30 +30,30 @@ public final class StepGradients {
     private static final long NONE = Long.MIN_VALUE;
 
     private final Gradients source;
-    private final ProgressHeartbeat longWork;
-    private final SavedState start;
+    private final ProgressHeartbeat heartbeat;
+    private final SavedState initialState;
     private final Oracle oracle = new Oracle() {
         @Override
         public void gradient(double[] x, int h, double[] into) {
-            ask(h);
+            beginRequest(h);
             if (!source.gradient(x, into)) {
-                throw NotYet.SIGNAL;
+                throw NotReady.SIGNAL;
             }
-            latest = into;
+            lastGradient = into;
         }
 
         @Override
         public Gradient gradient(Ranges x) {
-            ask(0);
+            beginRequest(0);
             Gradient gradient = source.gradient(x);
             if (gradient == null) {
-                throw NotYet.SIGNAL;
+                throw NotReady.SIGNAL;
             }
             return gradient;
         }
     };
     /** The last gradient. It is checked only if a compressor finds a non-finite value, which costs the compressor nothing. */
-    private double[] latest;
+    private double[] lastGradient;
 
     private long asking;
     private long begun = NONE;
@@ -61,35 +61,35 @@ public final class StepGradients {
 
     public StepGradients(Gradients source, Plan plan) {
         this.source = source;
-        longWork = new ProgressHeartbeat(Timer.Cause.WORKING, plan);
+        heartbeat = new ProgressHeartbeat(Timer.Cause.WORKING, plan);
         StateWriter state = new StateWriter();
         source.save(state);
-        start = state.saved();
+        initialState = state.saved();
     }
 
     /**
      * Runs a step, or a part of one.
      *
      * @param step requests gradients from the oracle and turns them into increments, which must be finite
-     * @return false if a gradient is not ready: then the node {@link #waits} until {@link #arrived}
+     * @return false if a gradient is not ready: then the node {@link #isWaiting} until {@link #isAwaitedTimer}
      */
-    public boolean take(long round, Consumer<Oracle> step, Outbox out) {
+    public boolean runStep(long round, Consumer<Oracle> step, Outbox out) {
         waiting = false;
         waiting = !complete(round, step);
         if (waiting) {
             out.wakeWhenDone(source, new Timer(Timer.Cause.FUTURE_DONE, round));
-            longWork.begins(round, out);
+            heartbeat.start(round, out);
         }
         return !waiting;
     }
 
     /** The heartbeat to send for this timer to the nodes that wait for the step; null for none. */
-    public Message.Working due(Timer timer, Outbox out) {
-        return waiting ? longWork.due(timer, out) : null;
+    public Message.Heartbeat heartbeatFor(Timer timer, Outbox out) {
+        return waiting ? heartbeat.onTimer(timer, out) : null;
     }
 
     /** Prefetches the gradients of a later step. Failures are ignored here. */
-    public void prepare(long round, Consumer<Oracle> step) {
+    public void prefetch(long round, Consumer<Oracle> step) {
         try {
             complete(round, step);
         } catch (NonFiniteException | DeclinedException e) {
@@ -102,18 +102,18 @@ public final class StepGradients {
         try {
             step.accept(oracle);
             return true;
-        } catch (NotYet e) {
+        } catch (NotReady e) {
             return false;
         } catch (NonFiniteException e) {
-            if (latest != null) {
-                Gradients.check(latest);
+            if (lastGradient != null) {
+                Gradients.check(lastGradient);
             }
             throw e;
         }
     }
 
     /** The source begins a round, with its mini-batch and timing, at the round's first gradient request. */
-    private void ask(int h) {
+    private void beginRequest(int h) {
         if (begun != asking) {
             if (begun != NONE) {
                 source.settle(false);
@@ -122,16 +122,16 @@ public final class StepGradients {
             source.begin(asking);
         }
         source.batch(h);
-        latest = null; // If the source throws, its own message is the better one.
+        lastGradient = null; // If the source throws, its own message is the better one.
     }
 
     /** Whether an aborted step waits for a gradient. */
-    public boolean waits() {
+    public boolean isWaiting() {
         return waiting;
     }
 
     /** Whether this timer signals the gradient that the step waits for. */
-    public boolean arrived(Timer timer) {
+    public boolean isAwaitedTimer(Timer timer) {
         return waiting && timer.cause() == Timer.Cause.FUTURE_DONE && timer.number() == begun;
     }
 
@@ -139,7 +139,7 @@ public final class StepGradients {
     public void settle(boolean counted) {
         source.settle(counted);
         begun = NONE;
-        longWork.ends();
+        heartbeat.stop();
         waiting = false;
     }
 
@@ -150,9 +150,9 @@ public final class StepGradients {
     /** Resets the source to its initial state, as in a new process. */
     public void reset() {
         settle(false);
-        if (start.length() > 0) {
+        if (initialState.length() > 0) {
             try {
-                source.load(new StateReader(start));
+                source.load(new StateReader(initialState));
             } catch (DecodeException e) {
                 throw new IllegalStateException("gradients cannot read what they wrote: " + e.getMessage(), e);
             }

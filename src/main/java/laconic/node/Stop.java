@@ -23,7 +23,7 @@ public record Stop(
         long patience) {
 
     /** The default limit of rounds for a run that another criterion or its script is to end. */
-    public static final long ROUNDS_MOST = 1_000_000;
+    public static final long DEFAULT_ROUND_LIMIT = 1_000_000;
 
     /** Criteria without early stopping. */
     public Stop(long rounds, double gap, long upBits, long downBits, long totalBits, long nanos) {
@@ -37,7 +37,7 @@ public record Stop(
     }
 
     /** The name of the criterion that is met; null if none is. Pass NaN as the gap of a round that was not evaluated. */
-    String met(long round, double gap, long up, long down, long gossip, long nanos) {
+    String metCriterion(long round, double gap, long up, long down, long gossip, long nanos) {
         if (gap <= this.gap) {
             return "gap";
         }
@@ -57,8 +57,8 @@ public record Stop(
     }
 
     /** The reason for early stopping; null if it is not due. */
-    String met(BestRow best) {
-        return best.since() < patience
+    String metCriterion(BestRow best) {
+        return best.rowsSinceBest() < patience
                 ? null
                 : "patience (" + measure.column() + " was best after round "
                         + best.row().round() + ": " + (float) measure.of(best.row()) + ")";

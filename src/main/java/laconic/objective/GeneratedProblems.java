@@ -10,7 +10,7 @@ import laconic.math.Vectors;
 /** Creates optimisation problems that need no data file: the papers' examples and synthetic experiments. */
 public final class GeneratedProblems {
     /** The most numbers of mean estimation that all workers together cache. */
-    private static final int KEPT_MAX = 1 << 25;
+    private static final int CACHED_MAX = 1 << 25;
 
     private GeneratedProblems() {}
 
@@ -88,7 +88,7 @@ public final class GeneratedProblems {
     public static Problem meanEstimation(int n, int d, Randomness randomness) {
         List<Objective> locals = new ArrayList<>();
         for (int i = 0; i < n; i++) {
-            locals.add(new MeanEstimation(d, randomness.draw(Purpose.DATA, i, 0), (long) n * d <= KEPT_MAX));
+            locals.add(new MeanEstimation(d, randomness.draw(Purpose.DATA, i, 0), (long) n * d <= CACHED_MAX));
         }
         return Problem.of("mean-estimation", locals, new double[d]);
     }

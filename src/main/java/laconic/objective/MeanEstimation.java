@@ -23,7 +23,7 @@ final class MeanEstimation implements TwiceDifferentiable {
 
     private final int dimension;
     private final Draw draw;
-    private final boolean keeps;
+    private final boolean caches;
     private final long[] drawn;
     private final double[] c;
     /** −c_i, if it is cached; set by the first gradient. */
@@ -31,10 +31,10 @@ final class MeanEstimation implements TwiceDifferentiable {
 
     /**
      * @param draw of c_i
-     * @param keeps whether a worker caches c_i for its gradients; reading is faster than drawing
+     * @param caches whether a worker caches c_i for its gradients; reading is faster than drawing
      */
-    MeanEstimation(int dimension, Draw draw, boolean keeps) {
-        this.keeps = keeps;
+    MeanEstimation(int dimension, Draw draw, boolean caches) {
+        this.caches = caches;
         this.dimension = dimension;
         this.draw = draw;
         drawn = new long[Math.min(dimension, BLOCK)];
@@ -77,7 +77,7 @@ final class MeanEstimation implements TwiceDifferentiable {
 
     @Override
     public void gradient(double[] x, double[] into) {
-        if (!keeps) {
+        if (!caches) {
             draw(x, into);
             return;
         }
@@ -110,7 +110,7 @@ final class MeanEstimation implements TwiceDifferentiable {
 
     @Override
     public Objective fresh() {
-        return new MeanEstimation(dimension, draw, keeps);
+        return new MeanEstimation(dimension, draw, caches);
     }
 
     @Override

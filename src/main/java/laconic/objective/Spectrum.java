@@ -16,7 +16,7 @@ import laconic.math.Vectors;
  */
 public record Spectrum(double min, double max) {
     private static final int MOST_STEPS = 1000;
-    private static final int LOOK_EVERY = 8;
+    private static final int CHECK_EVERY = 8;
     private static final double AGREEMENT = 1e-15;
     private static final double INVARIANT = 1e-14;
 
@@ -62,7 +62,7 @@ public record Spectrum(double min, double max) {
             }
             size = Math.max(size, Math.max(Math.abs(diagonal[k]), beside[k]));
             boolean invariant = beside[k] <= INVARIANT * size;
-            if (invariant || k == most - 1 || k % LOOK_EVERY == LOOK_EVERY - 1) {
+            if (invariant || k == most - 1 || k % CHECK_EVERY == CHECK_EVERY - 1) {
                 Spectrum now = tridiagonal(diagonal, beside, k + 1);
                 double moved = normOnly
                         ? Math.abs(now.size() - seen.size())

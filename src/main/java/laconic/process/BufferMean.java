@@ -26,22 +26,22 @@ final class BufferMean {
     private BufferMean() {}
 
     /** Prefixes a worker's buffers with the number of rounds after which it published them. */
-    static byte[] dated(long round, byte[] buffers) {
+    static byte[] withRound(long round, byte[] buffers) {
         return ByteBuffer.allocate(Long.BYTES + buffers.length)
                 .putLong(round)
                 .put(buffers)
                 .array();
     }
 
-    private static long round(byte[] dated) {
-        return ByteBuffer.wrap(dated).getLong();
+    private static long round(byte[] withRound) {
+        return ByteBuffer.wrap(withRound).getLong();
     }
 
     /**
      * For each name, the mean over the workers that have it. Only buffers of the newest round count: a worker that has left or died would
      * pull the others back to its last values.
      *
-     * @param published results of {@link #dated}, in worker order; null for a worker without buffers
+     * @param published results of {@link #withRound}, in worker order; null for a worker without buffers
      */
     static byte[] of(List<byte[]> published) {
         Map<String, Sum> sums = new LinkedHashMap<>();

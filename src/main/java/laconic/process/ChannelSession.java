@@ -25,30 +25,32 @@ final class ChannelSession {
     private static final int PROTOCOL = 1;
     private static final float[] NONE = {};
 
-    private final ProcessSource origin;
+    private final ProcessSource source;
     private final JsonChannel lines;
     private SharedMemory memory;
     private VectorTransfer transfer;
     private ModelDescription model;
 
-    private ChannelSession(ProcessSource origin, SocketChannel channel, Watchdog timeout, JsonChannel.Listener listener)
+    private ChannelSession(ProcessSource source, SocketChannel channel, Watchdog timeout, JsonChannel.Listener listener)
             throws IOException {
-        this.origin = origin;
+        this.source = source;
         lines = new JsonChannel(
                 channel,
-                origin,
+                source,
                 timeout,
-                (line, same) -> line.fields().has("copy") ? transfer.hears(line.fields()) : listener.hears(line, same));
+                (line, same) ->
+                        line.fields().has("copy") ? transfer.onCopy(line.fields()) : listener.onProgress(line, same));
     }
 
     /** Starts a process, and stops it again if the handshake fails. With {@code first}, also reads the initial parameters. */
     static ChannelSession open(
-            ProcessSource origin, ScriptSetup setup, Watchdog timeout, JsonChannel.Listener listener, boolean first)
+            ProcessSource source, ScriptSetup setup, Watchdog timeout, JsonChannel.Listener listener, boolean first)
             throws IOException, ProcessGoneException {
-        Path own = Files.createTempDirectory(origin.folder(), "laconic-");
-        Path file = own.resolve("vectors");
+        Path privateFolder = Files.createTempDirectory(source.folder(), "laconic-");
+        Path file = privateFolder.resolve("vectors");
         try {
-            ChannelSession session = new ChannelSession(origin, origin.connect(own, timeout), timeout, listener);
+            ChannelSession session =
+                    new ChannelSession(source, source.connect(privateFolder, timeout), timeout, listener);
             try {
                 session.begin(setup, file, first);
                 return session;
@@ -57,11 +59,11 @@ final class ChannelSession {
                 throw e;
             }
         } catch (IOException | ProcessGoneException | RuntimeException e) {
-            origin.end(true);
+            source.end(true);
             throw e;
         } finally {
             Files.deleteIfExists(file); // both ends have it open already
-            Files.delete(own);
+            Files.delete(privateFolder);
         }
     }
 
@@ -101,18 +103,18 @@ final class ChannelSession {
         return model;
     }
 
-    JsonNode ask(Map<String, Object> question, byte[] bytes) throws ProcessGoneException {
-        return lines.ask(question, bytes).fields();
+    JsonNode ask(Map<String, Object> request, byte[] bytes) throws ProcessGoneException {
+        return lines.ask(request, bytes).fields();
     }
 
     /** As {@link ModelProcess#ask}, with {@code further} fields added to the request. */
     Map<String, Double> ask(
-            ScriptRequest question, Map<String, Object> further, Parameters x, float[] state, float[] into)
+            ScriptRequest request, Map<String, Object> extraFields, Parameters x, float[] state, float[] into)
             throws ProcessGoneException {
         transfer.offer(x, state, into);
-        Map<String, Object> fields = new LinkedHashMap<>(question.fields());
-        fields.putAll(further);
-        JsonNode answer = ask(fields, question.bytes());
+        Map<String, Object> fields = new LinkedHashMap<>(request.fields());
+        fields.putAll(extraFields);
+        JsonNode answer = ask(fields, request.bytes());
         transfer.collect(state, into);
         if (answer.path("left").isInt()) {
             return Map.of(LEFT, 1.0);
@@ -123,11 +125,11 @@ final class ChannelSession {
         return measured;
     }
 
-    void keep() throws ProcessGoneException {
+    void saveState() throws ProcessGoneException {
         ask(Map.of("do", "keep"), JsonChannel.NO_BYTES);
     }
 
-    void share(int threads) throws ProcessGoneException {
+    void limitThreads(int threads) throws ProcessGoneException {
         ask(Map.of("do", "share", "threads", threads), JsonChannel.NO_BYTES);
     }
 
@@ -135,14 +137,14 @@ final class ChannelSession {
     void release(Parameters x, byte[] buffers) throws ProcessGoneException {
         transfer.offer(x, NONE, NONE);
         ask(Map.of("do", "end"), buffers);
-        origin.awaitEnd();
+        source.awaitEnd();
     }
 
     /** Closes the channel, and makes the process exit. */
     void close(boolean atOnce) {
         try (SharedMemory mapped = memory) {
             lines.close();
-            if (origin.end(atOnce)) {
+            if (source.end(atOnce)) {
                 mapped.free();
             }
         } catch (IOException e) {

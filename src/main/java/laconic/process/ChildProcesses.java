@@ -26,14 +26,14 @@ final class ChildProcesses implements ProcessSource {
 
     private static final int LINES = 10;
     private static final int LINES_BYTES = 1 << 13;
-    private static final long FAREWELL_SECONDS = 10;
-    /** Counts of polls, each of {@link #FAREWELL_SECONDS}: an hour at most, and two minutes without activity. */
-    private static final int LAST_LOOKS = 360;
+    private static final long EXIT_GRACE_SECONDS = 10;
+    /** Counts of polls, each of {@link #EXIT_GRACE_SECONDS}: an hour at most, and two minutes without activity. */
+    private static final int EXIT_POLLS_MAX = 360;
 
-    private static final int STILL_LOOKS = 12;
+    private static final int IDLE_POLLS_MAX = 12;
     private static final int SIGNALS = 128;
     private static final Logger LOG = LoggerFactory.getLogger("laconic.process");
-    private static final String ANOTHER = "LACONIC_PYTHON can name another Python";
+    private static final String PYTHON_HINT = "LACONIC_PYTHON can name another Python";
 
     private final Script script;
     private final Path output;
@@ -54,33 +54,34 @@ final class ChildProcesses implements ProcessSource {
     }
 
     @Override
-    public SocketChannel connect(Path own, Watchdog timeout) throws IOException, ProcessGoneException {
-        Path socket = own.resolve("socket");
-        try (SocketPath way = SocketPath.of(socket);
+    public SocketChannel connect(Path privateFolder, Watchdog timeout) throws IOException, ProcessGoneException {
+        Path socket = privateFolder.resolve("socket");
+        try (SocketPath socketPath = SocketPath.of(socket);
                 ServerSocketChannel address = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
-            address.bind(way.address());
+            address.bind(socketPath.address());
             address.configureBlocking(false);
             printedBefore = Files.exists(output) ? Files.size(output) : 0;
             killed = false;
-            process = started(way.path());
-            process.onExit().thenRun(timeout::look);
-            awaitCall(address, timeout);
+            process = startScript(socketPath.path());
+            process.onExit().thenRun(timeout::wakeUp);
+            awaitConnection(address, timeout);
             return address.accept();
         } finally {
             Files.deleteIfExists(socket);
-            Files.deleteIfExists(own.resolve(Script.LAUNCHER));
+            Files.deleteIfExists(privateFolder.resolve(Script.LAUNCHER));
         }
     }
 
-    private Process started(Path socket) throws ProcessGoneException {
+    private Process startScript(Path socket) throws ProcessGoneException {
         try {
             return script.start(socket, output);
         } catch (IOException e) {
-            throw new ProcessGoneException(this + " cannot be started: " + e.getMessage() + "; " + ANOTHER);
+            throw new ProcessGoneException(this + " cannot be started: " + e.getMessage() + "; " + PYTHON_HINT);
         }
     }
 
-    private void awaitCall(ServerSocketChannel address, Watchdog timeout) throws IOException, ProcessGoneException {
+    private void awaitConnection(ServerSocketChannel address, Watchdog timeout)
+            throws IOException, ProcessGoneException {
         try {
             timeout.await(address, SelectionKey.OP_ACCEPT, this);
         } catch (ProcessGoneException e) {
@@ -96,7 +97,7 @@ final class ChildProcesses implements ProcessSource {
             throw new ProcessGoneException(
                     e.getMessage() + " and had not called laconic.sync, laconic.steps or laconic.serve: " + why
                             + (why.startsWith("ModuleNotFoundError")
-                                    ? " for " + String.join(" ", script.python()) + "; " + ANOTHER
+                                    ? " for " + String.join(" ", script.python()) + "; " + PYTHON_HINT
                                     : why.contains("MASTER_ADDR")
                                             ? "; leave out init_process_group, whose place Laconic takes, or give --processes-per-worker"
                                             : ""));
@@ -104,20 +105,21 @@ final class ChildProcesses implements ProcessSource {
     }
 
     @Override
-    public boolean alive() {
+    public boolean isAlive() {
         return process.isAlive();
     }
 
     @Override
-    public long signs() {
-        long processor = family().flatMap(each -> each.info().totalCpuDuration().stream())
+    public long activityCounter() {
+        long processor = processTree()
+                .flatMap(each -> each.info().totalCpuDuration().stream())
                 .mapToLong(Duration::toMillis)
                 .sum();
         return processor + output.toFile().length();
     }
 
     @Override
-    public boolean killed() {
+    public boolean wasKilled() {
         return killed;
     }
 
@@ -136,12 +138,12 @@ final class ChildProcesses implements ProcessSource {
         return script.output() != null;
     }
 
-    private Stream<ProcessHandle> family() {
+    private Stream<ProcessHandle> processTree() {
         return Stream.concat(Stream.of(process.toHandle()), process.descendants());
     }
 
     @Override
-    public String ending() {
+    public String describeExit() {
         end(false);
         int code = process.exitValue();
         killed = code > SIGNALS;
@@ -170,23 +172,25 @@ final class ChildProcesses implements ProcessSource {
 
     @Override
     public boolean end(boolean atOnce) {
-        if (process == null || !atOnce && endsWithin(FAREWELL_SECONDS)) {
+        if (process == null || !atOnce && endsWithin(EXIT_GRACE_SECONDS)) {
             return true;
         }
-        family().toList().forEach(ProcessHandle::destroyForcibly);
-        return endsWithin(FAREWELL_SECONDS);
+        processTree().toList().forEach(ProcessHandle::destroyForcibly);
+        return endsWithin(EXIT_GRACE_SECONDS);
     }
 
     @Override
     public void awaitEnd() {
         long signs = -1;
-        int still = 0;
-        for (int looks = 0; looks < LAST_LOOKS && still < STILL_LOOKS && !endsWithin(FAREWELL_SECONDS); looks++) {
-            if (looks == 0) {
+        int idlePolls = 0;
+        for (int polls = 0;
+                polls < EXIT_POLLS_MAX && idlePolls < IDLE_POLLS_MAX && !endsWithin(EXIT_GRACE_SECONDS);
+                polls++) {
+            if (polls == 0) {
                 LOG.warn("the training is over; waiting for {} to end", this);
             }
-            long now = signs();
-            still = now == signs ? still + 1 : 0;
+            long now = activityCounter();
+            idlePolls = now == signs ? idlePolls + 1 : 0;
             signs = now;
         }
     }

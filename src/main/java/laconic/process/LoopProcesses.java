@@ -13,7 +13,7 @@ import laconic.process.calibration.Calibration;
 import laconic.process.vector.Parameters;
 
 /** Runs one training-loop process for each worker of this JVM. Workers cannot share one: it holds optimizer state and a data position. */
-final class LoopProcesses implements ModelProcesses.Kind {
+final class LoopProcesses implements ModelProcesses.Backend {
 
     /** Runs tasks that block until a process has exited. */
     static final Executor THREADS = task -> daemon(task).start();
@@ -35,19 +35,19 @@ final class LoopProcesses implements ModelProcesses.Kind {
     LoopProcesses(ProcessLauncher launcher, ModelProcess first, SortedSet<Integer> workers, Calibration calibration)
             throws IOException {
         this.launcher = launcher;
-        if (!launcher.starts() && workers.size() > 1) {
+        if (!launcher.canStart() && workers.size() > 1) {
             throw new IOException("the process at " + launcher.script().file()
                     + " has a loop of its own, which is one worker's, and this machine has " + workers.size()
                     + " workers: name the script in its place");
         }
         ModelDescription model = first.begun().join();
-        int firstWorker = !launcher.starts() ? workers.first() : launcher.firstLoop();
+        int firstWorker = !launcher.canStart() ? workers.first() : launcher.firstLoop();
         if (!workers.contains(firstWorker)) {
             first.close();
         }
         for (int worker : workers) {
-            ProcessRank place = new ProcessRank(workers.headSet(worker).size(), workers.size());
-            ModelProcess process = worker == firstWorker ? first : launcher.loop(worker, place, model);
+            ProcessRank rank = new ProcessRank(workers.headSet(worker).size(), workers.size());
+            ModelProcess process = worker == firstWorker ? first : launcher.loop(worker, rank, model);
             loops.put(
                     worker,
                     new TrainingLoop(worker, launcher.setup(), process, model.dimension(), loops::get, calibration));
@@ -75,8 +75,8 @@ final class LoopProcesses implements ModelProcesses.Kind {
 
     @Override
     public CompletableFuture<Map<String, Double>> ask(
-            int worker, ScriptRequest question, Parameters x, float[] state, float[] into) {
-        return loop(worker).ask(question, x, state, into);
+            int worker, ScriptRequest request, Parameters x, float[] state, float[] into) {
+        return loop(worker).ask(request, x, state, into);
     }
 
     @Override
@@ -85,12 +85,12 @@ final class LoopProcesses implements ModelProcesses.Kind {
     }
 
     @Override
-    public CompletableFuture<Void> keep(int worker) {
-        return launcher.starts() ? loop(worker).process().keep() : CompletableFuture.completedFuture(null);
+    public CompletableFuture<Void> saveState(int worker) {
+        return launcher.canStart() ? loop(worker).process().saveState() : CompletableFuture.completedFuture(null);
     }
 
     @Override
-    public void rest() {
+    public void suspend() {
         // Stopping a training loop would lose its state.
     }
 

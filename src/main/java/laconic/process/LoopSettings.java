@@ -9,7 +9,7 @@ import java.nio.file.Path;
  * @param returning whether the run began without this process
  * @param sampled whether only some workers take part in a round
  * @param firstRound 0, or -1 for a method with a dense start
- * @param keepsEnd whether the finished run can be continued with more rounds
+ * @param checkpointsAtEnd whether the finished run can be continued with more rounds
  * @param sliced whether the server is sliced, so that the hub may have no model
  * @param folder stores state for the loop's next process, and survives a member's restart; null for none
  */
@@ -18,6 +18,6 @@ public record LoopSettings(
         boolean returning,
         boolean sampled,
         int firstRound,
-        boolean keepsEnd,
+        boolean checkpointsAtEnd,
         boolean sliced,
         Path folder) {}

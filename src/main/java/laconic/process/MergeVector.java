@@ -35,7 +35,7 @@ import laconic.store.TemporaryFolder;
 final class MergeVector {
 
     /** The length of the pieces in a checkpoint. */
-    private static final int SAVED = 1 << 20;
+    private static final int CHECKPOINT_PIECE = 1 << 20;
 
     /** Space that must stay free in the in-memory folder. Otherwise the file goes to disk. */
     private static final long SPARE_BYTES = 1L << 30;
@@ -51,12 +51,12 @@ final class MergeVector {
     private SharedMemory memory;
 
     /** Whether the vector belongs to the worker's last step. If not, the loop loads the whole model. */
-    private boolean known;
+    private boolean valid;
 
-    private CompletableFuture<?> question = CompletableFuture.completedFuture(null);
+    private CompletableFuture<?> pendingRequest = CompletableFuture.completedFuture(null);
 
     /** Replaces the vector if a step is abandoned while the loop's request is pending; else null. */
-    private float[] aside;
+    private float[] detachedCopy;
 
     MergeVector(int dimension, boolean residualInModel) {
         this.dimension = dimension;
@@ -90,27 +90,27 @@ final class MergeVector {
     }
 
     /** The last request for steps. The next request must wait for its reply. */
-    CompletableFuture<?> question() {
-        return question;
+    CompletableFuture<?> pendingRequest() {
+        return pendingRequest;
     }
 
     /** Records that the request from {@link #prepare} was sent. */
-    void asked(CompletableFuture<?> answer) {
-        question = answer;
-        known = true;
+    void onRequestSent(CompletableFuture<?> answer) {
+        pendingRequest = answer;
+        valid = true;
     }
 
     /** Invalidates the vector, as when the worker has lost its state. */
-    void forget() {
-        known = false;
-        aside = null;
+    void invalidate() {
+        valid = false;
+        detachedCopy = null;
         settled.clear();
     }
 
     /** Writes the change that the loop must add, and returns the request's fields. x is the next model, and z is x − x⁰. */
     Map<String, Object> prepare(Parameters x, Ranges z) {
         SharedMemory shared = memory();
-        boolean merges = known && !question.isCompletedExceptionally();
+        boolean merges = valid && !pendingRequest.isCompletedExceptionally();
         if (merges) {
             ScratchBlock.inParallel(dimension, (block, from, count) -> {
                 if (residualInModel) {
@@ -122,16 +122,16 @@ final class MergeVector {
                 } else {
                     read(x, from, count, block);
                 }
-                if (aside == null) {
+                if (detachedCopy == null) {
                     shared.get(from, block.other, 0, count);
                 } else {
-                    System.arraycopy(aside, from, block.other, 0, count);
+                    System.arraycopy(detachedCopy, from, block.other, 0, count);
                 }
                 block.subtractOther(count);
                 shared.put(from, block.narrow, 0, count);
             });
         }
-        forget();
+        invalidate();
         return Map.of("vector", file.toString(), "merge", merges, "residual", residualInModel);
     }
 
@@ -158,11 +158,11 @@ final class MergeVector {
 
     /** As {@link Gradients#sent}. */
     void sent(int first, double[] z, Payload counted) {
-        if (!known || settled.contains(first)) {
+        if (!valid || settled.contains(first)) {
             return;
         }
-        if (settled.isEmpty() && !question.isDone()) {
-            aside = new float[dimension];
+        if (settled.isEmpty() && !pendingRequest.isDone()) {
+            detachedCopy = new float[dimension];
         }
         settled.add(first);
         boolean byParts = counted != null && counted.hasParts();
@@ -176,26 +176,26 @@ final class MergeVector {
                 counted.addTo(block.wide, 0, -1, from, from + count);
             }
             block.round(kernels, count);
-            if (aside == null) {
+            if (detachedCopy == null) {
                 memory.put(first + from, block.narrow, 0, count);
             } else {
-                System.arraycopy(block.narrow, 0, aside, first + from, count);
+                System.arraycopy(block.narrow, 0, detachedCopy, first + from, count);
             }
         });
     }
 
     /** Writes the vector to a checkpoint, unless the loop is ahead of the checkpoint. */
     void save(StateWriter out) {
-        boolean whole = known && question.isDone() && aside == null;
+        boolean whole = valid && pendingRequest.isDone() && detachedCopy == null;
         out.flag(whole);
         if (!whole) {
             return;
         }
         out.count(settled.size());
         settled.forEach(out::count);
-        for (long from = 0; from < dimension; from += SAVED) {
+        for (long from = 0; from < dimension; from += CHECKPOINT_PIECE) {
             long first = from;
-            int count = (int) Math.min(SAVED, dimension - from);
+            int count = (int) Math.min(CHECKPOINT_PIECE, dimension - from);
             out.vector(count, () -> {
                 float[] numbers = new float[count];
                 memory.get(first, numbers, 0, count);
@@ -207,13 +207,13 @@ final class MergeVector {
     }
 
     void load(StateReader in) throws DecodeException {
-        forget();
-        known = in.flag();
-        for (int left = known ? in.length(1) : 0; left > 0; left--) {
+        invalidate();
+        valid = in.flag();
+        for (int left = valid ? in.length(1) : 0; left > 0; left--) {
             settled.add(in.size());
         }
-        for (long from = 0; known && from < dimension; from += SAVED) {
-            double[] exact = new double[(int) Math.min(SAVED, dimension - from)];
+        for (long from = 0; valid && from < dimension; from += CHECKPOINT_PIECE) {
+            double[] exact = new double[(int) Math.min(CHECKPOINT_PIECE, dimension - from)];
             in.vector(exact);
             float[] numbers = new float[exact.length];
             kernels.narrow(numbers, exact, numbers, 0, exact.length);

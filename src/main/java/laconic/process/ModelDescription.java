@@ -36,7 +36,7 @@ public record ModelDescription(
     static final int DIMENSION_MAX = Integer.MAX_VALUE - VectorTransfer.BLOCK * 2;
 
     /** Whether a process with the other model may replace this one's process. */
-    boolean isLike(ModelDescription other) {
+    boolean isCompatibleWith(ModelDescription other) {
         return layers.equals(other.layers) && digest.equals(other.digest) && state == other.state;
     }
 

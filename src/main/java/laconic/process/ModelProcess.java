@@ -46,13 +46,13 @@ public final class ModelProcess implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger("laconic.process");
 
-    private final ProcessSource origin;
+    private final ProcessSource source;
     private final ScriptSetup setup;
     private final Watchdog timeout;
     private final ThreadPoolExecutor thread;
     private final CompletableFuture<ModelDescription> begun;
-    private volatile Thread own;
-    private final PublishedState board = new PublishedState();
+    private volatile Thread requestThread;
+    private final PublishedState published = new PublishedState();
     private final PeerRequests requests;
     private final ScriptErrors errors = new ScriptErrors();
     private final OutputTail output;
@@ -60,23 +60,23 @@ public final class ModelProcess implements AutoCloseable {
     private int threads;
     private volatile boolean returning;
     private volatile boolean stopping;
-    private volatile LoopSettings terms;
+    private volatile LoopSettings settings;
 
     private volatile CompletableFuture<Void> closed;
 
     /** Fails to start if the process's model differs from {@code model}, unless that is null. */
     private ModelProcess(
-            ProcessSource origin, ScriptSetup setup, Duration timeout, boolean loop, ModelDescription model)
+            ProcessSource source, ScriptSetup setup, Duration timeout, boolean loop, ModelDescription model)
             throws IOException {
-        this.origin = origin;
+        this.source = source;
         this.setup = setup;
         this.timeout = new Watchdog(timeout);
-        requests = new PeerRequests(board, this.timeout);
-        output = loop ? new OutputTail(origin.outputFile()) : null;
+        requests = new PeerRequests(published, this.timeout);
+        output = loop ? new OutputTail(source.outputFile()) : null;
         thread = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
             Thread made = new Thread(task, "laconic-process");
             made.setDaemon(true);
-            own = made;
+            requestThread = made;
             return made;
         });
         begun = CompletableFuture.supplyAsync(() -> begin(model), thread);
@@ -109,28 +109,28 @@ public final class ModelProcess implements AutoCloseable {
      * @return the metrics by name: {@code loss}, {@code rows}, {@code accuracy}, …
      */
     public CompletableFuture<Map<String, Double>> ask(
-            ScriptRequest question, Parameters x, float[] state, float[] into) {
+            ScriptRequest scriptRequest, Parameters x, float[] state, float[] into) {
         try {
-            return CompletableFuture.supplyAsync(() -> answer(question, x, state, into), thread);
+            return CompletableFuture.supplyAsync(() -> answer(scriptRequest, x, state, into), thread);
         } catch (RejectedExecutionException e) {
             return CompletableFuture.failedFuture(closed());
         }
     }
 
     /** The number of queued and running requests. */
-    int waiting() {
+    int pendingRequests() {
         return thread.getQueue().size() + thread.getActiveCount();
     }
 
     /** Limits the compute threads of the process and of its replacements. */
-    void share(int most) {
+    void limitThreads(int most) {
         thread.execute(() -> threads = most);
-        withSession(open -> open.share(most));
+        withSession(open -> open.limitThreads(most));
     }
 
     /** Makes a training loop save its state beside the run's checkpoint. */
-    CompletableFuture<Void> keep() {
-        return withSession(ChannelSession::keep);
+    CompletableFuture<Void> saveState() {
+        return withSession(ChannelSession::saveState);
     }
 
     /** A request that is skipped if no process is running. */
@@ -147,10 +147,10 @@ public final class ModelProcess implements AutoCloseable {
                 }
             } catch (ProcessGoneException e) {
                 LOG.warn(e.getMessage());
-                errors.gone(origin, e.getMessage());
-                hangUp(true); // The next request starts a new process.
+                errors.onProcessLost(source, e.getMessage());
+                disconnect(true); // The next request starts a new process.
             } catch (ProcessException e) {
-                failed(e);
+                onError(e);
             }
         };
         try {
@@ -169,12 +169,12 @@ public final class ModelProcess implements AutoCloseable {
 
     /** Sets the handler for the training loop's requests to other workers. */
     void onRequest(Function<JsonChannel.Line, CompletableFuture<byte[]>> peers) {
-        requests.to(peers);
+        requests.setHandler(peers);
     }
 
-    void joins(LoopSettings of) {
+    void joinRun(LoopSettings of) {
         returning |= of.returning();
-        terms = of;
+        settings = of;
     }
 
     /** Notes that a worker's trainer has stopped early. The next request for steps notifies this loop. */
@@ -182,8 +182,8 @@ public final class ModelProcess implements AutoCloseable {
         stopping = true;
     }
 
-    PublishedState board() {
-        return board;
+    PublishedState published() {
+        return published;
     }
 
     /** A training loop's output; null for other processes. */
@@ -192,12 +192,12 @@ public final class ModelProcess implements AutoCloseable {
     }
 
     boolean storesOutput() {
-        return origin.storesOutput();
+        return source.storesOutput();
     }
 
     /** Hard-links the output file outside this JVM's temporary folder, so that it outlives the JVM. */
-    Path keepOutput() throws IOException {
-        Path file = origin.outputFile();
+    Path preserveOutput() throws IOException {
+        Path file = source.outputFile();
         return Files.createLink(file.getParent().resolveSibling("laconic-" + file.getFileName()), file);
     }
 
@@ -217,8 +217,8 @@ public final class ModelProcess implements AutoCloseable {
     }
 
     /** The training loop's errors so far. */
-    ScriptExit ending() {
-        return errors.ending();
+    ScriptExit exitStatus() {
+        return errors.toExit();
     }
 
     /** Sends a training loop the final model x, and waits for the script to exit. */
@@ -226,16 +226,16 @@ public final class ModelProcess implements AutoCloseable {
         return withSession(open -> {
             if (!errors.isFailing()) {
                 open.release(x, buffers);
-                errors.exited(origin);
+                errors.onExit(source);
             }
-            hangUp(false);
+            disconnect(false);
         });
     }
 
     /** Stops the process until the next request, to free resources such as GPU memory. */
-    public void rest() {
-        if (origin.renews()) {
-            thread.execute(() -> hangUp(false));
+    public void suspend() {
+        if (source.canRestart()) {
+            thread.execute(() -> disconnect(false));
         }
     }
 
@@ -244,31 +244,31 @@ public final class ModelProcess implements AutoCloseable {
             ModelDescription model = open(expected == null);
             String difference = expected == null ? null : expected.difference(model);
             if (difference != null) {
-                hangUp(false);
+                disconnect(false);
                 throw new ProcessException(
-                        origin + " builds another model in each worker: " + difference, List.of(), ScriptExit.REFUSED);
+                        source + " builds another model in each worker: " + difference, List.of(), ScriptExit.REFUSED);
             }
             return model;
         } catch (ProcessException e) {
             if (closed == null) {
-                errors.beforeTraining(e);
+                errors.onStartFailure(e);
             }
             throw e;
         } finally {
-            board.idles();
+            published.markIdle();
         }
     }
 
     private ModelDescription open(boolean first) {
         for (int attempt = 0; true; attempt++) {
             try {
-                session = ChannelSession.open(origin, setup, timeout, requests, first);
+                session = ChannelSession.open(source, setup, timeout, requests, first);
                 return session.model();
             } catch (UncheckedIOException e) {
                 throw new ProcessException(e.getCause().getMessage(), List.of());
             } catch (IOException | ProcessGoneException e) {
-                if (attempt == RESTARTS || !origin.killed()) {
-                    throw new ProcessException(e.getMessage(), origin.output());
+                if (attempt == RESTARTS || !source.wasKilled()) {
+                    throw new ProcessException(e.getMessage(), source.output());
                 }
                 LOG.warn("{}, and is started again", e.getMessage());
             } catch (CancellationException e) {
@@ -277,36 +277,41 @@ public final class ModelProcess implements AutoCloseable {
         }
     }
 
-    private Map<String, Double> answer(ScriptRequest question, Parameters x, float[] state, float[] into) {
+    private Map<String, Double> answer(ScriptRequest scriptRequest, Parameters x, float[] state, float[] into) {
         ModelDescription model = begun.join();
         int d = model.dimension();
         if (state.length != model.state() || into.length != d && into.length > 0) {
             throw new IllegalArgumentException("vectors of " + state.length + " and " + into.length
                     + " numbers for a model of " + d + " with a state of " + model.state());
         }
-        ScriptRequest.Steps steps = model.loop() && question instanceof ScriptRequest.Steps ofLoop ? ofLoop : null;
+        ScriptRequest.Steps steps = model.loop() && scriptRequest instanceof ScriptRequest.Steps ofLoop ? ofLoop : null;
         if (steps != null && errors.isFailing()) { // The process has stayed only to write the model.
             errors.checkRestart(RESTARTS);
-            hangUp(false);
+            disconnect(false);
         }
-        board.works();
+        published.markBusy();
         try {
-            Map<String, Double> measured = retried(question, steps != null, model, x, state, into);
+            Map<String, Double> measured = askWithRetries(scriptRequest, steps != null, model, x, state, into);
             if (steps != null) {
-                errors.recovered();
-                board.finishes(steps.round());
+                errors.onRecovery();
+                published.finishRound(steps.round());
             }
             return measured;
         } finally {
-            board.idles();
+            published.markIdle();
         }
     }
 
-    private Map<String, Double> retried(
-            ScriptRequest question, boolean trains, ModelDescription model, Parameters x, float[] state, float[] into) {
+    private Map<String, Double> askWithRetries(
+            ScriptRequest scriptRequest,
+            boolean trains,
+            ModelDescription model,
+            Parameters x,
+            float[] state,
+            float[] into) {
         String why = "";
         for (int attempt = 0; attempt <= RESTARTS; attempt++) {
-            if (trains && errors.exitedEarly()) {
+            if (trains && errors.hasExitedEarly()) {
                 return Map.of(ChannelSession.LEFT, 1.0);
             }
             if (trains) {
@@ -318,22 +323,22 @@ public final class ModelProcess implements AutoCloseable {
                     returning = true;
                     session = reopen(model);
                 }
-                return session.ask(question, trains ? fieldsOfLoop() : Map.of(), x, state, into);
+                return session.ask(scriptRequest, trains ? fieldsOfLoop() : Map.of(), x, state, into);
             } catch (IOException | ProcessGoneException e) {
                 why = e.getMessage();
-                LOG.warn("{} when asked for {}", why, question);
-                errors.gone(origin, why);
-                hangUp(true);
+                LOG.warn("{} when asked for {}", why, scriptRequest);
+                errors.onProcessLost(source, why);
+                disconnect(true);
             } catch (ProcessException e) {
-                failed(e);
+                onError(e);
                 throw e;
             } catch (CancellationException e) {
-                hangUp(!model.loop()); // A training loop has time for its finally blocks.
+                disconnect(!model.loop()); // A training loop has time for its finally blocks.
                 throw closed();
             }
         }
         throw new ProcessException(
-                why + ", " + (RESTARTS + 1) + " times in a row when asked for " + question, origin.output());
+                why + ", " + (RESTARTS + 1) + " times in a row when asked for " + scriptRequest, source.output());
     }
 
     private Map<String, Object> fieldsOfLoop() {
@@ -341,37 +346,37 @@ public final class ModelProcess implements AutoCloseable {
         if (stopping) {
             fields.put("stop", true);
         }
-        if (terms != null) {
-            fields.putAll(Map.of("sampled", terms.sampled(), "first", terms.firstRound()));
-            if (terms.folder() != null) {
-                fields.put("folder", terms.folder().toString());
+        if (settings != null) {
+            fields.putAll(Map.of("sampled", settings.sampled(), "first", settings.firstRound()));
+            if (settings.folder() != null) {
+                fields.put("folder", settings.folder().toString());
             }
         }
         return fields;
     }
 
-    private void failed(ProcessException error) {
-        errors.answered(error);
+    private void onError(ProcessException error) {
+        errors.onErrorReply(error);
         if (session != null && !session.lines().isOpen()) {
-            hangUp(true);
+            disconnect(true);
         }
     }
 
     private ChannelSession reopen(ModelDescription before) throws IOException, ProcessGoneException {
-        ChannelSession again = ChannelSession.open(origin, setup, timeout, requests, false);
+        ChannelSession again = ChannelSession.open(source, setup, timeout, requests, false);
         if (threads > 0) {
-            again.share(threads);
+            again.limitThreads(threads);
         }
-        if (!again.model().isLike(before)) {
+        if (!again.model().isCompatibleWith(before)) {
             again.close(false);
             throw new ProcessException(
-                    origin + " came with another model or other data than before: seed what draws them",
-                    origin.output());
+                    source + " came with another model or other data than before: seed what draws them",
+                    source.output());
         }
         return again;
     }
 
-    private void hangUp(boolean atOnce) {
+    private void disconnect(boolean atOnce) {
         if (session != null) {
             session.close(atOnce);
             session = null;
@@ -379,12 +384,12 @@ public final class ModelProcess implements AutoCloseable {
     }
 
     private ProcessException closed() {
-        return new ProcessException(origin + " is not asked any more", List.of());
+        return new ProcessException(source + " is not asked any more", List.of());
     }
 
     private void discard() {
         timeout.close();
-        origin.discard();
+        source.discard();
     }
 
     /** Stops the process and fails pending requests. Returns after the process has exited. */
@@ -392,12 +397,13 @@ public final class ModelProcess implements AutoCloseable {
     public void close() {
         synchronized (thread) {
             if (closed == null) {
-                closed = CompletableFuture.runAsync(() -> hangUp(false), thread).thenRun(this::discard);
-                timeout.end();
+                closed = CompletableFuture.runAsync(() -> disconnect(false), thread)
+                        .thenRun(this::discard);
+                timeout.cancel();
                 thread.shutdown();
             }
         }
-        if (Thread.currentThread() != own) {
+        if (Thread.currentThread() != requestThread) {
             closed.join();
         }
     }

@@ -23,11 +23,11 @@ import laconic.process.vector.StoredVector;
 public final class ModelProcesses implements AutoCloseable {
 
     /** The operations common to training loops and served models. */
-    interface Kind {
+    interface Backend {
 
         /** As {@link ModelProcess#ask}, on the worker's process. */
         CompletableFuture<Map<String, Double>> ask(
-                int worker, ScriptRequest question, Parameters x, float[] state, float[] into) throws IOException;
+                int worker, ScriptRequest request, Parameters x, float[] state, float[] into) throws IOException;
 
         /** The workers' {@link BufferMean} after {@code round} rounds. A served model has none. */
         default CompletableFuture<byte[]> buffers(int worker, long round) {
@@ -35,24 +35,24 @@ public final class ModelProcesses implements AutoCloseable {
         }
 
         /** Makes a worker's process save its state other than the model. */
-        default CompletableFuture<Void> keep(int worker) {
+        default CompletableFuture<Void> saveState(int worker) {
             return CompletableFuture.completedFuture(null);
         }
 
         /** Stops stateless processes until the next request. */
-        void rest();
+        void suspend();
 
         /** @param last the run's latest model; null if this JVM has not seen it */
         void close(Parameters last);
     }
 
     private final ProcessLauncher launcher;
-    private final int most;
+    private final int maxProcesses;
     private final ModelProcess first;
     private final TreeSet<Integer> workers = new TreeSet<>();
     private final Map<Integer, MergeVector> mergeVectors = new HashMap<>();
     private volatile Calibration calibration;
-    private volatile Kind kind;
+    private volatile Backend kind;
     private volatile Parameters last;
     /** Tests whether a vector is the run's initial model; null if the first process has that model. */
     private Predicate<StoredVector> isStart;
@@ -64,15 +64,16 @@ public final class ModelProcesses implements AutoCloseable {
     private boolean closed;
 
     /** Starts a script, or connects to a process on a named socket. A served model's process limit of 0 means: fit the machine. */
-    public ModelProcesses(Script script, ScriptSetup setup, int most, Duration timeout) throws IOException {
-        this(script, setup, most, timeout, List.of());
+    public ModelProcesses(Script script, ScriptSetup setup, int maxProcesses, Duration timeout) throws IOException {
+        this(script, setup, maxProcesses, timeout, List.of());
     }
 
-    /** @param here the workers of this machine; empty for all, or if not known yet */
-    public ModelProcesses(Script script, ScriptSetup setup, int most, Duration timeout, List<Integer> here)
+    /** @param localWorkers the workers of this machine; empty for all, or if not known yet */
+    public ModelProcesses(
+            Script script, ScriptSetup setup, int maxProcesses, Duration timeout, List<Integer> localWorkers)
             throws IOException {
-        launcher = new ProcessLauncher(script, setup, timeout, here);
-        this.most = most;
+        launcher = new ProcessLauncher(script, setup, timeout, localWorkers);
+        this.maxProcesses = maxProcesses;
         first = launcher.first();
     }
 
@@ -81,12 +82,12 @@ public final class ModelProcesses implements AutoCloseable {
         return first.begun();
     }
 
-    synchronized void serves(int worker) {
+    synchronized void addWorker(int worker) {
         workers.add(worker);
     }
 
     /** Makes the run choose its settings automatically. Call it before any request. */
-    public void calibrates() {
+    public void enableCalibration() {
         calibration = new Calibration();
     }
 
@@ -103,9 +104,9 @@ public final class ModelProcesses implements AutoCloseable {
 
     /** As {@link ModelProcess#ask}, on the worker's process. */
     synchronized CompletableFuture<Map<String, Double>> ask(
-            int worker, ScriptRequest question, Parameters x, float[] state, float[] into) {
+            int worker, ScriptRequest request, Parameters x, float[] state, float[] into) {
         try {
-            return kind().ask(worker, question, x, state, into);
+            return kind().ask(worker, request, x, state, into);
         } catch (IOException e) {
             return CompletableFuture.failedFuture(
                     new ProcessException("worker " + worker + " has no process: " + e.getMessage(), List.of()));
@@ -113,15 +114,15 @@ public final class ModelProcesses implements AutoCloseable {
     }
 
     /** Makes a worker's loop save its state for the current checkpoint, and waits for that. */
-    void keep(int worker) {
-        CompletableFuture<Void> kept;
+    void saveState(int worker) {
+        CompletableFuture<Void> saved;
         synchronized (this) {
-            kept = kind == null ? CompletableFuture.completedFuture(null) : kind.keep(worker);
+            saved = kind == null ? CompletableFuture.completedFuture(null) : kind.saveState(worker);
         }
-        kept.handle((done, e) -> done).join();
+        saved.handle((done, e) -> done).join();
     }
 
-    private synchronized Kind kind() throws IOException {
+    private synchronized Backend kind() throws IOException {
         if (kind == null && closed) {
             throw new IOException("the run is over");
         }
@@ -129,9 +130,9 @@ public final class ModelProcesses implements AutoCloseable {
             ModelDescription model = first.begun().join();
             kind = model.loop()
                     ? new LoopProcesses(launcher, first, workers, calibration)
-                    : new ServingProcesses(launcher, first, launcher.room(model, workers.size(), most));
+                    : new ServingProcesses(launcher, first, launcher.maxProcesses(model, workers.size(), maxProcesses));
             if (isStart == null) {
-                hasStart(model.start());
+                setStart(model.start());
             }
         }
         return kind;
@@ -155,7 +156,7 @@ public final class ModelProcesses implements AutoCloseable {
     }
 
     /** Notes that the local script's initial model differs from the run's, which must be copied from another worker. */
-    public synchronized void lacksStart(Predicate<StoredVector> isRunsStart) {
+    public synchronized void requireStart(Predicate<StoredVector> isRunsStart) {
         isStart = isRunsStart;
     }
 
@@ -166,8 +167,7 @@ public final class ModelProcesses implements AutoCloseable {
                     ? CompletableFuture.completedFuture(null)
                     : loop(worker).start().thenAccept(this::takeStart);
         }
-        failedStart =
-                start.isCompletedExceptionally(); // Once a caller has seen the failure, the next call retries it.
+        failedStart = start.isCompletedExceptionally(); // Once a caller has seen the failure, the next call retries it.
         return start;
     }
 
@@ -177,7 +177,7 @@ public final class ModelProcesses implements AutoCloseable {
                     "the script builds another model than the run began with, and no worker has that one: seed what draws it",
                     List.of());
         }
-        hasStart(copy);
+        setStart(copy);
     }
 
     /** The run's x⁰, once {@link #start} has completed. */
@@ -189,10 +189,10 @@ public final class ModelProcesses implements AutoCloseable {
         return launcher.setup().range();
     }
 
-    private void hasStart(StoredVector known) {
+    private void setStart(StoredVector known) {
         runStart = known;
         if (kind instanceof LoopProcesses all) {
-            all.loops().forEach(loop -> loop.hasStart(known));
+            all.loops().forEach(loop -> loop.setStart(known));
         }
     }
 
@@ -208,18 +208,20 @@ public final class ModelProcesses implements AutoCloseable {
         return launcher.setup().workers();
     }
 
-    void sees(Parameters x) {
+    void setLatestModel(Parameters x) {
         last = x;
     }
 
     /** The most processes that {@code here} workers use in this JVM. */
-    public int count(int here) {
+    public int count(int localWorkers) {
         ModelDescription model = first.begun().join();
-        return model.loop() ? here * launcher.script().groupSize() : launcher.room(model, here, most);
+        return model.loop()
+                ? localWorkers * launcher.script().groupSize()
+                : launcher.maxProcesses(model, localWorkers, maxProcesses);
     }
 
     /** Describes for the user the processes, memory and processors in use if all workers are in this JVM. */
-    public String about() {
+    public String describeResources() {
         ModelDescription model = first.begun().join();
         int count = count(launcher.setup().workers());
         int group = launcher.script().groupSize();
@@ -234,9 +236,9 @@ public final class ModelProcesses implements AutoCloseable {
     }
 
     /** Stops stateless processes until the next request, to free their resources. */
-    public synchronized void rest() {
+    public synchronized void suspend() {
         if (kind != null) {
-            kind.rest();
+            kind.suspend();
         }
     }
 

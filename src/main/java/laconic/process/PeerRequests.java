@@ -21,31 +21,31 @@ final class PeerRequests implements JsonChannel.Listener {
 
     private record Request(byte[] bytes, CompletableFuture<byte[]> answer) {}
 
-    private final PublishedState board;
+    private final PublishedState published;
     private final Watchdog timeout;
-    private final Queue<Request> forState = new ConcurrentLinkedQueue<>();
+    private final Queue<Request> stateRequests = new ConcurrentLinkedQueue<>();
     private volatile Function<JsonChannel.Line, CompletableFuture<byte[]>> peers =
             line -> CompletableFuture.completedFuture(null);
 
-    PeerRequests(PublishedState board, Watchdog timeout) {
-        this.board = board;
+    PeerRequests(PublishedState published, Watchdog timeout) {
+        this.published = published;
         this.timeout = timeout;
     }
 
-    void to(Function<JsonChannel.Line, CompletableFuture<byte[]>> answerer) {
-        peers = answerer;
+    void setHandler(Function<JsonChannel.Line, CompletableFuture<byte[]>> handler) {
+        peers = handler;
     }
 
     /** Queues another worker's request for the loop's state. Any thread may call this. */
     CompletableFuture<byte[]> add(byte[] bytes) {
         Request request = new Request(bytes, new CompletableFuture<>());
-        forState.add(request);
+        stateRequests.add(request);
         return request.answer;
     }
 
     /** Sends all queued state requests to the loop, which must be waiting for a line. */
     void answer(JsonChannel lines) throws ProcessGoneException {
-        for (Request request = forState.poll(); request != null; request = forState.poll()) {
+        for (Request request = stateRequests.poll(); request != null; request = stateRequests.poll()) {
             try {
                 if (!request.answer.isDone()) {
                     byte[] state =
@@ -59,9 +59,9 @@ final class PeerRequests implements JsonChannel.Listener {
     }
 
     @Override
-    public byte[] hears(JsonChannel.Line line, JsonChannel lines) throws IOException, ProcessGoneException {
+    public byte[] onProgress(JsonChannel.Line line, JsonChannel lines) throws IOException, ProcessGoneException {
         if (!line.fields().has("ask")) {
-            board.take(line);
+            published.onProgress(line);
             return null;
         }
         CompletableFuture<byte[]> reply = peers.apply(line).exceptionally(e -> null);

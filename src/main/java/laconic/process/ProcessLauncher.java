@@ -31,17 +31,17 @@ record ProcessLauncher(Script script, ScriptSetup setup, Duration timeout, List<
     }
 
     /** Whether the file is a script to start. Otherwise it is a socket on which a process listens. */
-    boolean starts() {
+    boolean canStart() {
         return Files.isRegularFile(script.file());
     }
 
     /** Starts the process that describes the model. If it is a training loop, it belongs to this machine's first worker. */
     ModelProcess first() throws IOException {
-        if (!starts()) {
+        if (!canStart()) {
             return ModelProcess.attach(script.file(), setup, timeout);
         }
-        ProcessRank place = new ProcessRank(0, workers.isEmpty() ? setup.workers() : workers.size());
-        return firstLoop() < 0 ? serving(new ProcessRank(0, 1)) : loop(firstLoop(), place, null);
+        ProcessRank rank = new ProcessRank(0, workers.isEmpty() ? setup.workers() : workers.size());
+        return firstLoop() < 0 ? serving(new ProcessRank(0, 1)) : loop(firstLoop(), rank, null);
     }
 
     /** The worker whose training loop the {@link #first} process is; -1 if it is started to serve. */
@@ -49,14 +49,14 @@ record ProcessLauncher(Script script, ScriptSetup setup, Duration timeout, List<
         return !setup.steps() || script.seemsToServe() ? -1 : workers.isEmpty() ? 0 : workers.get(0);
     }
 
-    ModelProcess serving(ProcessRank place) throws IOException {
-        return ModelProcess.start(script.with(place.environment()), setup, timeout);
+    ModelProcess serving(ProcessRank rank) throws IOException {
+        return ModelProcess.start(script.with(rank.environment()), setup, timeout);
     }
 
     /** Starts a worker's training loop, with its own output and state files. It must have {@code model}; null for the first process. */
-    ModelProcess loop(int worker, ProcessRank place, ModelDescription model) throws IOException {
+    ModelProcess loop(int worker, ProcessRank rank, ModelDescription model) throws IOException {
         Map<String, String> variables =
-                new HashMap<>(new ProcessRank(place.number(), place.processes(), script.groupSize()).loopEnvironment());
+                new HashMap<>(new ProcessRank(rank.number(), rank.processes(), script.groupSize()).loopEnvironment());
         variables.put(Script.RANK, Integer.toString(worker));
         variables.put("LACONIC_WORKERS", Integer.toString(setup.workers()));
         variables.put("LACONIC_RANGE", Integer.toString(setup.range()));
@@ -73,12 +73,12 @@ record ProcessLauncher(Script script, ScriptSetup setup, Duration timeout, List<
     }
 
     /** The most processes that may serve this many workers here. A user's limit of 0 means as many as processors and memory allow. */
-    int room(ModelDescription model, int workers, int asked) {
-        if (!starts()) {
+    int maxProcesses(ModelDescription model, int workers, int requested) {
+        if (!canStart()) {
             return 1;
         }
-        if (asked > 0) {
-            return Math.min(asked, workers);
+        if (requested > 0) {
+            return Math.min(requested, workers);
         }
         long fit = model.memory() == 0 ? workers : MachineResources.MEMORY / 2 / model.memory();
         return (int)

@@ -43,17 +43,17 @@ final class PublishedState {
     private volatile long idleSince = BUSY;
     private final AtomicReference<Times> times = new AtomicReference<>();
 
-    private volatile TimeSpent place = TimeSpent.NONE;
+    private volatile TimeSpent position = TimeSpent.NONE;
 
     /** The loop's last reported position, such as step and epoch. */
-    TimeSpent place() {
-        return place;
+    TimeSpent position() {
+        return position;
     }
 
     /** Records a progress line of the loop. */
-    void take(JsonChannel.Line line) {
+    void onProgress(JsonChannel.Line line) {
         JsonNode fields = line.fields();
-        place = fields.has("step") ? TimeSpent.at(fields) : place;
+        position = fields.has("step") ? TimeSpent.at(fields) : position;
         if (fields.has("publish") && fields.has("round")) {
             long round = fields.get("round").longValue();
             buffers.put(round, line.bytes());
@@ -70,9 +70,9 @@ final class PublishedState {
                     fields.get("waited").doubleValue(),
                     TimeSpent.statusOf(fields)));
         } else if (fields.has("understood")) {
-            tell(Report.Script.Kind.UNDERSTOOD, fields.get("understood").textValue());
+            addNotice(Report.Script.Kind.UNDERSTOOD, fields.get("understood").textValue());
         } else if (fields.has("warning") || fields.has("note")) { // Release 467f363 sends "note".
-            tell(
+            addNotice(
                     Report.Script.Kind.WARNING,
                     fields.path(fields.has("note") ? "note" : "warning").textValue());
         }
@@ -83,7 +83,7 @@ final class PublishedState {
         return times.getAndSet(null);
     }
 
-    void tell(Report.Script.Kind kind, String text) {
+    void addNotice(Report.Script.Kind kind, String text) {
         notices.add(new Notice(kind, text));
     }
 
@@ -96,15 +96,15 @@ final class PublishedState {
         return notices.poll();
     }
 
-    void works() {
+    void markBusy() {
         idleSince = BUSY;
     }
 
-    void idles() {
+    void markIdle() {
         idleSince = System.nanoTime();
     }
 
-    void finishes(long round) {
+    void finishRound(long round) {
         rounds = round + 1;
     }
 
@@ -130,7 +130,7 @@ final class PublishedState {
                     nearest = nearest == null ? buffers.firstEntry() : nearest;
                     return nearest == null
                             ? null
-                            : BufferMean.dated(Math.min(round, nearest.getKey()), nearest.getValue());
+                            : BufferMean.withRound(Math.min(round, nearest.getKey()), nearest.getValue());
                 },
                 waits ? round : NO_ROUND);
     }
@@ -141,16 +141,16 @@ final class PublishedState {
         return result;
     }
 
-    private void poll(Supplier<byte[]> value, long round, long asked, CompletableFuture<byte[]> result) {
+    private void poll(Supplier<byte[]> value, long round, long startNanos, CompletableFuture<byte[]> result) {
         long since = idleSince;
         long now = System.nanoTime();
-        boolean over = rounds > round || since != BUSY && Math.min(now - since, now - asked) > IDLE_NANOS;
+        boolean expired = rounds > round || since != BUSY && Math.min(now - since, now - startNanos) > IDLE_NANOS;
         byte[] found = value.get();
-        if (found != null || over) {
+        if (found != null || expired) {
             result.complete(found);
         } else {
             CompletableFuture.delayedExecutor(POLL_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
-                    .execute(() -> poll(value, round, asked, result));
+                    .execute(() -> poll(value, round, startNanos, result));
         }
     }
 }

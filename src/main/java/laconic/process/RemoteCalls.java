@@ -42,7 +42,7 @@ public final class RemoteCalls {
 
     private static final int PIECE = 1 << 20;
     private static final int PIECE_RETRIES = 8;
-    private static final long SILENCE_NANOS = TimeUnit.MINUTES.toNanos(2);
+    private static final long TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(2);
 
     private static final class Outgoing {
         private final int callee;
@@ -52,7 +52,7 @@ public final class RemoteCalls {
         private byte[] received;
         private int offset;
         private long sent;
-        private long heard;
+        private long lastReplyNanos;
 
         Outgoing(int callee, String topic, byte[] argument) {
             this.callee = callee;
@@ -66,8 +66,8 @@ public final class RemoteCalls {
     private static final class Incoming {
         private final String kind;
         private final CompletableFuture<byte[]> result;
-        private boolean owed = true;
-        private long asked;
+        private boolean replyPending = true;
+        private long lastCallNanos;
 
         Incoming(String kind, CompletableFuture<byte[]> result) {
             this.kind = kind;
@@ -86,7 +86,7 @@ public final class RemoteCalls {
 
     private volatile Runnable wake = () -> {};
     private long nextId;
-    private boolean armed;
+    private boolean retryScheduled;
 
     /** @param process a number that no other process of this node has */
     public RemoteCalls(Plan plan, int self, long process, Handler handler) {
@@ -118,7 +118,7 @@ public final class RemoteCalls {
     public void flush(Outbox out) {
         for (Outgoing call = unsent.poll(); call != null; call = unsent.poll()) {
             if (reachable.get(call.callee)) {
-                call.heard = out.nanos();
+                call.lastReplyNanos = out.nanos();
                 outgoing.put(++nextId, call);
                 send(nextId, call, out);
             } else {
@@ -126,13 +126,13 @@ public final class RemoteCalls {
             }
         }
         incoming.forEach((caller, call) -> {
-            if (call.owed && call.result.isDone()) {
+            if (call.replyPending && call.result.isDone()) {
                 reply(caller, call, 0, out);
             }
         });
-        incoming.values().removeIf(call -> call.result.isDone() && out.nanos() - call.asked > SILENCE_NANOS);
-        if (!armed && !outgoing.isEmpty()) {
-            armed = true;
+        incoming.values().removeIf(call -> call.result.isDone() && out.nanos() - call.lastCallNanos > TIMEOUT_NANOS);
+        if (!retryScheduled && !outgoing.isEmpty()) {
+            retryScheduled = true;
             out.wakeAfter(plan.retryNanos(), RETRY);
         }
     }
@@ -147,10 +147,10 @@ public final class RemoteCalls {
     /** Retries or times out pending calls. Returns whether the timer belongs to remote calls. */
     public boolean onTimer(Timer timer, Outbox out) {
         if (timer.equals(RETRY)) {
-            armed = false;
+            retryScheduled = false;
             for (Map.Entry<Long, Outgoing> each : List.copyOf(outgoing.entrySet())) {
                 Outgoing call = each.getValue();
-                if (out.nanos() - call.heard > SILENCE_NANOS) {
+                if (out.nanos() - call.lastReplyNanos > TIMEOUT_NANOS) {
                     complete(each.getKey(), null);
                 } else if (out.nanos() - call.sent >= plan.retryNanos() * (call.offset == 0 ? 1 : PIECE_RETRIES)) {
                     send(each.getKey(), call, out);
@@ -187,7 +187,7 @@ public final class RemoteCalls {
             }
         } else if (message instanceof Message.Reply reply) {
             if (!isHub || reply.peer() == plan.hub()) {
-                take(reply, out);
+                onReply(reply, out);
             } else if (reply.peer() < plan.n()) {
                 out.send(
                         reply.peer(),
@@ -207,7 +207,7 @@ public final class RemoteCalls {
                     .removeIf(each -> each.getKey().node == caller.node
                             && each.getKey().id - caller.id < 0
                             && each.getValue().kind.equals(kind)
-                            && !each.getValue().owed);
+                            && !each.getValue().replyPending);
             // A later piece of an unknown result: this process has replaced the one that had it.
             CompletableFuture<byte[]> result = call.offset() > 0
                     ? CompletableFuture.completedFuture(null)
@@ -216,16 +216,16 @@ public final class RemoteCalls {
             incoming.put(caller, known);
             result.thenRun(this::wake);
         }
-        known.asked = out.nanos();
+        known.lastCallNanos = out.nanos();
         if (known.result.isDone() || repeated) {
             reply(caller, known, call.offset(), out);
         }
     }
 
     private void reply(Caller caller, Incoming call, int offset, Outbox out) {
-        call.owed = !call.result.isDone();
-        byte[] result = call.owed ? null : call.result.join();
-        int length = call.owed ? Message.Reply.PENDING : result == null ? Message.Reply.NONE : result.length;
+        call.replyPending = !call.result.isDone();
+        byte[] result = call.replyPending ? null : call.result.join();
+        int length = call.replyPending ? Message.Reply.PENDING : result == null ? Message.Reply.NONE : result.length;
         byte[] piece = offset >= length
                 ? JsonChannel.NO_BYTES
                 : Arrays.copyOfRange(
@@ -234,12 +234,12 @@ public final class RemoteCalls {
         out.send(isHub ? caller.node : plan.hub(), new Message.Reply(caller.id, peer, length, offset, piece));
     }
 
-    private void take(Message.Reply reply, Outbox out) {
+    private void onReply(Message.Reply reply, Outbox out) {
         Outgoing call = outgoing.get(reply.id());
         if (call == null) {
             return;
         }
-        call.heard = out.nanos();
+        call.lastReplyNanos = out.nanos();
         if (reply.length() == Message.Reply.NONE
                 || call.received != null && reply.length() >= 0 && reply.length() != call.received.length) {
             complete(reply.id(), null);

@@ -34,13 +34,13 @@ public final class ScriptEvaluator {
     private static final String BATCH_LOSS = "batch_loss";
 
     /** Metrics that need no column of their own. */
-    private static final Set<String> OWN = Set.of("loss", "accuracy", "rows");
+    private static final Set<String> BUILT_IN_METRICS = Set.of("loss", "accuracy", "rows");
 
     private final ModelProcesses processes;
     private final ModelDescription model;
     private final int rows;
     private final boolean peers;
-    private final boolean attaches;
+    private final boolean attachesModel;
     private final Map<Integer, Newest> newest = new ConcurrentSkipListMap<>();
 
     /** A worker's last answer: its parameters, the resulting state, and the metrics. */
@@ -50,44 +50,44 @@ public final class ScriptEvaluator {
      * @param processes whose first process has completed its handshake
      * @param rows the most rows of the training set, and of the test set, that an evaluation uses
      * @param peers whether each worker has its own model, which is evaluated too
-     * @param attaches whether each evaluation result includes the model file
+     * @param attachesModel whether each evaluation result includes the model file
      */
-    public ScriptEvaluator(ModelProcesses processes, int rows, boolean peers, boolean attaches) {
+    public ScriptEvaluator(ModelProcesses processes, int rows, boolean peers, boolean attachesModel) {
         this.processes = processes;
         model = processes.begun().join();
         this.rows = rows;
         this.peers = peers;
-        this.attaches = attaches;
+        this.attachesModel = attachesModel;
     }
 
     /** Whether the parameters of the workers' requests are retained, so that their arrays must not be reused. */
-    boolean keeps() {
+    boolean retainsParameters() {
         return peers;
     }
 
-    void answered(int worker, Parameters x, float[] state, Map<String, Double> measured) {
+    void recordAnswer(int worker, Parameters x, float[] state, Map<String, Double> measured) {
         newest.put(worker, peers ? new Newest(x, state, measured) : new Newest(null, NONE, measured));
     }
 
     /** Starts an evaluation on a worker's process, with that worker's state. */
     AsyncEvaluator.Pending at(int worker, Message.EvaluationRequest request, Ranges held, float[] state) {
         long round = request.round() < 0 ? ~request.round() : request.round();
-        CompletableFuture<Asker> asker = processes
+        CompletableFuture<Requester> asker = processes
                 .start(worker)
                 .thenCompose(started -> processes.buffers(worker, round))
                 .thenApply(buffers -> {
                     StoredVector start = processes.runStart();
                     Parameters x = held == null ? start.plus(Parameters.of(request.x())) : start.plus(held);
-                    processes.sees(x);
-                    return question ->
-                            processes.ask(worker, new ScriptRequest.WithBuffers(question, buffers), x, state, NONE);
+                    processes.setLatestModel(x);
+                    return scriptRequest -> processes.ask(
+                            worker, new ScriptRequest.WithBuffers(scriptRequest, buffers), x, state, NONE);
                 });
         return new Answer(request.round(), asker.thenCompose(each -> result(request.round(), each))) {
             private CompletableFuture<Chunks> file;
 
             @Override
             public AsyncEvaluator.Pending chunk(int index) {
-                file = file == null ? asker.thenCompose(each -> exported(processes.range(), each)) : file;
+                file = file == null ? asker.thenCompose(each -> exportModel(processes.range(), each)) : file;
                 return new Answer(
                         request.round(),
                         file.thenApply(chunks -> new Message.FileChunk(
@@ -124,13 +124,13 @@ public final class ScriptEvaluator {
         }
     }
 
-    private CompletableFuture<Message> result(long round, Asker asker) {
+    private CompletableFuture<Message> result(long round, Requester asker) {
         CompletableFuture<Map<String, Double>> train = asker.ask(request(ScriptRequest.Evaluate.Part.TRAIN));
         CompletableFuture<Map<String, Double>> test =
                 model.test() == 0 ? train : asker.ask(request(ScriptRequest.Evaluate.Part.TEST));
-        CompletableFuture<Map<String, Double>> own = ofPeers();
-        CompletableFuture<byte[]> file = attaches
-                ? exported(processes.range(), asker).thenApply(Chunks::toBytes)
+        CompletableFuture<Map<String, Double>> own = evaluatePeers();
+        CompletableFuture<byte[]> file = attachesModel
+                ? exportModel(processes.range(), asker).thenApply(Chunks::toBytes)
                 : CompletableFuture.completedFuture(JsonChannel.NO_BYTES);
         return CompletableFuture.allOf(train, test, own)
                 .thenApply(done -> evaluation(train.join(), test.join(), own.join()))
@@ -139,8 +139,8 @@ public final class ScriptEvaluator {
 
     /** Sends requests about one fixed model to a process. */
     @FunctionalInterface
-    interface Asker {
-        CompletableFuture<Map<String, Double>> ask(ScriptRequest question);
+    interface Requester {
+        CompletableFuture<Map<String, Double>> ask(ScriptRequest scriptRequest);
     }
 
     private static Throwable cause(Throwable e) {
@@ -182,7 +182,7 @@ public final class ScriptEvaluator {
     }
 
     private static String checked(String name) {
-        if (!OWN.contains(name) && !Column.isFree(name)) {
+        if (!BUILT_IN_METRICS.contains(name) && !Column.isFree(name)) {
             throw new IllegalArgumentException("the script measures \"" + name
                     + "\", which cannot be a column: take another name, of letters, digits and _ . / -");
         }
@@ -203,7 +203,7 @@ public final class ScriptEvaluator {
     }
 
     /** The mean loss and accuracy of the peers' own models at their last gradients; empty before the first gradient. */
-    private CompletableFuture<Map<String, Double>> ofPeers() {
+    private CompletableFuture<Map<String, Double>> evaluatePeers() {
         ScriptRequest.Evaluate.Part part =
                 model.test() == 0 ? ScriptRequest.Evaluate.Part.TRAIN : ScriptRequest.Evaluate.Part.TEST;
         List<CompletableFuture<Map<String, Double>>> all = new ArrayList<>();
@@ -228,7 +228,7 @@ public final class ScriptEvaluator {
     }
 
     /** Has the script export the model, and returns the file in chunks of a range's size. */
-    static CompletableFuture<Chunks> exported(int range, Asker asker) {
+    static CompletableFuture<Chunks> exportModel(int range, Requester asker) {
         try {
             Path file = Files.createTempFile(TemporaryFolder.onDisk(), "model-", ".safetensors");
             return asker.ask(new ScriptRequest.Export(file)).handle((measured, e) -> {

@@ -19,16 +19,16 @@ public sealed interface ScriptRequest {
     }
 
     /** A request to a training loop about the common model, with the workers' {@link BufferMean}. */
-    record WithBuffers(ScriptRequest question, byte[] bytes) implements ScriptRequest {
+    record WithBuffers(ScriptRequest request, byte[] bytes) implements ScriptRequest {
 
         @Override
         public Map<String, Object> fields() {
-            return question.fields();
+            return request.fields();
         }
 
         @Override
         public String toString() {
-            return question.toString();
+            return request.toString();
         }
     }
 
@@ -47,7 +47,7 @@ public sealed interface ScriptRequest {
     }
 
     /** The displacement x − x′, where {@code count} steps of the script's own optimizer lead from x to x′. */
-    record Steps(int worker, long round, int count, Map<String, Object> further) implements ScriptRequest {
+    record Steps(int worker, long round, int count, Map<String, Object> extraFields) implements ScriptRequest {
 
         public Steps(int worker, long round, int count) {
             this(worker, round, count, Map.of());
@@ -55,7 +55,7 @@ public sealed interface ScriptRequest {
 
         @Override
         public Map<String, Object> fields() {
-            Map<String, Object> fields = new HashMap<>(further);
+            Map<String, Object> fields = new HashMap<>(extraFields);
             fields.putAll(Map.of("do", "steps", "worker", worker, "round", round, "count", count));
             return fields;
         }

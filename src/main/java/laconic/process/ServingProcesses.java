@@ -16,9 +16,9 @@ import org.slf4j.LoggerFactory;
  * A pool of interchangeable script processes that compute gradients for the same model. It starts with one process. It grows when requests
  * queue up, but only after some seconds, so that a short run does not pay for more starts.
  */
-final class ServingProcesses implements ModelProcesses.Kind {
+final class ServingProcesses implements ModelProcesses.Backend {
 
-    private static final long AFTER_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long GROW_AFTER_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final Logger LOG = LoggerFactory.getLogger("laconic.process");
 
@@ -26,67 +26,67 @@ final class ServingProcesses implements ModelProcesses.Kind {
     private final ModelDescription model;
     private final List<ModelProcess> serving = new ArrayList<>();
     private final long began = System.nanoTime();
-    private int room;
-    private ModelProcess coming;
+    private int maxProcesses;
+    private ModelProcess starting;
 
-    ServingProcesses(ProcessLauncher launcher, ModelProcess first, int room) {
+    ServingProcesses(ProcessLauncher launcher, ModelProcess first, int maxProcesses) {
         this.launcher = launcher;
-        this.room = room;
+        this.maxProcesses = maxProcesses;
         model = first.begun().join();
         serving.add(first);
-        if (room > 1) { // From the first answer on, because sums depend on the number of threads.
-            first.share(new ProcessRank(0, room).threads());
+        if (maxProcesses > 1) { // From the first answer on, because sums depend on the number of threads.
+            first.limitThreads(new ProcessRank(0, maxProcesses).threads());
         }
     }
 
     @Override
     public synchronized CompletableFuture<Map<String, Double>> ask(
-            int worker, ScriptRequest question, Parameters x, float[] state, float[] into) throws IOException {
-        return leastBusy().ask(question, x, state, into);
+            int worker, ScriptRequest request, Parameters x, float[] state, float[] into) throws IOException {
+        return leastBusy().ask(request, x, state, into);
     }
 
     private ModelProcess leastBusy() throws IOException {
-        if (coming != null && coming.begun().isDone()) {
-            arrived();
+        if (starting != null && starting.begun().isDone()) {
+            admitStarted();
         }
         ModelProcess least = serving.stream()
-                .min(Comparator.comparingInt(ModelProcess::waiting))
+                .min(Comparator.comparingInt(ModelProcess::pendingRequests))
                 .orElseThrow();
-        boolean more = least.waiting() > 0 && serving.size() < room && coming == null;
-        if (more && System.nanoTime() - began > AFTER_NANOS) {
-            coming = launcher.serving(new ProcessRank(serving.size(), room));
+        boolean more = least.pendingRequests() > 0 && serving.size() < maxProcesses && starting == null;
+        if (more && System.nanoTime() - began > GROW_AFTER_NANOS) {
+            starting = launcher.serving(new ProcessRank(serving.size(), maxProcesses));
         }
         return least;
     }
 
-    private void arrived() {
+    private void admitStarted() {
         try {
-            if (coming.begun().join().isLike(model)) {
-                serving.add(coming);
+            if (starting.begun().join().isCompatibleWith(model)) {
+                serving.add(starting);
             } else {
                 giveUp("it has another model or other data than the first; seed what draws them");
             }
         } catch (CompletionException e) {
             giveUp(e.getCause().getMessage());
         }
-        coming = null;
+        starting = null;
     }
 
     private void giveUp(String why) {
         LOG.warn("{} serves alone, because no other process can: {}", serving.size(), why);
-        room = serving.size();
-        coming.close();
+        maxProcesses = serving.size();
+        starting.close();
     }
 
     @Override
-    public void rest() {
-        serving.forEach(ModelProcess::rest);
+    public void suspend() {
+        serving.forEach(ModelProcess::suspend);
     }
 
     @Override
     public synchronized void close(Parameters last) {
-        if (coming != null) {
-            coming.close();
+        if (starting != null) {
+            starting.close();
         }
         serving.forEach(ModelProcess::close);
     }

@@ -49,17 +49,17 @@ public final class TrainingLoop {
     private final int worker;
     private final int workers;
     private final ModelProcess process;
-    private final PublishedState board;
+    private final PublishedState published;
     private final int dimension;
     private final int range;
-    private final IntFunction<TrainingLoop> here;
+    private final IntFunction<TrainingLoop> localLoops;
     private final Map<String, CompletableFuture<byte[]>> gathered = new HashMap<>();
     private final TreeMap<Long, CompletableFuture<byte[]>> trainingMeans = new TreeMap<>();
     private final TreeMap<Long, CompletableFuture<byte[]>> evaluationMeans = new TreeMap<>();
     private final Calibration calibration;
 
     /** When the loop reported its last round, by {@code System.nanoTime}. */
-    private volatile long reported;
+    private volatile long reportedNanos;
 
     private final AtomicReference<TimeSpent> unreported = new AtomicReference<>(TimeSpent.NONE);
     private volatile RemoteCalls calls;
@@ -72,7 +72,7 @@ public final class TrainingLoop {
     private long forwarded;
 
     /**
-     * @param here finds a worker's loop in this JVM; returns null for a remote worker
+     * @param localLoops finds a worker's loop in this JVM; returns null for a remote worker
      * @param calibration null if the experiment fixes the settings
      */
     TrainingLoop(
@@ -80,7 +80,7 @@ public final class TrainingLoop {
             ScriptSetup setup,
             ModelProcess process,
             int dimension,
-            IntFunction<TrainingLoop> here,
+            IntFunction<TrainingLoop> localLoops,
             Calibration calibration) {
         this.calibration = calibration;
         this.worker = worker;
@@ -88,18 +88,18 @@ public final class TrainingLoop {
         range = setup.range();
         this.process = process;
         this.dimension = dimension;
-        this.here = here;
-        board = process.board();
+        this.localLoops = localLoops;
+        published = process.published();
         process.onRequest(this::request);
     }
 
     /** Connects the loop to its node, through which it reaches other machines. Not called in a run of release 467f363. */
-    public void joins(RemoteCalls of, LoopSettings terms) {
+    public void joinRun(RemoteCalls of, LoopSettings settings) {
         calls = of;
-        process.joins(terms);
-        returning = terms.returning();
-        if (calibration != null && terms.folder() != null) {
-            calibration.keepIn(terms.folder().resolve("worker-" + worker + ".choice"));
+        process.joinRun(settings);
+        returning = settings.returning();
+        if (calibration != null && settings.folder() != null) {
+            calibration.persistIn(settings.folder().resolve("worker-" + worker + ".choice"));
         }
     }
 
@@ -112,28 +112,28 @@ public final class TrainingLoop {
     }
 
     /** As {@link ModelProcess#ask}. */
-    CompletableFuture<Map<String, Double>> ask(ScriptRequest question, Parameters x, float[] state, float[] into) {
-        if (question instanceof ScriptRequest.Steps steps) {
+    CompletableFuture<Map<String, Double>> ask(ScriptRequest scriptRequest, Parameters x, float[] state, float[] into) {
+        if (scriptRequest instanceof ScriptRequest.Steps steps) {
             Newest before = newest;
             newest = new Newest(steps.round(), x, new CompletableFuture<>());
             if (before != null) {
                 before.replaced.complete(null);
             }
             measure();
-            CompletableFuture<Map<String, Double>> answer = process.ask(question, x, state, into);
-            answer.thenRun(() -> reported = System.nanoTime());
+            CompletableFuture<Map<String, Double>> answer = process.ask(scriptRequest, x, state, into);
+            answer.thenRun(() -> reportedNanos = System.nanoTime());
             return answer;
         }
-        return process.ask(question, x, state, into);
+        return process.ask(scriptRequest, x, state, into);
     }
 
     /** Records the last round's times and advances the calibration. The arrival of the next model ends that round's exchange. */
     private void measure() {
-        PublishedState.Times times = board.takeTimes();
-        if (times == null || reported == 0) {
+        PublishedState.Times times = published.takeTimes();
+        if (times == null || reportedNanos == 0) {
             return;
         }
-        double exchange = (System.nanoTime() - reported) / 1e9;
+        double exchange = (System.nanoTime() - reportedNanos) / 1e9;
         unreported.accumulateAndGet(
                 new TimeSpent(1, times.trained(), times.waited(), exchange, times.status()), TimeSpent::plus);
         if (calibration == null || calibration.hasChosen()) {
@@ -144,18 +144,18 @@ public final class TrainingLoop {
             call(askedLast, "choice", JsonChannel.NO_BYTES).thenAccept(calibration::followIfChosen);
         }
         if (worker == 0) {
-            String choice = calibration.measured(times.steps(), times.trained(), exchange);
+            String choice = calibration.recordRound(times.steps(), times.trained(), exchange);
             if (choice != null) {
-                board.tell(Report.Script.Kind.CHOICE, choice);
+                published.addNotice(Report.Script.Kind.CHOICE, choice);
             }
-        } else if (here.apply(0) == null) {
+        } else if (localLoops.apply(0) == null) {
             call(0, "choice", JsonChannel.NO_BYTES).thenAccept(calibration::follow);
         }
     }
 
     /** The time spent since the last call. */
     public TimeSpent takeTimeSpent() {
-        return unreported.getAndSet(TimeSpent.NONE).plus(board.place());
+        return unreported.getAndSet(TimeSpent.NONE).plus(published.position());
     }
 
     /** Handles a request that the script makes during a round. */
@@ -163,8 +163,11 @@ public final class TrainingLoop {
         JsonNode fields = line.fields();
         return switch (fields.get("ask").textValue()) {
             case "gather" ->
-                first("gather " + fields.get("round") + " " + fields.get("key").textValue(), 0);
-            case "stop" -> all("stop").thenApply(told -> JsonChannel.NO_BYTES);
+                callFirstReachable(
+                        "gather " + fields.get("round") + " "
+                                + fields.get("key").textValue(),
+                        0);
+            case "stop" -> callAll("stop").thenApply(replies -> JsonChannel.NO_BYTES);
             case "mean" -> mean(fields.get("round").longValue(), true);
             default -> call(fields.get("worker").intValue(), "state", line.bytes());
         };
@@ -172,12 +175,12 @@ public final class TrainingLoop {
 
     /** The workers' mean buffers after {@code round} rounds. With {@code waits}, includes loops that are still loading their state. */
     CompletableFuture<byte[]> mean(long round, boolean waits) {
-        return first("mean " + round + " " + waits, 0);
+        return callFirstReachable("mean " + round + " " + waits, 0);
     }
 
     /** Fetches the run's initial model from the first worker that has it; null if none has. */
     CompletableFuture<StoredVector> start() {
-        return fetch(which -> first("start " + which, 0));
+        return fetch(which -> callFirstReachable("start " + which, 0));
     }
 
     /** Fetches a vector of the model's length by ranges; null if one does not arrive. {@code call} takes "from count" for each range. */
@@ -206,20 +209,21 @@ public final class TrainingLoop {
         return Float32Bytes.bytes(numbers, count);
     }
 
-    void hasStart(StoredVector known) {
+    void setStart(StoredVector known) {
         start = known;
     }
 
-    private CompletableFuture<byte[]> first(String topic, int from) {
+    private CompletableFuture<byte[]> callFirstReachable(String topic, int from) {
         return from == workers
                 ? CompletableFuture.completedFuture(null)
                 : call(from, topic, JsonChannel.NO_BYTES)
-                        .thenCompose(result ->
-                                result == null ? first(topic, from + 1) : CompletableFuture.completedFuture(result));
+                        .thenCompose(result -> result == null
+                                ? callFirstReachable(topic, from + 1)
+                                : CompletableFuture.completedFuture(result));
     }
 
     private CompletableFuture<byte[]> call(int other, String topic, byte[] argument) {
-        TrainingLoop loop = here.apply(other);
+        TrainingLoop loop = localLoops.apply(other);
         RemoteCalls remote = calls;
         return loop != null
                 ? loop.answer(topic, argument)
@@ -231,9 +235,9 @@ public final class TrainingLoop {
         String[] words = topic.split(" ", 3);
         return switch (words[0]) {
             case "gather" -> gather(words[2], words[1]);
-            case "value" -> board.value(words[2], Long.parseLong(words[1]));
+            case "value" -> published.value(words[2], Long.parseLong(words[1]));
             case "mean" -> average(Long.parseLong(words[1]), Boolean.parseBoolean(words[2]));
-            case "buffers" -> board.buffers(Long.parseLong(words[1]), Boolean.parseBoolean(words[2]));
+            case "buffers" -> published.buffers(Long.parseLong(words[1]), Boolean.parseBoolean(words[2]));
             case "state" -> process.state(argument);
             case "stop" ->
                 CompletableFuture.completedFuture(JsonChannel.NO_BYTES).whenComplete((none, e) -> process.askToStop());
@@ -249,7 +253,7 @@ public final class TrainingLoop {
         String which = key.equals(WAITING) ? key + round : key;
         gathered.remove(WAITING + (Long.parseLong(round) - 2));
         return gathered.computeIfAbsent(
-                which, absent -> all("value " + round + " " + key).thenApply(values -> values.stream()
+                which, absent -> callAll("value " + round + " " + key).thenApply(values -> values.stream()
                         .map(each -> each == null ? "null" : new String(each, StandardCharsets.UTF_8))
                         .collect(Collectors.joining(",", "[", "]"))
                         .getBytes(StandardCharsets.UTF_8)));
@@ -260,10 +264,10 @@ public final class TrainingLoop {
         TreeMap<Long, CompletableFuture<byte[]>> known = waits ? trainingMeans : evaluationMeans;
         known.headMap(round - 1).clear();
         return known.computeIfAbsent(
-                round, absent -> all("buffers " + round + " " + waits).thenApplyAsync(BufferMean::of));
+                round, absent -> callAll("buffers " + round + " " + waits).thenApplyAsync(BufferMean::of));
     }
 
-    private CompletableFuture<List<byte[]>> all(String topic) {
+    private CompletableFuture<List<byte[]>> callAll(String topic) {
         List<CompletableFuture<byte[]>> results = IntStream.range(0, workers)
                 .mapToObj(other -> call(other, topic, JsonChannel.NO_BYTES))
                 .toList();
@@ -291,7 +295,7 @@ public final class TrainingLoop {
     /** Exports x as the model after {@code round} rounds; null if the script cannot write the file. */
     public CompletableFuture<Report.ModelFile> export(long round, Parameters x) {
         return mean(round, false)
-                .thenCompose(buffers -> ScriptEvaluator.exported(
+                .thenCompose(buffers -> ScriptEvaluator.exportModel(
                         range,
                         export -> process.ask(
                                 new ScriptRequest.WithBuffers(export, buffers), x, new float[0], new float[0])))
@@ -299,13 +303,13 @@ public final class TrainingLoop {
     }
 
     /** Sends the script the final model, and completes when it has exited. The flag makes the loop save its state first. */
-    public CompletableFuture<ScriptExit> end(Parameters x, long round, boolean keeps) {
-        if (keeps) {
-            process.keep();
+    public CompletableFuture<ScriptExit> end(Parameters x, long round, boolean savesState) {
+        if (savesState) {
+            process.saveState();
         }
         return mean(round, false)
                 .thenCompose(buffers -> process.release(x, buffers))
-                .handleAsync((done, e) -> ended(e == null ? "" : cause(e)), LoopProcesses.THREADS);
+                .handleAsync((done, e) -> closeProcess(e == null ? "" : cause(e)), LoopProcesses.THREADS);
     }
 
     /** Ends the script if the hub does not. x is the final model; null for the last round's model. */
@@ -322,14 +326,14 @@ public final class TrainingLoop {
 
     /** Closes the channel, which raises an exception in the script. */
     public CompletableFuture<ScriptExit> abort(String error) {
-        return CompletableFuture.supplyAsync(() -> ended(error), LoopProcesses.THREADS);
+        return CompletableFuture.supplyAsync(() -> closeProcess(error), LoopProcesses.THREADS);
     }
 
-    private ScriptExit ended(String error) {
+    private ScriptExit closeProcess(String error) {
         process.close();
         forwardOutput(true);
-        ScriptExit ending = process.ending();
-        return ending.error().isEmpty() ? new ScriptExit(ending.code(), error) : ending;
+        ScriptExit exit = process.exitStatus();
+        return exit.error().isEmpty() ? new ScriptExit(exit.code(), error) : exit;
     }
 
     /** Why Laconic cannot train this script; null if it can. */
@@ -339,19 +343,19 @@ public final class TrainingLoop {
 
     /** The next report for the hub; null for none. */
     public Report.Script nextReport() {
-        PublishedState.Notice notice = board.nextNotice();
-        return notice == null ? null : new Report.Script(notice.kind(), worker, board.rounds(), 0, notice.text());
+        PublishedState.Notice notice = published.nextNotice();
+        return notice == null ? null : new Report.Script(notice.kind(), worker, published.rounds(), 0, notice.text());
     }
 
     /** Forwards the script's output and notices to the hub. Without a node, only logs the warnings. */
     void forward() {
         forwardOutput(false);
         RemoteCalls node = calls;
-        if (node != null && board.hasNotice()) {
+        if (node != null && published.hasNotice()) {
             node.wake();
         }
-        while (node == null && hasTrained() && board.hasNotice()) {
-            PublishedState.Notice notice = board.nextNotice();
+        while (node == null && hasTrained() && published.hasNotice()) {
+            PublishedState.Notice notice = published.nextNotice();
             if (notice.kind() == Report.Script.Kind.WARNING) {
                 LOG.warn(notice.text());
             }
@@ -383,12 +387,12 @@ public final class TrainingLoop {
         if (lines.isEmpty() || stored && worker > 0 || forwarded > FORWARDED_MAX) {
             return;
         }
-        board.tell(Report.Script.Kind.OUTPUT, lines);
+        published.addNotice(Report.Script.Kind.OUTPUT, lines);
         forwarded += stored ? 0 : lines.length();
         if (forwarded > FORWARDED_MAX) {
-            board.tell(
+            published.addNotice(
                     Report.Script.Kind.WARNING,
-                    "Worker " + worker + " has printed more than 16 MB. The rest is only in " + process.keepOutput()
+                    "Worker " + worker + " has printed more than 16 MB. The rest is only in " + process.preserveOutput()
                             + " on its machine.");
         }
     }

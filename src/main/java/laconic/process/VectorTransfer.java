@@ -22,7 +22,7 @@ sealed interface VectorTransfer {
     default void collect(float[] state, float[] answer) {}
 
     /** Handles a {@code copy} line of the process, and returns the reply. */
-    default byte[] hears(JsonNode line) throws IOException {
+    default byte[] onCopy(JsonNode line) throws IOException {
         throw new IOException("a process that maps whole vectors has said " + line);
     }
 
@@ -101,7 +101,7 @@ sealed interface VectorTransfer {
         }
 
         @Override
-        public byte[] hears(JsonNode line) throws IOException {
+        public byte[] onCopy(JsonNode line) throws IOException {
             int index = line.get("range").intValue();
             long first = (long) index * range;
             if (index < 0 || first >= dimension || x == null && start == null) {

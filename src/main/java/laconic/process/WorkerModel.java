@@ -50,7 +50,7 @@ public final class WorkerModel implements Gradients, AsyncEvaluator {
     private final StepState state;
     private final List<Answer> answers = new ArrayList<>();
     private long round;
-    private boolean left;
+    private boolean hasLeft;
     private boolean asked;
     private boolean checkpointed;
 
@@ -64,14 +64,14 @@ public final class WorkerModel implements Gradients, AsyncEvaluator {
 
     /** A request of this step, and its future result. */
     private record Answer(
-            ScriptRequest question,
-            Asked x,
+            ScriptRequest request,
+            RequestParameters x,
             float[] gradient,
             float[] state,
-            CompletableFuture<Map<String, Double>> there) {}
+            CompletableFuture<Map<String, Double>> future) {}
 
     /** The parameters of a request. Another thread may {@link #copy} them while the worker overwrites them. */
-    private static final class Asked implements Parameters {
+    private static final class RequestParameters implements Parameters {
 
         private final Parameters point;
         /** The backing array; null if the worker's replica is read directly. */
@@ -79,7 +79,7 @@ public final class WorkerModel implements Gradients, AsyncEvaluator {
 
         private volatile boolean overwritten;
 
-        Asked(Parameters point, float[] array) {
+        RequestParameters(Parameters point, float[] array) {
             this.point = point;
             this.array = array;
         }
@@ -113,12 +113,12 @@ public final class WorkerModel implements Gradients, AsyncEvaluator {
         this.processes = processes;
         this.evaluator = evaluator;
         model = processes.begun().join();
-        processes.serves(worker);
+        processes.addWorker(worker);
         this.worker = worker;
         this.rounds = rounds;
         merged = model.loop() && rounds.merges() ? processes.mergeVector(worker, rounds.residualInModel()) : null;
         if (merged != null) {
-            merged.forget();
+            merged.invalidate();
         }
         this.weightDecay = weightDecay;
         state = new StepState(model.state());
@@ -127,15 +127,15 @@ public final class WorkerModel implements Gradients, AsyncEvaluator {
     @Override
     public void begin(long next) {
         round = next;
-        forget();
+        dropAnswers();
     }
 
     /** Drops this step's answers. A request that has not started is cancelled, unless the loop merges. */
-    private void forget() {
+    private void dropAnswers() {
         for (Answer answer : answers) {
-            spare = answer.there.isDone() && !evaluator.keeps() ? answer : spare;
+            spare = answer.future.isDone() && !evaluator.retainsParameters() ? answer : spare;
             if (merged == null) {
-                answer.there.cancel(false);
+                answer.future.cancel(false);
             }
             answer.x.overwritten |= answer.x.array == null;
         }
@@ -171,8 +171,9 @@ public final class WorkerModel implements Gradients, AsyncEvaluator {
 
     @Override
     public Oracle.Gradient gradient(Ranges x) {
-        Answer answer = answer(
-                () -> answers.isEmpty() ? ask(new Asked(processes.runStart().plus(x), null), x) : answers.get(0));
+        Answer answer = answer(() -> answers.isEmpty()
+                ? ask(new RequestParameters(processes.runStart().plus(x), null), x)
+                : answers.get(0));
         if (answer == null) {
             return null;
         }
@@ -213,26 +214,26 @@ public final class WorkerModel implements Gradients, AsyncEvaluator {
 
     /** The process's answer; null while it is pending. */
     private Answer answer(Supplier<Answer> findOrAsk) {
-        if (!left) {
+        if (!hasLeft) {
             if (!asked && !hasStart()) {
                 return null;
             }
-            if (merged != null && answers.isEmpty() && !merged.question().isDone()) {
-                newest = merged.question();
+            if (merged != null && answers.isEmpty() && !merged.pendingRequest().isDone()) {
+                newest = merged.pendingRequest();
                 return null;
             }
             Answer answer = awaited && answers.size() == 1 ? answers.get(0) : findOrAsk.get();
-            awaited = !answer.there.isDone();
+            awaited = !answer.future.isDone();
             if (awaited) {
-                newest = answer.there;
+                newest = answer.future;
                 return null;
             }
             try {
-                left = answer.there.join().containsKey(ChannelSession.LEFT);
+                hasLeft = answer.future.join().containsKey(ChannelSession.LEFT);
             } catch (CompletionException e) {
                 throw new DeclinedException(e.getCause().getMessage());
             }
-            if (!left) {
+            if (!hasLeft) {
                 return answer;
             }
         }
@@ -241,7 +242,7 @@ public final class WorkerModel implements Gradients, AsyncEvaluator {
 
     private void accept(Answer answer) {
         state.next(answer.state);
-        evaluator.answered(worker, answer.x, answer.state, answer.there.join());
+        evaluator.recordAnswer(worker, answer.x, answer.state, answer.future.join());
     }
 
     private boolean hasStart() {
@@ -268,44 +269,44 @@ public final class WorkerModel implements Gradients, AsyncEvaluator {
     }
 
     /** Copies the point, because the method may change it before the process has read it. */
-    private Asked copied(Parameters point) {
+    private RequestParameters copied(Parameters point) {
         if (spare != null) {
             spare.x.overwritten = true;
         }
         float[] x = spare == null || spare.x.array == null ? new float[model.dimension()] : spare.x.array;
         point.read(0, x.length, x, 0);
-        return new Asked(Parameters.of(x), x);
+        return new RequestParameters(Parameters.of(x), x);
     }
 
-    private Answer ask(Asked x, Ranges z) {
+    private Answer ask(RequestParameters x, Ranges z) {
         asked = true;
         float[] gradient = spare == null ? new float[merged == null ? model.dimension() : 0] : spare.gradient;
-        float[] moved = state.now(spare == null ? new float[model.state()] : spare.state);
+        float[] moved = state.committed(spare == null ? new float[model.state()] : spare.state);
         spare = null;
-        ScriptRequest question = rounds.steps() == 0 ? new ScriptRequest.Gradient(worker, round) : steps(x, z);
-        Answer answer = new Answer(question, x, gradient, moved, processes.ask(worker, question, x, moved, gradient));
+        ScriptRequest request = rounds.steps() == 0 ? new ScriptRequest.Gradient(worker, round) : steps(x, z);
+        Answer answer = new Answer(request, x, gradient, moved, processes.ask(worker, request, x, moved, gradient));
         answers.add(answer);
         if (merged != null) {
-            merged.asked(answer.there);
+            merged.onRequestSent(answer.future);
         }
         return answer;
     }
 
     private ScriptRequest steps(Parameters x, Ranges z) {
-        Map<String, Object> further = new HashMap<>();
+        Map<String, Object> extraFields = new HashMap<>();
         if (merged != null) {
-            further.putAll(merged.prepare(x, z));
-            further.put("delay", rounds.delay());
+            extraFields.putAll(merged.prepare(x, z));
+            extraFields.put("delay", rounds.delay());
         }
         if (checkpointed) {
             checkpointed = false;
-            further.put("keep", true);
+            extraFields.put("keep", true);
         }
         if (rounds.isAutomatic() && !processes.calibration().hasChosen()) {
-            further.put("ahead", 1);
+            extraFields.put("ahead", 1);
         }
         int count = rounds.isAutomatic() ? processes.calibration().choice().steps() : rounds.steps();
-        return new ScriptRequest.Steps(worker, round, count, further);
+        return new ScriptRequest.Steps(worker, round, count, extraFields);
     }
 
     /** Adds the weight decay to the gradient's coordinates from {@code first} on. */
@@ -331,7 +332,7 @@ public final class WorkerModel implements Gradients, AsyncEvaluator {
                 .findFirst()
                 .orElseThrow();
         return new NonFiniteException(
-                answer.question + " is not finite in " + layer.name() + ": a smaller step may help");
+                answer.request + " is not finite in " + layer.name() + ": a smaller step may help");
     }
 
     @Override
@@ -347,7 +348,7 @@ public final class WorkerModel implements Gradients, AsyncEvaluator {
     @Override
     public void settle(boolean counted) {
         state.settle(counted);
-        forget();
+        dropAnswers();
     }
 
     @Override
@@ -363,7 +364,7 @@ public final class WorkerModel implements Gradients, AsyncEvaluator {
     @Override
     public void save(StateWriter out) {
         if (asked && !awaited) { // else the loop is ahead of the checkpoint
-            processes.keep(worker);
+            processes.saveState(worker);
         }
         if (model.state() > 0) {
             state.save(out);
@@ -385,6 +386,6 @@ public final class WorkerModel implements Gradients, AsyncEvaluator {
 
     @Override
     public Pending at(Message.EvaluationRequest look, Ranges held) {
-        return evaluator.at(worker, look, held, state.now(new float[model.state()]));
+        return evaluator.at(worker, look, held, state.committed(new float[model.state()]));
     }
 }

@@ -25,7 +25,7 @@ public final class Outlet extends WritingReplica {
     private record Retained(Increment increment, long bits, double theoryBits) {}
 
     private final ArrayDeque<Retained> log = new ArrayDeque<>();
-    private final int keepsAtLeast;
+    private final int minRetained;
     private long logBits;
     private CatchUp offered;
     private long offeredTo;
@@ -34,11 +34,11 @@ public final class Outlet extends WritingReplica {
     /**
      * @param copy which of the stream's copies, or which peer
      * @param n workers or peers
-     * @param keepsAtLeast the least number of increments to retain for resending, ≥ 1
+     * @param minRetained the least number of increments to retain for resending, ≥ 1
      */
-    public Outlet(Stream stream, int copy, int n, Randomness randomness, Wire wire, int keepsAtLeast) {
-        super(stream, copy, n, randomness, wire, stream.keepsBefore());
-        this.keepsAtLeast = keepsAtLeast;
+    public Outlet(Stream stream, int copy, int n, Randomness randomness, Wire wire, int minRetained) {
+        super(stream, copy, n, randomness, wire, stream.retainsBefore());
+        this.minRetained = minRetained;
     }
 
     @Override
@@ -58,17 +58,17 @@ public final class Outlet extends WritingReplica {
 
     private Payload append(Increment increment, Payload payload) {
         fold(increment, payload);
-        keep(increment, payload);
-        while (log.size() > keepsAtLeast && logBits > snapshotBits()) {
+        retain(increment, payload);
+        while (log.size() > minRetained && logBits > snapshotBits()) {
             logBits -= log.removeFirst().bits();
         }
         return payload;
     }
 
-    private void keep(Increment increment, Payload payload) {
-        Retained kept = new Retained(increment, increment.bits(), payload.theoryBits());
-        log.addLast(kept);
-        logBits += kept.bits();
+    private void retain(Increment increment, Payload payload) {
+        Retained retained = new Retained(increment, increment.bits(), payload.theoryBits());
+        log.addLast(retained);
+        logBits += retained.bits();
     }
 
     /** Nobody asks for increments up to a version any more. */
@@ -148,7 +148,7 @@ public final class Outlet extends WritingReplica {
     public void save(StateWriter out) {
         super.save(out);
         out.count(log.size());
-        log.forEach(kept -> kept.increment().save(out));
+        log.forEach(retained -> retained.increment().save(out));
     }
 
     @Override
@@ -158,7 +158,7 @@ public final class Outlet extends WritingReplica {
         logBits = 0;
         for (int left = in.length(2); left > 0; left--) {
             Increment increment = Increment.load(in);
-            keep(increment, decode(increment));
+            retain(increment, decode(increment));
         }
         if (log.size() > version()) {
             throw new DecodeException(stream() + " keeps " + log.size() + " increments at version " + version());

@@ -13,7 +13,7 @@ public interface Reader {
      * Passes the state before the newest increment to the consumer, if the stream retains it; at version 0, the start. The array is valid
      * only during the call.
      */
-    void before(Consumer<double[]> look);
+    void before(Consumer<double[]> consumer);
 
     /** How many increments count so far. */
     long version();

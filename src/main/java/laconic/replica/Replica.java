@@ -28,7 +28,7 @@ public class Replica implements Reader {
     private final int address;
     private final double[] now;
     /** Whether the state before the newest increment is needed. */
-    private final boolean keepsBefore;
+    private final boolean retainsBefore;
     /** The coordinates in which that state may differ from the present one; null for all. */
     private int[] changed = {};
     /** The earlier values of these coordinates. */
@@ -49,14 +49,14 @@ public class Replica implements Reader {
      * @param address the writer's address for random choices, {@link Stream#address}
      */
     public Replica(Stream stream, int address, Randomness randomness) {
-        this(stream, address, randomness, stream.keepsBefore());
+        this(stream, address, randomness, stream.retainsBefore());
     }
 
-    Replica(Stream stream, int address, Randomness randomness, boolean keepsBefore) {
+    Replica(Stream stream, int address, Randomness randomness, boolean retainsBefore) {
         this.stream = stream;
         this.address = address;
         this.randomness = randomness;
-        this.keepsBefore = keepsBefore;
+        this.retainsBefore = retainsBefore;
         now = stream.start();
     }
 
@@ -66,17 +66,17 @@ public class Replica implements Reader {
     }
 
     @Override
-    public final void before(Consumer<double[]> look) {
-        if (!keepsBefore) {
+    public final void before(Consumer<double[]> consumer) {
+        if (!retainsBefore) {
             throw new IllegalStateException(stream + " does not keep the state before the newest increment");
         }
         if (changed == null) {
-            look.accept(before);
+            consumer.accept(before);
             return;
         }
         exchange();
         try {
-            look.accept(now);
+            consumer.accept(now);
         } finally {
             exchange();
         }
@@ -135,10 +135,10 @@ public class Replica implements Reader {
     /** Applies the next increment. */
     public final void fold(Increment increment, Payload payload) {
         if (stream.mode() != Stream.Mode.MESSAGE) {
-            boolean asked = keepsBefore || digestKnown;
+            boolean asked = retainsBefore || digestKnown;
             int[] touched = asked && stream.fold().adds() ? payload.touched() : null;
-            if (keepsBefore) {
-                keep(touched);
+            if (retainsBefore) {
+                saveBefore(touched);
             }
             if (payload.bits() > 0) { // Else nothing was sent, which is not the same as a state of zeros.
                 move(payload, touched);
@@ -155,7 +155,7 @@ public class Replica implements Reader {
     /** The method has taken the newest increment. A range drops it, unless it belongs to the state. */
     public final void release() {
         if (stream.isRange()
-                && !keepsBefore
+                && !retainsBefore
                 && (stream.way() == Stream.Way.DOWN || stream.mode() == Stream.Mode.MESSAGE)) {
             newest = null;
             newestIncrement = null;
@@ -163,7 +163,7 @@ public class Replica implements Reader {
     }
 
     /** Saves the values that are about to change; null for all. */
-    private void keep(int[] touched) {
+    private void saveBefore(int[] touched) {
         int length = touched == null ? now.length : touched.length;
         changed = touched;
         before = before.length == length ? before : new double[length];
@@ -211,7 +211,7 @@ public class Replica implements Reader {
 
     /** The whole state, for a reader that has none. */
     public final CatchUp.Snapshot snapshot() {
-        if (!keepsBefore) {
+        if (!retainsBefore) {
             return new CatchUp.Snapshot(version, now.clone(), null);
         }
         double[] state = new double[now.length];
@@ -231,7 +231,7 @@ public class Replica implements Reader {
 
     /** Bits of {@link #snapshot}. */
     public final long snapshotBits() {
-        long newestBits = keepsBefore && newestIncrement != null ? newestIncrement.bits() : 0;
+        long newestBits = retainsBefore && newestIncrement != null ? newestIncrement.bits() : 0;
         return 64L * now.length + newestBits;
     }
 
@@ -261,7 +261,7 @@ public class Replica implements Reader {
 
     public void save(StateWriter out) {
         out.count(version);
-        if (keepsBefore && newestIncrement != null) {
+        if (retainsBefore && newestIncrement != null) {
             out.vector(now.length, () -> snapshot().state()).flag(true);
             newestIncrement.save(out);
         } else {

@@ -17,7 +17,7 @@ import laconic.math.StartVector;
  * @param fold how an increment moves the state
  * @param compressor what makes increments
  * @param purpose the address of its random choices; streams of one method differ in it
- * @param keepsBefore whether a reader may read the state before the newest increment
+ * @param retainsBefore whether a reader may read the state before the newest increment
  * @param range which range of a model it is for; {@link #WHOLE} for a whole model
  */
 public record Stream(
@@ -30,7 +30,7 @@ public record Stream(
         Fold fold,
         Compressor compressor,
         Purpose purpose,
-        boolean keepsBefore,
+        boolean retainsBefore,
         int range) {
 
     /** In place of a range. */
@@ -47,8 +47,8 @@ public record Stream(
             Fold fold,
             Compressor compressor,
             Purpose purpose,
-            boolean keepsBefore) {
-        this(name, way, copies, mode, origin, width, fold, compressor, purpose, keepsBefore, WHOLE);
+            boolean retainsBefore) {
+        this(name, way, copies, mode, origin, width, fold, compressor, purpose, retainsBefore, WHOLE);
     }
 
     /** From whom to whom increments go. */
@@ -144,17 +144,17 @@ public record Stream(
 
     /** The same stream with its random choices at another address. */
     public Stream drawing(Purpose other) {
-        return new Stream(name, way, copies, mode, origin, width, fold, compressor, other, keepsBefore, range);
+        return new Stream(name, way, copies, mode, origin, width, fold, compressor, other, retainsBefore, range);
     }
 
     /** The same stream, whose increments have another number of coordinates than its state. */
     public Stream ofWidth(int other) {
-        return new Stream(name, way, copies, mode, origin, other, fold, compressor, purpose, keepsBefore, range);
+        return new Stream(name, way, copies, mode, origin, other, fold, compressor, purpose, retainsBefore, range);
     }
 
     /** The same stream for one range of a large model. It has random choices of its own, and its ends retain no buffers. */
     public Stream inRange(int index) {
-        return new Stream(name, way, copies, mode, origin, width, fold, compressor, purpose, keepsBefore, index);
+        return new Stream(name, way, copies, mode, origin, width, fold, compressor, purpose, retainsBefore, index);
     }
 
     public boolean isRange() {

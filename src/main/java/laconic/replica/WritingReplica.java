@@ -18,8 +18,8 @@ abstract class WritingReplica extends Replica implements Writer {
      * @param copy which of the stream's copies, or which worker or peer
      * @param n workers or peers
      */
-    WritingReplica(Stream stream, int copy, int n, Randomness randomness, Wire wire, boolean keepsBefore) {
-        super(stream, stream.address(copy, n), randomness, keepsBefore);
+    WritingReplica(Stream stream, int copy, int n, Randomness randomness, Wire wire, boolean retainsBefore) {
+        super(stream, stream.address(copy, n), randomness, retainsBefore);
         compressed = encoders(stream.compressor().member(copy, n), stream, wire);
         dense = encoders(new Identity(), stream, wire);
     }
@@ -29,8 +29,8 @@ abstract class WritingReplica extends Replica implements Writer {
         if (stream.isRange()) {
             return () -> compressor.encoder(stream.width(), wire);
         }
-        Compressor.Encoder kept = compressor.encoder(stream.width(), wire);
-        return () -> kept;
+        Compressor.Encoder reused = compressor.encoder(stream.width(), wire);
+        return () -> reused;
     }
 
     /** Takes the increment of a round; returns it. */

@@ -66,7 +66,7 @@ public final class Recorder implements Consumer<Report> {
 
     /** Begins a run directory. The directory must exist and contain no run. */
     public Recorder(Path directory, Trial trial) throws IOException {
-        this(directory, trial, begun(directory, trial), new SavedModels(directory, trial));
+        this(directory, trial, createFiles(directory, trial), new SavedModels(directory, trial));
         if (recordsParticipation(trial)) {
             participation = ParticipationCsv.create(directory.resolve(ParticipationCsv.NAME));
         }
@@ -76,7 +76,7 @@ public final class Recorder implements Consumer<Report> {
         return !trial.experiment().gossips() && trial.sampling() != null && trial.slices() == null;
     }
 
-    private static RoundsCsv begun(Path directory, Trial trial) throws IOException {
+    private static RoundsCsv createFiles(Path directory, Trial trial) throws IOException {
         Files.writeString(
                 directory.resolve("experiment.conf"), trial.experiment().text());
         if (trial.rows() != null) {
@@ -130,7 +130,7 @@ public final class Recorder implements Consumer<Report> {
     private static Recorder resume(Path directory, Trial trial, long round, long newest) throws IOException {
         Path file = directory.resolve("rounds.csv");
         SavedModels models = new SavedModels(directory, trial);
-        rows(file).forEach(models::saw); // The models of dropped rows are still on disk.
+        rows(file).forEach(models::updateBest); // The models of dropped rows are still on disk.
         RoundsCsv rounds = RoundsCsv.continueAfter(file, newest);
         long due = due(trial, round);
         if (rounds.lastRound() != due && rounds.lastRound() != newest) {
@@ -215,7 +215,7 @@ public final class Recorder implements Consumer<Report> {
     }
 
     /** Marks the experiment's injected faults on the curves. */
-    public synchronized void injectsFaults() {
+    public synchronized void markInjectedFaults() {
         marks.addAll(IncidentMark.of(trial.experiment().faults()));
     }
 
@@ -287,7 +287,7 @@ public final class Recorder implements Consumer<Report> {
     }
 
     /** The warnings that neither the run's start nor its end has printed. Valid once this recorder is closed. */
-    public synchronized List<Warning> unsaid() {
+    public synchronized List<Warning> unprintedWarnings() {
         return List.copyOf(warnings.subList(said, warnings.size()));
     }
 
@@ -352,7 +352,7 @@ public final class Recorder implements Consumer<Report> {
     }
 
     /** Whether a run that ended as planned is degraded: a node was absent, or the loss is above the first. Valid once closed. */
-    public synchronized boolean suffered() {
+    public synchronized boolean isDegraded() {
         return worse || !finished.absent().isEmpty();
     }
 
@@ -385,7 +385,7 @@ public final class Recorder implements Consumer<Report> {
             warnings.add(new Warning("The run diverged: " + why + "."));
         }
         said = warnings.size();
-        dropWhatNeverCame();
+        dropMarksAfterEnd();
         if (finished != null && finished.outcome() == Report.Outcome.STOPPED) {
             warnOfHistory();
         }
@@ -407,7 +407,7 @@ public final class Recorder implements Consumer<Report> {
     }
 
     /** Drops the marks of faults that were planned for a time after the end. */
-    private void dropWhatNeverCame() {
+    private void dropMarksAfterEnd() {
         if (last == null) {
             return;
         }
@@ -417,7 +417,7 @@ public final class Recorder implements Consumer<Report> {
                 marks.stream().filter(mark -> mark.timeS() > end).toList();
         late.forEach(marks::remove);
         late.stream()
-                .filter(mark -> whole && mark.begins())
+                .filter(mark -> whole && mark.isFaultStart())
                 .findFirst()
                 .ifPresent(mark -> warnings.add(new Warning(String.format(
                         Locale.ROOT,

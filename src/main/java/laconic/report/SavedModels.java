@@ -31,7 +31,7 @@ final class SavedModels {
     }
 
     /** Registers a row whose model is already handled. Returns whether it is the best so far. */
-    boolean saw(Row row) {
+    boolean updateBest(Row row) {
         boolean better = keep.best() != null && keep.best().isBetter(row, best);
         best = better ? row : best;
         return better;
@@ -55,10 +55,10 @@ final class SavedModels {
         if (newest == null || newest.round() != row.round()) {
             return;
         }
-        if (keep.takes(row.round())) {
+        if (keep.isPeriodic(row.round())) {
             write("model-" + row.round());
         }
-        if (saw(row)) {
+        if (updateBest(row)) {
             write(BEST);
         }
     }

@@ -40,22 +40,22 @@ final class Disk {
 
     void write(Durable part, long now, Draw draw) {
         free = Math.max(now, free) + (long) (2 * draw.uniform(SLOWNESS) * disk.latencyNanos());
-        if (part.whole()) {
+        if (part.isCheckpoint()) {
             parts.subList(0, Math.max(0, newestState(now))).clear();
         }
         SavedState saved = part.saved().copied();
-        parts.add(new Part(part.whole(), saved, checksum(saved), free));
+        parts.add(new Part(part.isCheckpoint(), saved, checksum(saved), free));
     }
 
     /** The power goes. */
     void lose(long now, Draw draw) {
         int durable = (int) parts.stream().filter(each -> each.durable <= now).count();
-        int kept = durable + (int) (draw.uniform(LUCK) * (parts.size() - durable + 1));
-        if (kept < parts.size() && draw.uniform(TORN) < disk.torn()) {
-            parts.set(kept, half(parts.get(kept), draw.uniform(WHERE)));
-            kept++;
+        int surviving = durable + (int) (draw.uniform(LUCK) * (parts.size() - durable + 1));
+        if (surviving < parts.size() && draw.uniform(TORN) < disk.torn()) {
+            parts.set(surviving, half(parts.get(surviving), draw.uniform(WHERE)));
+            surviving++;
         }
-        parts.subList(Math.min(kept, parts.size()), parts.size()).clear();
+        parts.subList(Math.min(surviving, parts.size()), parts.size()).clear();
         free = now;
     }
 

@@ -133,7 +133,7 @@ final class Links {
         if (fate.lost()) {
             return List.of();
         }
-        long at = resent(link, number, there(from, to, bits + HEADER_BITS, start)) + late;
+        long at = resent(link, number, arrivalNanos(from, to, bits + HEADER_BITS, start)) + late;
         link.underWay++;
         Arrival first = new Arrival(link, at, fate.corrupted());
         if (fate.repeatNanos() < 0) {
@@ -147,14 +147,14 @@ final class Links {
      * The arrival time of a message that may lose a packet. The sender notices the loss after a round trip, and doubles its wait each
      * further time (RFC 6298, 5.5). Later messages on the link wait for this one, as TCP preserves order.
      */
-    private long resent(Link link, long number, long there) {
+    private long resent(Link link, long number, long arrivalNanos) {
         if (network.loss() == 0) {
-            return there;
+            return arrivalNanos;
         }
         double luck =
                 randomness.draw(Purpose.NETWORK, (int) link.number, number).uniform(PACKETS);
         long timeout = 2 * network.latencyNanos();
-        long at = there;
+        long at = arrivalNanos;
         for (double random = network.loss(); luck < random; random *= network.loss()) {
             faults++;
             at += timeout;
@@ -165,7 +165,7 @@ final class Links {
     }
 
     /** The arrival time of the last bit. */
-    private long there(int from, int to, double bits, long start) {
+    private long arrivalNanos(int from, int to, double bits, long start) {
         long shared = shares(from, to) ? (from == n ? upFree : downFree)[n] : 0;
         return Math.max(shared, through(from, to, bits, start)) + network.latencyNanos();
     }

@@ -63,10 +63,10 @@ public final class Simulation {
 
     /** Runs until the hub reports the end, or nothing is left to happen. */
     public void run(Trial trial, Consumer<Report> reports) {
-        run(trial, patient(trial), reports);
+        run(trial, withRetryTimeout(trial), reports);
     }
 
-    /** Runs the nodes that {@code processes} creates, which may wrap {@link #patient}. Returns the number of messages with a fault. */
+    /** Runs the nodes that {@code processes} creates, which may wrap {@link #withRetryTimeout}. Returns the number of messages with a fault. */
     public long run(Trial trial, NodeFactory processes, Consumer<Report> reports) {
         Simulator simulator = new Simulator(
                         trial.n(), network, faults, trial.experiment().seed(), processes, reports)
@@ -79,12 +79,12 @@ public final class Simulation {
      * The trial with a retry time-out that suits this network: several times the longest fault-free exchange, so every retry has a fault as
      * its cause. A server that crashes stores its state as the experiment's durability specifies.
      */
-    public Trial patient(Trial trial) {
-        Trial patient = trial.retryingAfter(retryNanos(trial));
+    public Trial withRetryTimeout(Trial trial) {
+        Trial withRetryTimeout = trial.retryingAfter(retryNanos(trial));
         if (trial.slices() != null && !faults.crashes().isEmpty()) {
-            return patient.withLog().storing(WorkerStorage.inMemory());
+            return withRetryTimeout.withLog().storing(WorkerStorage.inMemory());
         }
-        return faults.serverCrashes() > 0 ? patient.withCheckpoints() : patient;
+        return faults.serverCrashes() > 0 ? withRetryTimeout.withCheckpoints() : withRetryTimeout;
     }
 
     private long retryNanos(Trial trial) {

@@ -37,7 +37,7 @@ public final class Simulator {
 
     private static final int WORLD = -1;
     private static final int DISK = -1;
-    private static final int NEWS = -2;
+    private static final int FUTURES = -2;
     private static final long DETECTION_NANOS = 1_000_000_000L;
 
     /** @param link on which a message arrives; null for none */
@@ -134,14 +134,14 @@ public final class Simulator {
         at(crash.atNanos() + DETECTION_NANOS, WORLD, (hub, out) -> {
             if (nodes[node] == null) {
                 reachable.clear(node);
-                tellHub();
+                notifyHub();
             }
         });
         if (crash.backNanos() < Long.MAX_VALUE) {
             at(crash.backNanos(), WORLD, (hub, out) -> {
                 boot(node);
                 reachable.set(node, !parted(node));
-                tellHub();
+                notifyHub();
             });
         }
     }
@@ -154,7 +154,7 @@ public final class Simulator {
         }
     }
 
-    private void tellHub() {
+    private void notifyHub() {
         at(now, n, (hub, out) -> hub.onPeers(reachable, out));
     }
 
@@ -173,8 +173,8 @@ public final class Simulator {
     }
 
     /** Passes on a snapshot of all nodes whenever the hub stores its state. Call before {@link #run}. */
-    public Simulator keeping(Consumer<GlobalSnapshot> keeper) {
-        cuts = keeper;
+    public Simulator onSnapshot(Consumer<GlobalSnapshot> listener) {
+        cuts = listener;
         return this;
     }
 
@@ -193,7 +193,7 @@ public final class Simulator {
         for (int i = 0; i < n; i++) {
             reachable.set(i, !parted(i) && (reachable.get(i) || nodes[i] != null));
         }
-        tellHub();
+        notifyHub();
     }
 
     private boolean parted(int i) {
@@ -358,7 +358,7 @@ public final class Simulator {
             if (self == n) {
                 disk.write(part, now, diskDraw());
             }
-            if (cuts != null && self == n && part.whole()) {
+            if (cuts != null && self == n && part.isCheckpoint()) {
                 List<SavedState> states = new ArrayList<>();
                 for (int i = 0; i < n; i++) {
                     states.add(
@@ -386,7 +386,7 @@ public final class Simulator {
         public void wakeWhenDone(NodeFuture of, Timer timer) {
             Host asker = this;
             double late = lateNanos
-                    * randomness.draw(Purpose.NETWORK, NEWS, callback++).uniform(0);
+                    * randomness.draw(Purpose.NETWORK, FUTURES, callback++).uniform(0);
             at(now + work + (long) late, self, (node, out) -> {
                 if (out == asker) {
                     of.await();

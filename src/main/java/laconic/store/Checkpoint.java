@@ -29,7 +29,7 @@ import laconic.node.GlobalSnapshot;
  */
 public final class Checkpoint implements Closeable {
 
-    private static final String CUT = "cut";
+    private static final String SNAPSHOT_FILE = "cut";
 
     /** After a snapshot that paused the nodes, the run continues for this multiple of the pause before the next one. */
     private static final int PAUSE_FACTOR = 9;
@@ -44,7 +44,7 @@ public final class Checkpoint implements Closeable {
             Executors.newSingleThreadExecutor(task -> new Thread(task, "laconic-checkpoint"));
     private Runnable beforeCommit = () -> {};
     private Consumer<IOException> failed = e -> {};
-    private RecordFile aside;
+    private RecordFile pending;
     private int missing;
     private final CompletableFuture<Void> afterWanted = new CompletableFuture<>();
     private volatile boolean wanted;
@@ -74,7 +74,7 @@ public final class Checkpoint implements Closeable {
      */
     public static Checkpoint open(Path directory, String contract, int nodes) throws IOException {
         OwnedDirectory owned = OwnedDirectory.open(directory);
-        owned.dropAside(CUT);
+        owned.deleteTemporary(SNAPSHOT_FILE);
         return new Checkpoint(owned, contract, nodes);
     }
 
@@ -90,7 +90,7 @@ public final class Checkpoint implements Closeable {
      * @throws CheckpointException if it is damaged, or of another experiment
      */
     public Optional<GlobalSnapshot> newest() throws IOException {
-        Path path = directory.file(CUT);
+        Path path = directory.file(SNAPSHOT_FILE);
         if (!Files.exists(path)) {
             return Optional.empty();
         }
@@ -126,8 +126,8 @@ public final class Checkpoint implements Closeable {
         }
     }
 
-    public void onFailure(Consumer<IOException> told) {
-        failed = told;
+    public void onFailure(Consumer<IOException> listener) {
+        failed = listener;
     }
 
     /** Begins a snapshot that needs every node's state. Returns false if it is skipped, as when the last one is not on the disk yet. */
@@ -145,8 +145,8 @@ public final class Checkpoint implements Closeable {
     private void head(long round, long nanos, boolean next) throws IOException {
         roundAside = round;
         isNext = next;
-        aside = directory.aside(CUT);
-        aside.append(new StateWriter()
+        pending = directory.createTemporary(SNAPSHOT_FILE);
+        pending.append(new StateWriter()
                 .blob(contract.getBytes(StandardCharsets.UTF_8))
                 .count(round)
                 .count(nanos)
@@ -155,7 +155,7 @@ public final class Checkpoint implements Closeable {
     }
 
     private void append(int node, SavedState state) throws IOException {
-        aside.append(new StateWriter().number(node).rest(state).saved());
+        pending.append(new StateWriter().number(node).rest(state).saved());
     }
 
     /** Requests a snapshot at the run's end, too. */
@@ -168,14 +168,14 @@ public final class Checkpoint implements Closeable {
     }
 
     /** Stores a complete snapshot durably, replacing any in progress. Call only when no node adds states any more. */
-    public void keep(GlobalSnapshot cut) {
+    public void keep(GlobalSnapshot snapshot) {
         write(() -> {
-            if (aside != null) {
-                aside.close();
+            if (pending != null) {
+                pending.close();
             }
-            head(cut.round(), cut.nanos(), true);
+            head(snapshot.round(), snapshot.nanos(), true);
             for (int i = 0; i < nodes; i++) {
-                append(i, cut.states().get(i));
+                append(i, snapshot.states().get(i));
             }
             commit();
         });
@@ -234,10 +234,10 @@ public final class Checkpoint implements Closeable {
     }
 
     private void commit() throws IOException {
-        aside.force();
-        aside.close();
+        pending.force();
+        pending.close();
         beforeCommit.run();
-        directory.replace(CUT);
+        directory.replace(SNAPSHOT_FILE);
         round = roundAside;
         if (isNext) {
             afterWanted.complete(null);
@@ -293,7 +293,7 @@ public final class Checkpoint implements Closeable {
     /** Removes everything: the run has ended, and there is nothing to resume. */
     public void discard() throws IOException {
         settle();
-        directory.delete(List.of(CUT));
+        directory.delete(List.of(SNAPSHOT_FILE));
     }
 
     private void settle() throws IOException {
@@ -305,8 +305,8 @@ public final class Checkpoint implements Closeable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        if (aside != null) {
-            aside.close();
+        if (pending != null) {
+            pending.close();
         }
     }
 

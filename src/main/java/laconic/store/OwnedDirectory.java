@@ -16,7 +16,7 @@ import java.util.List;
 record OwnedDirectory(Path path, FileChannel lockFile, FileLock lock) implements Closeable {
 
     private static final String LOCK = "lock";
-    private static final String ASIDE = ".tmp";
+    private static final String TEMPORARY_SUFFIX = ".tmp";
 
     /** Opens and locks the directory, creating it if needed. Throws {@link CheckpointException} if another process has it. */
     static OwnedDirectory open(Path path) throws IOException {
@@ -53,13 +53,17 @@ record OwnedDirectory(Path path, FileChannel lockFile, FileLock lock) implements
     }
 
     /** Begins a temporary file that {@link #replace} later renames to {@code name}. */
-    RecordFile aside(String name) throws IOException {
-        return RecordFile.create(file(name + ASIDE));
+    RecordFile createTemporary(String name) throws IOException {
+        return RecordFile.create(file(name + TEMPORARY_SUFFIX));
     }
 
     /** Renames the temporary file to {@code name}. It must be complete and on the disk. */
     void replace(String name) throws IOException {
-        Files.move(file(name + ASIDE), file(name), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        Files.move(
+                file(name + TEMPORARY_SUFFIX),
+                file(name),
+                StandardCopyOption.ATOMIC_MOVE,
+                StandardCopyOption.REPLACE_EXISTING);
         try (FileChannel names = FileChannel.open(path, StandardOpenOption.READ)) {
             names.force(true);
         } catch (IOException unsupported) {
@@ -68,14 +72,14 @@ record OwnedDirectory(Path path, FileChannel lockFile, FileLock lock) implements
     }
 
     /** Deletes the temporary file. */
-    void dropAside(String name) throws IOException {
-        Files.deleteIfExists(file(name + ASIDE));
+    void deleteTemporary(String name) throws IOException {
+        Files.deleteIfExists(file(name + TEMPORARY_SUFFIX));
     }
 
     /** Removes these files and the directory itself, which must hold nothing else. */
     void delete(List<String> names) throws IOException {
         for (String name : names) {
-            dropAside(name);
+            deleteTemporary(name);
             Files.deleteIfExists(file(name));
         }
         Files.deleteIfExists(file(LOCK));

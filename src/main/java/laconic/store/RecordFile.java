@@ -48,7 +48,7 @@ final class RecordFile implements Closeable {
     private long records;
     private long repaired;
     /** For the parts that stay in the file; null until there is one. */
-    private OpenFile kept;
+    private OpenFile lazyFile;
 
     private RecordFile(Path path, FileChannel channel) {
         this.path = path;
@@ -98,7 +98,7 @@ final class RecordFile implements Closeable {
         }
         file.channel.position(0);
         file.format = SavedState.FIRST;
-        if (file.beginsAsFirst()) {
+        if (file.isFirstFormat()) {
             return file;
         }
         file.close();
@@ -110,7 +110,7 @@ final class RecordFile implements Closeable {
     }
 
     /** Whether a file is of the first format: it is empty, or begins with a length and its checksum. */
-    private boolean beginsAsFirst() throws IOException {
+    private boolean isFirstFormat() throws IOException {
         if (size() < HEAD_BYTES_FIRST) {
             return size() == 0;
         }
@@ -216,8 +216,8 @@ final class RecordFile implements Closeable {
         if (size < LARGE_PART_BYTES || recordBytes <= IN_MEMORY_BYTES) {
             return Chunks.Chunk.of(bytes);
         }
-        kept = kept == null ? OpenFile.of(path) : kept;
-        return kept.chunk(position, size);
+        lazyFile = lazyFile == null ? OpenFile.of(path) : lazyFile;
+        return lazyFile.chunk(position, size);
     }
 
     private SavedState nextOfFirst(String what) throws IOException {

@@ -67,7 +67,7 @@ public record RunHead(
     }
 
     private static void write(OwnedDirectory directory, String name, StateWriter content) throws IOException {
-        try (RecordFile file = directory.aside(name)) {
+        try (RecordFile file = directory.createTemporary(name)) {
             file.append(content.saved());
             file.force();
         }

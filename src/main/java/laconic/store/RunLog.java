@@ -52,7 +52,7 @@ public final class RunLog implements Closeable {
     public record LogRecord(long done, byte[] frame) {}
 
     /** All logged reports, and how many of them were added since this log was created or opened. */
-    public record History(List<LogRecord> told, long here) {}
+    public record History(List<LogRecord> logged, long sinceOpen) {}
 
     /** The {@link LogRecord#done} of the report that ends a run. */
     public static final long END = Long.MAX_VALUE;
@@ -69,15 +69,15 @@ public final class RunLog implements Closeable {
     private final int term;
     private final AtomicBoolean writing = new AtomicBoolean();
     private final List<LogRecord> recent = new ArrayList<>();
-    private final SortedMap<Long, LogRecord> told = new TreeMap<>();
+    private final SortedMap<Long, LogRecord> logged = new TreeMap<>();
     private RunHead head;
     private RecordFile log;
     private RecordFile reports;
     private long reported;
-    private long here;
+    private long sinceOpen;
     private boolean ended;
     private long repaired;
-    private Recovered kept;
+    private Recovered recovered;
     private boolean first = true;
     private Executor disk = Runnable::run;
     private ExecutorService background;
@@ -128,18 +128,18 @@ public final class RunLog implements Closeable {
 
     private void recover() throws IOException, DecodeException {
         for (String name : FILES) {
-            directory.dropAside(name);
+            directory.deleteTemporary(name);
         }
         RunRecords found = RunRecords.of(directory);
-        told.putAll(found.told());
-        reported = told.isEmpty() ? 0 : told.lastKey() + 1;
+        logged.putAll(found.logged());
+        reported = logged.isEmpty() ? 0 : logged.lastKey() + 1;
         repaired = found.repaired();
-        ended = told.values().stream().anyMatch(each -> each.done == END);
+        ended = logged.values().stream().anyMatch(each -> each.done == END);
         if (!ended) {
-            kept = found.kept();
+            recovered = found.recovered();
             // The reports of lost rounds will be sent again.
-            long done = kept == null ? -1 : kept.round;
-            told.values().removeIf(each -> each.done > done && (each.done != ALWAYS || kept == null));
+            long done = recovered == null ? -1 : recovered.round;
+            logged.values().removeIf(each -> each.done > done && (each.done != ALWAYS || recovered == null));
             models().retain(round -> round <= done);
         }
         compact();
@@ -147,23 +147,23 @@ public final class RunLog implements Closeable {
 
     /** Rewrites both files to contain only the recovered state and reports. */
     private void compact() throws IOException {
-        reports = directory.aside(RunRecords.REPORTS);
-        for (Map.Entry<Long, LogRecord> one : told.entrySet()) {
+        reports = directory.createTemporary(RunRecords.REPORTS);
+        for (Map.Entry<Long, LogRecord> one : logged.entrySet()) {
             reports.append(RunRecords.report(one.getKey(), one.getValue()));
         }
         reports.force();
         directory.replace(RunRecords.REPORTS);
-        if (kept == null) {
+        if (recovered == null) {
             Files.deleteIfExists(directory.file(RunRecords.LOG));
             return;
         }
-        if (kept.state.format() < SavedState.FORMAT) {
+        if (recovered.state.format() < SavedState.FORMAT) {
             return; // The file stays until the new server writes a state in the current format.
         }
-        log = directory.aside(RunRecords.LOG);
-        log.append(RunRecords.record(true, kept.round, kept.nanos, kept.wireBytes, kept.state));
-        for (SavedState entry : kept.entries) {
-            log.append(RunRecords.record(false, kept.round, kept.nanos, kept.wireBytes, entry));
+        log = directory.createTemporary(RunRecords.LOG);
+        log.append(RunRecords.record(true, recovered.round, recovered.nanos, recovered.wireBytes, recovered.state));
+        for (SavedState entry : recovered.entries) {
+            log.append(RunRecords.record(false, recovered.round, recovered.nanos, recovered.wireBytes, entry));
         }
         log.force();
         directory.replace(RunRecords.LOG);
@@ -194,7 +194,7 @@ public final class RunLog implements Closeable {
     public synchronized History history() throws IOException {
         List<LogRecord> all = RunRecords.reported(directory.file(RunRecords.REPORTS));
         all.addAll(recent);
-        return new History(all, here);
+        return new History(all, sinceOpen);
     }
 
     /** 0 for the run's first server, then 1, 2, … */
@@ -204,15 +204,15 @@ public final class RunLog implements Closeable {
 
     /** The recovered state; null if the run had not begun. Returned only once, because it may be large. */
     public Recovered takeRecovered() {
-        Recovered all = kept;
-        kept = null;
+        Recovered all = recovered;
+        recovered = null;
         return all;
     }
 
     /** The reports of the recovered rounds, in order; returned only once. */
     public List<LogRecord> takeReports() {
-        List<LogRecord> all = List.copyOf(told.values());
-        told.clear();
+        List<LogRecord> all = List.copyOf(logged.values());
+        logged.clear();
         return all;
     }
 
@@ -263,8 +263,8 @@ public final class RunLog implements Closeable {
      * @throws UncheckedIOException if the disk fails, or has failed since the last call
      */
     public void persist(Durable part, long nanos, long wireBytes) {
-        SavedState record = RunRecords.record(part.whole(), part.round(), nanos, wireBytes, part.saved());
-        if (!part.whole()) {
+        SavedState record = RunRecords.record(part.isCheckpoint(), part.round(), nanos, wireBytes, part.saved());
+        if (!part.isCheckpoint()) {
             tried(() -> append(record));
         } else if (writing.compareAndSet(false, true)) {
             CompletableFuture<Void> written = CompletableFuture.runAsync(() -> tried(() -> replace(record)), disk)
@@ -289,14 +289,14 @@ public final class RunLog implements Closeable {
             return;
         }
         moveReports();
-        RecordFile next = directory.aside(RunRecords.LOG);
+        RecordFile next = directory.createTemporary(RunRecords.LOG);
         try {
             next.append(state);
             next.force();
             directory.replace(RunRecords.LOG);
         } catch (IOException e) {
             next.close();
-            directory.dropAside(RunRecords.LOG);
+            directory.deleteTemporary(RunRecords.LOG);
             throw e;
         }
         if (log != null) {
@@ -325,7 +325,7 @@ public final class RunLog implements Closeable {
                 log.append(RunRecords.reportInLog(reported, one));
             }
             reported++;
-            here++;
+            sinceOpen++;
             recent.add(one);
         }));
         check();

@@ -20,7 +20,7 @@ import laconic.coding.DecodeException;
 public record RunLogs(Path directory) {
 
     /** What stays of a run that has ended. */
-    public record Ended(String experiment, List<RunLog.LogRecord> told, StoredModels models) {}
+    public record Ended(String experiment, List<RunLog.LogRecord> reports, StoredModels models) {}
 
     private static final Pattern NAME = Pattern.compile("[0-9a-f]{16}");
     private static final Object BEGINNING = new Object();
@@ -67,13 +67,13 @@ public record RunLogs(Path directory) {
      */
     public RunLog begin(RunHead head, int runsMax) throws IOException {
         synchronized (BEGINNING) {
-            forgetOldest(runsMax - 1);
+            deleteOldest(runsMax - 1);
             return RunLog.create(directory, head);
         }
     }
 
     /** Removes all but the newest runs, and the remains of interrupted creations or removals. Skips runs that a process has open. */
-    void forgetOldest(int runsMax) throws IOException {
+    void deleteOldest(int runsMax) throws IOException {
         List<Path> runs = runs();
         List<Path> forgotten = new ArrayList<>(directories(path -> !Files.exists(path.resolve(RunHead.RUN))));
         forgotten.addAll(runs.subList(0, Math.max(0, runs.size() - runsMax)));
@@ -94,13 +94,13 @@ public record RunLogs(Path directory) {
      */
     public Ended ended(long session) throws IOException {
         Path path = existing(session);
-        List<RunLog.LogRecord> told = RunRecords.reported(path.resolve(RunRecords.REPORTS));
-        int end = told.stream().map(RunLog.LogRecord::done).toList().indexOf(RunLog.END);
+        List<RunLog.LogRecord> reports = RunRecords.reported(path.resolve(RunRecords.REPORTS));
+        int end = reports.stream().map(RunLog.LogRecord::done).toList().indexOf(RunLog.END);
         if (end < 0) {
             throw new CheckpointException(path + " has not the end of its run");
         }
         try {
-            return new Ended(RunHead.read(path).experiment(), told.subList(0, end + 1), new StoredModels(path));
+            return new Ended(RunHead.read(path).experiment(), reports.subList(0, end + 1), new StoredModels(path));
         } catch (DecodeException e) {
             throw new CheckpointException(path + ": " + e.getMessage());
         }

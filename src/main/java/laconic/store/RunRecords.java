@@ -22,8 +22,8 @@ final class RunRecords {
     private static final int ENTRY = 1;
     private static final int REPORT = 2;
 
-    private final SortedMap<Long, RunLog.LogRecord> told = new TreeMap<>();
-    private RunLog.Recovered kept;
+    private final SortedMap<Long, RunLog.LogRecord> logged = new TreeMap<>();
+    private RunLog.Recovered recovered;
     private long repaired;
 
     private RunRecords() {}
@@ -66,29 +66,30 @@ final class RunRecords {
         long wireBytes = in.number();
         SavedState saved = in.rest();
         if (kind == STATE) {
-            kept = new RunLog.Recovered(saved, new ArrayList<>(), round, nanos, wireBytes);
-        } else if (kind == ENTRY && kept != null) {
-            kept.entries().add(saved);
-            kept = new RunLog.Recovered(kept.state(), kept.entries(), round, nanos, wireBytes);
+            recovered = new RunLog.Recovered(saved, new ArrayList<>(), round, nanos, wireBytes);
+        } else if (kind == ENTRY && recovered != null) {
+            recovered.entries().add(saved);
+            recovered = new RunLog.Recovered(recovered.state(), recovered.entries(), round, nanos, wireBytes);
         } else {
-            throw new DecodeException("a record of kind " + kind + (kept == null ? " before the first state" : ""));
+            throw new DecodeException(
+                    "a record of kind " + kind + (recovered == null ? " before the first state" : ""));
         }
     }
 
     /** A report that was being moved may be in both files. */
     private void takeReport(StateReader in) throws DecodeException {
-        told.put(in.count(), new RunLog.LogRecord(in.number(), in.blob()));
+        logged.put(in.count(), new RunLog.LogRecord(in.number(), in.blob()));
         in.end();
     }
 
     /** The reports by number. */
-    SortedMap<Long, RunLog.LogRecord> told() {
-        return told;
+    SortedMap<Long, RunLog.LogRecord> logged() {
+        return logged;
     }
 
     /** The newest state with the entries after it; null where there is none. */
-    RunLog.Recovered kept() {
-        return kept;
+    RunLog.Recovered recovered() {
+        return recovered;
     }
 
     /** Bytes of unfinished records that were cut off. */

@@ -89,16 +89,16 @@ record MemoryPlan(int dimension, int slices, int n, boolean ranged, Need server,
             double bytes =
                     (message.bytes().length + (message.touched() == null ? 0.0 : ENTRY * message.touched().length))
                             / stream.width();
-            double before = stream.keepsBefore() && message.touched() == null ? STATE : 0;
+            double before = stream.retainsBefore() && message.touched() == null ? STATE : 0;
             replicas += stream.mode() == Stream.Mode.MESSAGE ? 0 : STATE;
             if (stream.way() == Stream.Way.UP) {
                 up += bytes;
-                server += stream.keepsBefore() ? STATE + n * before : 0; // with the mean of the memories
+                server += stream.retainsBefore() ? STATE + n * before : 0; // with the mean of the memories
             } else {
                 down += bytes;
                 downCopies += stream.copies();
                 server += stream.copies() * before;
-                worker += stream.keepsBefore() ? STATE + before : 0; // with the perturbed model
+                worker += stream.retainsBefore() ? STATE + before : 0; // with the perturbed model
             }
         }
         worker += replicas;

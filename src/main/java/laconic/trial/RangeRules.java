@@ -26,7 +26,7 @@ final class RangeRules {
     private RangeRules() {}
 
     /** Adds a range if the model needs one. An experiment with layers is from a run directory: without the key, that run had none. */
-    static Experiment suited(Experiment experiment, int dimension) {
+    static Experiment withDefaultRange(Experiment experiment, int dimension) {
         Settings settings = experiment.settings();
         boolean wanted =
                 experiment.needsScript() && dimension > LARGE && experiment.range() == 0 && whyNot(settings) == null;

@@ -148,7 +148,7 @@ public final class Trial implements NodeFactory {
 
     /** The same trial with a fixed time-out for retries, for a host that knows how long an answer takes at most. */
     public Trial retryingAfter(long nanos) {
-        return with(RetryBounds.every(nanos), durability);
+        return with(RetryBounds.fixed(nanos), durability);
     }
 
     /** The same trial whose hub stores its state as {@code durability} says, for hosts with a disk. */
@@ -211,7 +211,7 @@ public final class Trial implements NodeFactory {
 
     /** Whether the state at the run's end is to be kept, if the host can do so. */
     public boolean keepsEnd() {
-        return KeepConfig.keepsEnd(experiment.settings().get(ExperimentKeys.KEEP), (n() + 1L) * dimension());
+        return KeepConfig.retainsFinalState(experiment.settings().get(ExperimentKeys.KEEP), (n() + 1L) * dimension());
     }
 
     /** When the hub stores its state. */
@@ -532,7 +532,7 @@ public final class Trial implements NodeFactory {
     }
 
     @Override
-    public ModelRetention keep() {
+    public ModelRetention retention() {
         return experiment.keep();
     }
 
@@ -570,9 +570,9 @@ public final class Trial implements NodeFactory {
     }
 
     @Override
-    public void rest() {
+    public void releaseResources() {
         if (script != null) {
-            script.processes().rest();
+            script.processes().suspend();
         }
     }
 

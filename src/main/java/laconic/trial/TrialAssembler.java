@@ -78,7 +78,8 @@ final class TrialAssembler {
                 experiment.sendsModel());
         Problems.Made made = part.entry().builder().make(part.settings(), given);
         try {
-            Trial trial = of(RangeRules.suited(experiment, made.problem().dimension()), cache, made, randomness);
+            Trial trial =
+                    of(RangeRules.withDefaultRange(experiment, made.problem().dimension()), cache, made, randomness);
             if (made.script() != null && made.script().isAlone()) {
                 trial.planMemory(true, n);
             }
@@ -138,10 +139,10 @@ final class TrialAssembler {
         }
         String note = "as the experiment says";
         if (experiment.optimum().sought()) {
-            Path kept = Problems.builtIn(part) ? cache : null;
+            Path optimumCache = Problems.builtIn(part) ? cache : null;
             OptimumCache.Found found = Problems.leavesOptimum(problem)
                     .map(why -> new OptimumCache.Found(Double.NaN, why))
-                    .orElseGet(() -> OptimumCache.of(problem, kept, identity(experiment, part)));
+                    .orElseGet(() -> OptimumCache.of(problem, optimumCache, identity(experiment, part)));
             note = found.note();
             boolean known = !Double.isNaN(found.value());
             Settings stop = settings.get(ExperimentKeys.STOP);

@@ -38,7 +38,7 @@ final class TrialNotes {
             notes.add("mode." + mode);
         }
         if (script != null) {
-            notes.add("script = " + script.processes().about());
+            notes.add("script = " + script.processes().describeResources());
         }
         if (RangeRules.applies(experiment, problem.dimension())) {
             notes.add("range = " + experiment.range() + " (coordinates that are compressed at a time)");
@@ -67,7 +67,7 @@ final class TrialNotes {
         List<String> warnings = new ArrayList<>(problem.cautions());
         experiment
                 .settings()
-                .gone()
+                .obsoleteKeys()
                 .forEach(key -> warnings.add("The key " + key + " of an earlier release has no effect any more."));
         double gap = experiment.stop().gap();
         double rounding = Math.ulp(experiment.optimum().value());

@@ -11,11 +11,11 @@ record WeightedGradients(double weight, Gradients source) implements WatchedGrad
 
     @Override
     public boolean gradient(double[] x, double[] into) {
-        boolean there = source.gradient(x, into);
-        if (there) {
+        boolean available = source.gradient(x, into);
+        if (available) {
             Vectors.scale(weight, into);
         }
-        return there;
+        return available;
     }
 
     @Override

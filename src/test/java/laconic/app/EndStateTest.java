@@ -64,7 +64,7 @@ class EndStateTest {
         Report.Finished end = run(trial, trial.withSnapshots());
 
         assertThat(left.reason()).startsWith((method.equals("ef21") ? "worker" : "peer") + " 3 has left: ");
-        assertThat(left.deserted()).isTrue();
+        assertThat(left.isDeserted()).isTrue();
         assertThat(end.reason()).isEqualTo("rounds");
         assertThat(Vectors.digest(end.model())).isEqualTo(whole);
     }

@@ -112,7 +112,7 @@ class ResumeTest {
         List<GlobalSnapshot> cuts = new ArrayList<>();
         List<Report> whole = new ArrayList<>();
         NETWORK.simulator(trial.n(), List.of(), 1, nodes, whole::add)
-                .keeping(cuts::add)
+                .onSnapshot(cuts::add)
                 .run();
         for (GlobalSnapshot cut : cuts) {
             List<Report> rest = new ArrayList<>();
@@ -179,7 +179,7 @@ class ResumeTest {
         List<Crash> crashes = List.of(new Crash(1, 40_000_000, 70_000_000), new Crash(3, 100_000_000, 130_000_000));
         List<GlobalSnapshot> cuts = new ArrayList<>();
         List<Report> whole = new ArrayList<>();
-        simulator(trial.withCheckpoints(), crashes, whole).keeping(cuts::add).run();
+        simulator(trial.withCheckpoints(), crashes, whole).onSnapshot(cuts::add).run();
         List<Row> rows = rows(whole, -1);
         long epoch = rows.get(rows.size() - 1).count(Column.EPOCH);
         assertThat(epoch).isPositive();
@@ -220,7 +220,7 @@ class ResumeTest {
         for (long seed = 1; seed <= 8; seed++) {
             List<GlobalSnapshot> cuts = new ArrayList<>();
             List<Report> whole = new ArrayList<>();
-            lossy(trial, seed, whole).keeping(cuts::add).run();
+            lossy(trial, seed, whole).onSnapshot(cuts::add).run();
             assertThat(cuts).hasSizeGreaterThan(10);
             for (GlobalSnapshot cut : cuts) {
                 List<Report> rest = new ArrayList<>();
@@ -342,7 +342,7 @@ class ResumeTest {
     private static void check(Trial trial, int cutsLeast) throws DecodeException {
         List<GlobalSnapshot> cuts = new ArrayList<>();
         List<Report> whole = new ArrayList<>();
-        simulator(trial, whole).keeping(cuts::add).run();
+        simulator(trial, whole).onSnapshot(cuts::add).run();
         assertThat(cuts).hasSizeGreaterThanOrEqualTo(cutsLeast);
         for (GlobalSnapshot cut : cuts) {
             List<Report> rest = new ArrayList<>();

@@ -143,7 +143,7 @@ class ScriptRunTest {
         try (Trial trial = Trial.of(Experiment.read(file, List.of(settings)))) {
             List<GlobalSnapshot> cuts = new ArrayList<>();
             List<Report> whole = new ArrayList<>();
-            simulator(trial, whole).keeping(cuts::add).run();
+            simulator(trial, whole).onSnapshot(cuts::add).run();
             List<Report> resumed = new ArrayList<>();
             simulator(trial, resumed).from(cuts.get(cuts.size() / 2)).run();
             List<Report> onActors = new ArrayList<>();
@@ -177,7 +177,7 @@ class ScriptRunTest {
         try (Trial trial = Trial.of(Experiment.read(file, List.of(method, "mode.type=asynchronous")))) {
             List<GlobalSnapshot> cuts = new ArrayList<>();
             List<Report> whole = new ArrayList<>();
-            simulator(trial, whole).keeping(cuts::add).run();
+            simulator(trial, whole).onSnapshot(cuts::add).run();
             List<Report> again = new ArrayList<>();
             simulator(trial, again).run();
             List<Report> resumed = new ArrayList<>();

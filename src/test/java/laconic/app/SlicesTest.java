@@ -185,7 +185,7 @@ class SlicesTest {
         Trial trial =
                 trial("slices=4", "method=null", "method={ type = " + method + ", step = 0.1 }", "network.latency=1ms");
         double[] atOnce = simulated(trial);
-        Simulation.of(trial).run(trial, LateGradients.in(Simulation.of(trial).patient(trial)), reports);
+        Simulation.of(trial).run(trial, LateGradients.in(Simulation.of(trial).withRetryTimeout(trial)), reports);
         assertThat(end.model()).containsExactly(atOnce);
     }
 
@@ -202,8 +202,8 @@ class SlicesTest {
                             + " nodes = [worker-1, worker-2] }], pause = [{ node = worker-0, at = 2s, back = 3s }] }");
             Trial trial = trial(overrides.toArray(String[]::new));
             Simulation simulation = Simulation.of(trial);
-            Invariants invariants =
-                    new Invariants(simulation.patient(trial), trial.experiment().faults());
+            Invariants invariants = new Invariants(
+                    simulation.withRetryTimeout(trial), trial.experiment().faults());
             long injected = simulation.run(trial, invariants, report -> {
                 invariants.accept(report);
                 reports.accept(report);

@@ -69,14 +69,14 @@ class FrameCodecTest {
                 new Message.Exchange(0, new CatchUp.Replay(0, List.of()), -1, 0),
                 new Message.Exchange(1, state8, 7, 3),
                 new Message.Recall(3, true),
-                new Message.Recollection(3, 9, -5, state),
-                new Message.Recollection(0, 0, 0, new double[0]),
+                new Message.RecallReply(3, 9, -5, state),
+                new Message.RecallReply(0, 0, 0, new double[0]),
                 new Message.Grant(Long.MAX_VALUE, Epoch.first(9), new BitSet()),
                 new Message.Grant(
                         90, new Epoch(2, 80, 0.5, new long[] {0, -1, 7}, BitSet.valueOf(new long[] {4})), new BitSet()),
                 new Message.PeerStatus(100, state, 1234567, 8, 1.25e9, -1, 3, 2),
-                new Message.Meeting(0, 1L << 40, new CatchUp.Replay(41, List.of(increment(41, 5))), -1),
-                new Message.Meeting(1, 0, state8, 3),
+                new Message.AsyncExchange(0, 1L << 40, new CatchUp.Replay(41, List.of(increment(41, 5))), -1),
+                new Message.AsyncExchange(1, 0, state8, 3),
                 new Message.Ask(7, true, new Message.Grant(12, Epoch.first(9), new BitSet())),
                 new Message.Progress(
                         new Message.PeerStatus(100, state, 1, 8, 1.25e9, -1, 3, 2), 7, true, 9, new long[] {
@@ -113,8 +113,8 @@ class FrameCodecTest {
                 new SliceMessage.Status(
                         7, List.of(new SliceMessage.Holding(40, true, -2), new SliceMessage.Holding(-2, false, 41))),
                 new SliceMessage.Ahead(7, -1),
-                new Message.Working(-1, 1L << 40),
-                new Message.Broken(Report.Outcome.FAILED, "peer 3: ‖x‖ is not finite"));
+                new Message.Heartbeat(-1, 1L << 40),
+                new Message.NodeFailure(Report.Outcome.FAILED, "peer 3: ‖x‖ is not finite"));
     }
 
     private static List<Report> reports() {

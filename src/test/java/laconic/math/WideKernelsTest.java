@@ -82,8 +82,8 @@ class WideKernelsTest {
                     x);
             double[] z = y.clone();
             same(
-                    Kernels.PLAIN.look(plain, at, count) + Kernels.PLAIN.add(plain, at, count, -0.7, y, from),
-                    Kernels.WIDE.look(wide, at, count) + Kernels.WIDE.add(wide, at, count, -0.7, z, from),
+                    Kernels.PLAIN.scan(plain, at, count) + Kernels.PLAIN.add(plain, at, count, -0.7, y, from),
+                    Kernels.WIDE.scan(wide, at, count) + Kernels.WIDE.add(wide, at, count, -0.7, z, from),
                     plain,
                     wide,
                     y,

@@ -15,7 +15,7 @@ class AdaptiveTimeoutTest {
     /** The time after the last asking at which it is time to ask again. */
     private long waits(long asked) {
         long wait = 0;
-        while (!timeout.isOver(asked + wait)) {
+        while (!timeout.isExpired(asked + wait)) {
             wait++;
         }
         return wait;
@@ -23,102 +23,102 @@ class AdaptiveTimeoutTest {
 
     @Test
     void waitsLongerWithEveryRepeat() {
-        timeout.ask(0);
+        timeout.onRequest(0);
         assertThat(waits(0)).isEqualTo(100);
-        timeout.askAgain(100);
+        timeout.onRetry(100);
         assertThat(waits(100)).isEqualTo(200);
-        timeout.askAgain(150); // For another reason: the connection is back.
+        timeout.onRetry(150); // For another reason: the connection is back.
         assertThat(waits(150)).isEqualTo(200);
-        timeout.askAgain(350);
-        timeout.askAgain(750);
-        timeout.askAgain(1550);
+        timeout.onRetry(350);
+        timeout.onRetry(750);
+        timeout.onRetry(1550);
         assertThat(waits(1550)).isEqualTo(1000);
     }
 
     @Test
     void waitsFourTimesAsLongAsTheLongestAnswerTook() {
-        timeout.ask(0);
-        timeout.answered(50);
+        timeout.onRequest(0);
+        timeout.onReply(50);
         assertThat(waits(0)).isEqualTo(200);
-        timeout.ask(100);
-        timeout.answered(101);
+        timeout.onRequest(100);
+        timeout.onReply(101);
         assertThat(waits(100)).as("a whole vector may come again").isEqualTo(200);
     }
 
     @Test
     void givesAQuestionThatIsMuchLargerTheTimeOfAFirstOne() {
-        timeout.ask(0, 0);
-        timeout.answered(1);
+        timeout.onRequest(0, 0);
+        timeout.onReply(1);
         assertThat(waits(0)).isEqualTo(10);
-        timeout.ask(100, 64);
+        timeout.onRequest(100, 64);
         assertThat(waits(100)).isEqualTo(100);
-        timeout.answered(150);
-        timeout.ask(200, 64);
+        timeout.onReply(150);
+        timeout.onRequest(200, 64);
         assertThat(waits(200)).isEqualTo(200);
     }
 
     @Test
     void forgetsALongAnswerInTheEnd() {
         AdaptiveTimeout first = new AdaptiveTimeout(new RetryBounds(10, 1_000_000, 1_000_000));
-        first.ask(0);
-        first.answered(100_000);
-        assertThat(first.isOver(399_999)).isFalse();
+        first.onRequest(0);
+        first.onReply(100_000);
+        assertThat(first.isExpired(399_999)).isFalse();
         for (long at = 0; at < 300; at++) {
-            first.ask(at * 1_000_000);
-            first.answered(at * 1_000_000 + 1_000);
+            first.onRequest(at * 1_000_000);
+            first.onReply(at * 1_000_000 + 1_000);
         }
-        assertThat(first.isOver(299_004_000)).isTrue();
+        assertThat(first.isExpired(299_004_000)).isTrue();
     }
 
     /** Which of two questions an answer answers is not known: it may be late for the first, or soon after the second. */
     @Test
     void learnsNothingFromARepeatedQuestion() {
-        timeout.ask(0);
-        timeout.answered(5);
+        timeout.onRequest(0);
+        timeout.onReply(5);
         assertThat(waits(0)).isEqualTo(20);
-        timeout.ask(100);
-        timeout.askAgain(120);
-        timeout.answered(150);
+        timeout.onRequest(100);
+        timeout.onRetry(120);
+        timeout.onReply(150);
         assertThat(waits(120)).as("the repeat was too soon").isEqualTo(40);
-        timeout.ask(200);
-        timeout.askAgain(240);
-        timeout.answered(244);
+        timeout.onRequest(200);
+        timeout.onRetry(240);
+        timeout.onReply(244);
         assertThat(waits(240)).as("the first was lost").isEqualTo(20);
     }
 
     /** Ticks that a lost message has delayed somewhere do not make the next lost one cost more. */
     @Test
     void takesTheShortestTimeOfThoseThatWaitForOthers() {
-        timeout.ask(0);
-        timeout.answeredInTime(90);
+        timeout.onRequest(0);
+        timeout.onDependentReply(90);
         assertThat(waits(0)).as("a step may have begun before the run").isEqualTo(100);
-        timeout.ask(100);
-        timeout.answeredInTime(125);
+        timeout.onRequest(100);
+        timeout.onDependentReply(125);
         assertThat(waits(100)).isEqualTo(500);
-        timeout.ask(130);
-        timeout.answeredInTime(140);
+        timeout.onRequest(130);
+        timeout.onDependentReply(140);
         assertThat(waits(130)).isEqualTo(160);
-        timeout.ask(150);
-        timeout.answeredInTime(900);
+        timeout.onRequest(150);
+        timeout.onDependentReply(900);
         assertThat(waits(150)).isEqualTo(160);
     }
 
     @Test
     void isSavedAndStaysWithinTheBoundsOfTheRun() throws DecodeException {
-        timeout.ask(0);
-        timeout.answered(50);
+        timeout.onRequest(0);
+        timeout.onReply(50);
         StateWriter out = new StateWriter();
         timeout.save(out);
         AdaptiveTimeout same = new AdaptiveTimeout(new RetryBounds(10, 100, 1000));
         same.load(new StateReader(out.saved()));
-        same.ask(0);
-        assertThat(same.isOver(199)).isFalse();
-        assertThat(same.isOver(200)).isTrue();
-        AdaptiveTimeout steady = new AdaptiveTimeout(RetryBounds.every(30));
+        same.onRequest(0);
+        assertThat(same.isExpired(199)).isFalse();
+        assertThat(same.isExpired(200)).isTrue();
+        AdaptiveTimeout steady = new AdaptiveTimeout(RetryBounds.fixed(30));
         steady.load(new StateReader(out.saved()));
-        steady.ask(0);
-        steady.answered(1000);
-        assertThat(steady.isOver(29)).isFalse();
-        assertThat(steady.isOver(30)).isTrue();
+        steady.onRequest(0);
+        steady.onReply(1000);
+        assertThat(steady.isExpired(29)).isFalse();
+        assertThat(steady.isExpired(30)).isTrue();
     }
 }

@@ -104,7 +104,7 @@ class HubTest {
         }
 
         Hub next = new Hub(plan(), schedule, () -> Ranges.of(model), List::of);
-        next.recall(out.of(Report.Evaluated.class).stream()
+        next.restoreRows(out.of(Report.Evaluated.class).stream()
                 .map(Report.Evaluated::row)
                 .toList());
         boolean goesOn = true;

@@ -19,7 +19,7 @@ class BufferMeanTest {
     }
 
     private static byte[] after(long round, String hex) {
-        return BufferMean.dated(round, bytes(hex));
+        return BufferMean.withRound(round, bytes(hex));
     }
 
     @Test

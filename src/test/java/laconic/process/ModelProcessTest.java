@@ -121,7 +121,7 @@ class ModelProcessTest {
     void aProcessThatRestsIsThereAgainWhenAsked() throws IOException {
         try (ModelProcess process = start(PythonScripts.SERVING, ModelProcess.TIMEOUT)) {
             List<Double> answer = gradient(process, 1, 7, 0, 2, 3, 4);
-            process.rest();
+            process.suspend();
             await().atMost(Duration.ofMinutes(2)).untilAsserted(this::nothingIsLeft);
             assertThat(gradient(process, 1, 7, 0, 2, 3, 4)).isEqualTo(answer);
         }

@@ -144,7 +144,7 @@ class AsynchronousGossipTest {
         List<GlobalSnapshot> cuts = new ArrayList<>();
         STRAGGLER
                 .simulator(trial.n(), List.of(), 1, trial, this::take)
-                .keeping(cuts::add)
+                .onSnapshot(cuts::add)
                 .run();
         double[] mean = finished.model();
         double distance = rows.get(rows.size() - 1).consensusDistance();

@@ -48,7 +48,7 @@ final class CutSwarm {
         Trial trial = Trial.of(Experiment.parse(TEXT, "cut", null, overrides));
         List<GlobalSnapshot> cuts = new ArrayList<>();
         List<Report> whole = new ArrayList<>();
-        simulator(trial, seed, whole).keeping(cuts::add).run();
+        simulator(trial, seed, whole).onSnapshot(cuts::add).run();
         GlobalSnapshot cut = cuts.get((int) (seed % cuts.size()));
         List<Report> rest = new ArrayList<>();
         try {

@@ -46,8 +46,8 @@ class DepartureTest {
         returns.clear();
         Trial trial = Trial.of(Experiment.parse(COMMON + text, "test", Path.of(""), List.of("seed=" + seed)));
         Simulation simulation = Simulation.of(trial);
-        Invariants invariants =
-                new Invariants(simulation.patient(trial), trial.experiment().faults());
+        Invariants invariants = new Invariants(
+                simulation.withRetryTimeout(trial), trial.experiment().faults());
         long faults = simulation.run(trial, EndingGradients.in(invariants, lasts), report -> {
             invariants.accept(report);
             take(report);

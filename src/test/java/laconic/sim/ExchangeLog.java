@@ -64,7 +64,7 @@ final class ExchangeLog implements GossipMethod {
                         peer,
                         j,
                         node.exchanges(j) - 1,
-                        node.shownTo(j),
+                        node.versionSentTo(j),
                         node.copyOf(j).version(),
                         node.tick() - met[j],
                         epoch(),

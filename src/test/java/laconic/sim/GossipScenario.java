@@ -139,7 +139,7 @@ final class GossipScenario {
             if (weight < 0 || weight > 0 && !peer.epoch().has(j)) {
                 throw new AssertionError("peer " + i + " takes " + weight + " of " + j);
             }
-            if (both && !peer.suspends(j) && !peers[j].suspends(i) && weight != peers[j].weight(i)) {
+            if (both && !peer.isSuspended(j) && !peers[j].isSuspended(i) && weight != peers[j].weight(i)) {
                 throw new AssertionError("edge " + i + "-" + j + " weighs " + weight + " and " + peers[j].weight(i));
             }
         }

@@ -95,7 +95,7 @@ class HeldModelTest {
 
     private static Course byWorkers(Trial trial, UnaryOperator<Gradients> gradients) {
         Course history = new Course();
-        Trial patient = Simulation.of(trial).patient(trial);
+        Trial patient = Simulation.of(trial).withRetryTimeout(trial);
         Experiment experiment = trial.experiment();
         RemoteEvaluation remote =
                 new RemoteEvaluation(false, RemoteEvaluation.Files.KEPT, false, InMemory::new, () -> false);

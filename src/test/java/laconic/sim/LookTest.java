@@ -63,7 +63,7 @@ class LookTest {
 
     /** The trial's nodes, but its hub does not know the problem. */
     private static NodeFactory blind(Trial trial) {
-        Trial patient = Simulation.of(trial).patient(trial);
+        Trial patient = Simulation.of(trial).withRetryTimeout(trial);
         Schedule schedule = new Schedule(
                 null,
                 trial.experiment().evaluateEvery(),
@@ -118,7 +118,7 @@ class LookTest {
             })
     void runIsTheSame(String method, String more) {
         Trial trial = trial(method, more);
-        Course told = run(trial, Simulation.of(trial).patient(trial));
+        Course told = run(trial, Simulation.of(trial).withRetryTimeout(trial));
         Course seen = run(trial, blind(trial));
         assertThat(seen.end.reason()).isEqualTo("rounds");
         if (!more.contains("crash")) {
@@ -150,7 +150,7 @@ class LookTest {
     void nobodyWaitsForALook(String reason, String method, String more) {
         Trial trial = trial("type = " + method + ", step = 0.3", "mode.type = asynchronous\n" + more)
                 .withSnapshots();
-        Course told = run(trial, Simulation.of(trial).patient(trial));
+        Course told = run(trial, Simulation.of(trial).withRetryTimeout(trial));
         Course seen = run(trial, blind(trial));
         assertThat(seen.end.reason()).isEqualTo(reason);
         assertThat(seen.rows).extracting(Row::round).startsWith(0L).isSorted().doesNotHaveDuplicates();

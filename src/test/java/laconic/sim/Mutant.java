@@ -24,7 +24,7 @@ enum Mutant {
             "downlink.round() < Math.max(round, caughtUp)"),
     DOWNLINK_OF_A_NEWER_INCARNATION_TAKEN("node/server/WorkerNode.java", "|| downlink.incarnation() > incarnation", ""),
     STALE_DOWNLINK_TAKEN("node/server/WorkerNode.java", " || downlink.round() < Math.max(round, caughtUp)", ""),
-    COIN_NOT_READ("node/server/WorkerNode.java", "streams.tell(downlink.coins());", ""),
+    COIN_NOT_READ("node/server/WorkerNode.java", "streams.setCoins(downlink.coins());", ""),
     LOCALS_NOT_ROLLED_BACK("node/server/WorkerNode.java", "local.settle(counts);", "local.settle(true);"),
     LOCALS_NEVER_KEPT("node/server/WorkerNode.java", "local.settle(counts);", "local.settle(false);"),
     FOLD_AT_ONCE(
@@ -54,10 +54,10 @@ enum Mutant {
             "node/server/Barrier.java",
             "round.counted() >= quorum(round)",
             "round.counted() >= (late ? Math.min(1, quorum(round)) : quorum(round))"),
-    RESPONSES_NOT_TRACKED("node/server/ServerNode.java", ".responded(uplinks.counts(i))", ".incarnation()"),
+    RESPONSES_NOT_TRACKED("node/server/ServerNode.java", ".recordResponse(uplinks.counts(i))", ".incarnation()"),
     JOIN_NOT_DEDUPED("node/server/WorkerLink.java", "if (nonces.contains(nonce)) {", "if (false) {"),
-    NO_SNAPSHOT_AFTER_JOINING("node/server/WorkerLink.java", "fresh = true;", ""),
-    SNAPSHOTS_FOR_EVER("node/server/WorkerLink.java", "long now) {\n        fresh = false;", "long now) {"),
+    NO_SNAPSHOT_AFTER_JOINING("node/server/WorkerLink.java", "needsState = true;", ""),
+    SNAPSHOTS_FOR_EVER("node/server/WorkerLink.java", "long now) {\n        needsState = false;", "long now) {"),
     VERSIONS_NOT_ACKNOWLEDGED("node/server/WorkerLink.java", "Math.max(acknowledged[s], uplink.versions()[s])", "0"),
     VERSIONS_ACKNOWLEDGED_WHEN_SENT(
             "node/server/WorkerLink.java",
@@ -79,8 +79,8 @@ enum Mutant {
     },
     ACK_KEPT_OVER_A_JOIN(
             "node/server/WorkerLink.java",
-            "        owes = false;\n        applied = Message.Downlink.NONE;",
-            "        owes = false;") {
+            "        replyOutstanding = false;\n        applied = Message.Downlink.NONE;",
+            "        replyOutstanding = false;") {
         @Override
         String equivalent() {
             return "a new incarnation is asked only in rounds above every round that counted before its join";
@@ -134,7 +134,7 @@ enum Mutant {
             "stalenessMax = Math.max(stalenessMax, (int) (round - askedAt[i]));",
             ""),
     DIGEST_IGNORED("node/server/WorkerNode.java", "digest != downlink.digest()", "false"),
-    ROUND_NOT_LOGGED("node/server/ServerNode.java", "hub.logRound(done, this::entry, this::state, out);", ""),
+    ROUND_NOT_LOGGED("node/server/ServerNode.java", "hub.logRound(closedRounds, this::entry, this::state, out);", ""),
     EPOCH_NOT_RAISED(
             "node/server/Uplinks.java",
             "Math.max(term, (int) Math.min(Integer.MAX_VALUE, in.size() + 1L))",
@@ -151,7 +151,7 @@ enum Mutant {
     LINKS_NOT_LOGGED(
             "node/server/Uplinks.java",
             "links[in.worker(links.length)].load(in);",
-            "new WorkerLink(in.worker(links.length), ends, laconic.node.Retry.every(1)).load(in);"),
+            "new WorkerLink(in.worker(links.length), ends, laconic.node.RetryBounds.fixed(1)).load(in);"),
     ACK_SENT_BEFORE_THE_LOG_IS_DURABLE("sim/Simulator.java", "self == n && disk.free() > now", "false"),
     TORN_TAIL_TAKEN("sim/Disk.java", "checksum(parts.get(last).saved) != parts.get(last).checksum", "false"),
     LOCALS_KEPT_AS_UNKNOWN("replica/Local.java", "known = in.flag();", "known = in.flag() && false;") {
@@ -170,14 +170,14 @@ enum Mutant {
     EDGE_FLOW_WITH_THE_CURRENT_COPY(
             "node/gossip/TickingEdge.java", "while (theirs.version() <= tick) {", "while (!arrived.isEmpty()) {"),
     EXCHANGE_NOT_DEDUPED("node/gossip/TickingEdge.java", "long k = received - replay.from()", "long k = 0"),
-    REPEAT_NOT_ANSWERED("node/gossip/PeerNode.java", "if (asks && !edge.timeout", "if (false && !edge.timeout"),
-    REPEATS_ANSWERED_WITHOUT_END("node/gossip/PeerNode.java", " && !edge.timeout.isFresh(out.nanos())", ""),
+    REPEAT_NOT_ANSWERED("node/gossip/PeerNode.java", "if (needsResend && !edge.timeout", "if (false && !edge.timeout"),
+    REPEATS_ANSWERED_WITHOUT_END("node/gossip/PeerNode.java", " && !edge.timeout.mayBeInFlight(out.nanos())", ""),
     EXCHANGE_NEVER_ACKNOWLEDGED(
             "node/gossip/TickingEdge.java", "acknowledged = Math.max(acknowledged, exchange.acknowledged());", ""),
     EXCHANGE_ACKNOWLEDGED_WHEN_SENT(
             "node/gossip/TickingEdge.java", "sent = own.version();", "sent = own.version(); acknowledged = sent;"),
     EDGE_RING_TOO_SHORT("node/gossip/PeerNode.java", "2 * mixing.period()", "1"),
-    INCREMENT_WRITTEN_AGAIN_AFTER_A_WAIT("node/gossip/PeerSteps.java", "if (!shown) {", "if (true) {"),
+    INCREMENT_WRITTEN_AGAIN_AFTER_A_WAIT("node/gossip/PeerSteps.java", "if (!written) {", "if (true) {"),
     TICK_NOT_REPEATED("node/gossip/PeerNode.java", "                sendAll(true, out);\n", ""),
     EPOCH_IGNORED_BY_PEERS(
             new Change("node/gossip/PeerNode.java", "gossip.epoch() > epoch.number() || ", ""),
@@ -205,7 +205,7 @@ enum Mutant {
     RETURN_KEEPS_WHAT_HAD_ARRIVED("node/gossip/TickingEdge.java", "            arrived.clear();\n", ""),
     RETURN_KEEPS_ITS_VERSION("node/gossip/PeerNode.java", "own.renumber(tick);\n            phase", "phase"),
     RETURN_WITHOUT_RECALL(
-            "node/gossip/PeerNode.java", "phase = blank ? Phase.RECALLING : Phase.READY;", "phase = Phase.READY;"),
+            "node/gossip/PeerNode.java", "phase = lacksModel ? Phase.RECALLING : Phase.READY;", "phase = Phase.READY;"),
     OLDEST_COPY_RECALLED(
             "node/gossip/PeerRecovery.java",
             "if (edge.recalled().version() > (best == null ? 0 : best.recalled().version())) {",
@@ -219,32 +219,32 @@ enum Mutant {
     RECALLED_COPY_NOT_SHOWN("node/gossip/PeerRecovery.java", "        half.restore(own.now());\n", ""),
     OPENING_WITH_THE_CURRENT_STATE("node/gossip/TickingEdge.java", "if (opening == null) {", "if (true) {"),
     OPENING_FOR_HELD_COPIES(
-            "node/gossip/TickingEdge.java", "acknowledged = held ? begins : NOTHING;", "acknowledged = begins;"),
-    RECALL_NOT_REPEATED("node/gossip/PeerNode.java", "            recall(out);\n            goOn(out);\n", ""),
+            "node/gossip/TickingEdge.java", "acknowledged = held ? firstTick : NOTHING;", "acknowledged = firstTick;"),
+    RECALL_NOT_REPEATED("node/gossip/PeerNode.java", "            recall(out);\n            proceed(out);\n", ""),
     JOIN_OF_A_PEER_NOT_REPEATED("node/gossip/PeerNode.java", "            onStart(out);\n", ""),
     EPOCH_BEFORE_ALL_STAND(
             "node/gossip/CoordinatorNode.java", "live.isEmpty() || !live.equals(paused)", "live.isEmpty()"),
     FLOW_WITH_THE_CURRENT_OWN_VECTOR("node/gossip/AsynchronousPeerNode.java", "edge.mine(), edge", "own.now(), edge"),
     EXCHANGE_TAKEN_FOR_ANOTHER(
             "node/gossip/AsynchronousEdge.java",
-            "if (meeting.number() != taken || got != null) {",
-            "if (got != null) {"),
+            "if (meeting.number() != completed || receivedHalf != null) {",
+            "if (receivedHalf != null) {"),
     HALF_OF_THE_EXCHANGE_BEFORE_NOT_REPEATED(
             "node/gossip/AsynchronousEdge.java",
-            "return meeting.number() == taken - 1 && before != null;",
+            "return meeting.number() == completed - 1 && previousHalf != null;",
             "return false;"),
-    HALF_FORGOTTEN_WHEN_GIVEN("node/gossip/AsynchronousEdge.java", "        before = given;\n", ""),
-    OPEN_HALF_NOT_REPEATED("node/gossip/AsynchronousPeerNode.java", "                    again(edge, out);\n", ""),
-    FLOW_TAKEN_WHILE_A_STEP_WAITS("node/gossip/AsynchronousPeerNode.java", " || steps.waits() || !edge", " || !edge"),
+    HALF_FORGOTTEN_WHEN_GIVEN("node/gossip/AsynchronousEdge.java", "        previousHalf = sentHalf;\n", ""),
+    OPEN_HALF_NOT_REPEATED("node/gossip/AsynchronousPeerNode.java", "                    resend(edge, out);\n", ""),
+    FLOW_TAKEN_WHILE_A_STEP_WAITS("node/gossip/AsynchronousPeerNode.java", " || steps.isWaiting() || !edge", " || !edge"),
     LAG_NOT_BOUNDED("node/gossip/AsynchronousPeerNode.java", "edge.lag(tick) >= lagMax", "false"),
-    EARLIER_ASK_TAKEN("node/gossip/AsynchronousPeerNode.java", "ask.number() > heard", "true"),
+    EARLIER_ASK_TAKEN("node/gossip/AsynchronousPeerNode.java", "ask.number() > requestNumber", "true"),
     ENDED_WITH_AN_EXCHANGE_OPEN(
             "node/gossip/AsynchronousPeerNode.java",
-            " && Arrays.stream(edges).noneMatch(edge -> edge.waits() && !edge.suspended())",
+            " && Arrays.stream(edges).noneMatch(edge -> edge.isWaiting() && !edge.suspended())",
             ""),
     ENDED_BEFORE_BOTH_ENDS_HAVE_TAKEN_AS_MANY(
             "node/gossip/AsynchronousCoordinatorNode.java",
-            "told[i].exchanges()[e] != told[neighbours[e]].exchanges()[back]",
+            "reported[i].exchanges()[e] != reported[neighbours[e]].exchanges()[back]",
             "false"),
     EARLIER_PROCESS_HEARD(
             "node/gossip/AsynchronousPeerNode.java", "if (gossip.epoch() < edge.epoch) {", "if (false) {"),
@@ -254,27 +254,27 @@ enum Mutant {
             "node/gossip/AsynchronousPeerNode.java", "ask.grant().epoch().processes()[peer] == process && ", ""),
     RETURN_TO_THE_FIRST_STEP("node/gossip/AsynchronousPeerNode.java", "        tick = own.version();\n", ""),
     HALF_KEPT_OVER_A_RETURN(
-            "node/gossip/AsynchronousEdge.java", "epoch = since;\n        given = null;", "epoch = since;"),
-    INCREMENTS_FOR_WHO_HAS_LOST_ALL("node/gossip/AsynchronousEdge.java", "        shown = NOTHING;\n", ""),
+            "node/gossip/AsynchronousEdge.java", "epoch = since;\n        sentHalf = null;", "epoch = since;"),
+    INCREMENTS_FOR_WHO_HAS_LOST_ALL("node/gossip/AsynchronousEdge.java", "        sentVersion = NOTHING;\n", ""),
     LOST_NEIGHBOUR_WAITED_FOR(
-            "node/gossip/AsynchronousEdge.java", "return suspended ? 0 : tick - metAt;", "return tick - metAt;"),
+            "node/gossip/AsynchronousEdge.java", "return suspended ? 0 : tick - lastExchangeTick;", "return tick - lastExchangeTick;"),
     LOST_NEIGHBOUR_NOT_ASKED_AGAIN(
             "node/gossip/AsynchronousPeerNode.java",
-            "                again(edge, out);\n                arm(out);\n",
+            "                resend(edge, out);\n                armRetry(out);\n",
             ""),
     NEW_PROCESS_IN_NO_EPOCH("node/gossip/AsynchronousCoordinatorNode.java", "began[i] = epoch.number();", ""),
     RETURN_UNNOTICED("node/gossip/AsynchronousCoordinatorNode.java", "            lost.clear(peer);\n", ""),
-    MEMBER_NOT_ASKED_AGAIN("cluster/rules/Placement.java", "now - each.getValue().at >= AGAIN_NANOS", "false"),
+    MEMBER_NOT_ASKED_AGAIN("cluster/rules/Placement.java", "now - each.getValue().at >= RETRY_NANOS", "false"),
     ANSWER_OF_AN_EARLIER_PROCESS_TAKEN(
-            "cluster/rules/Placement.java", "asked.question instanceof Host host && host.process != number", "false"),
+            "cluster/rules/Placement.java", "asked.request instanceof Host host && host.process != number", "false"),
     ANSWER_TO_AN_EARLIER_TABLE_TAKEN(
-            "cluster/rules/Placement.java", "asked.question instanceof Begin begin && begin.table != number", "false"),
+            "cluster/rules/Placement.java", "asked.request instanceof Begin begin && begin.table != number", "false"),
     RELEASED_SLOTS_NOT_MISSED(
             "cluster/rules/Placement.java",
             "number == process(member)) {\n            lost",
             "false) {\n            lost"),
     ONLY_THE_RETURNING_PEER_TOLD(
-            "cluster/rules/Placement.java", "terms.gossip ? roster.settledHosts()", "false ? roster.settledHosts()"),
+            "cluster/rules/Placement.java", "terms.gossip ? roster.confirmedHosts()", "false ? roster.confirmedHosts()"),
     PROCESSES_OF_TWO_SERVERS_NUMBERED_ALIKE("cluster/rules/Placement.java", "(long) terms.term << Integer.SIZE", "0"),
     HOSTED_ONCE_AND_NEVER_SAID_AGAIN(
             "cluster/rules/Hosting.java",

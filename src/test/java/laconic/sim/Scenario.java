@@ -94,7 +94,7 @@ final class Scenario {
     }
 
     Scenario(ServerMethod method, Quadratics problem, Participation participation, long retryNanos, long seed) {
-        this(method, problem, participation, RetryBounds.every(retryNanos), seed);
+        this(method, problem, participation, RetryBounds.fixed(retryNanos), seed);
     }
 
     Scenario(ServerMethod method, Quadratics problem, Participation participation, RetryBounds retry, long seed) {

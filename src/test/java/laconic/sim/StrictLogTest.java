@@ -43,7 +43,7 @@ class StrictLogTest {
 
         new Network(1_000_000, 1e9, 1e9, 0, 0, 1, new Odds(0, 0, 0, 0, 0))
                 .simulator(trial.n(), List.of(), 1, trial, report -> {})
-                .keeping(states::add)
+                .onSnapshot(states::add)
                 .run();
 
         assertThat(states).hasSizeBetween(2, ROUNDS / 2 + 1);

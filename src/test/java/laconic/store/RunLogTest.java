@@ -395,7 +395,7 @@ class RunLogTest {
             state(log, 1, 100);
         }
         Files.delete(file(RunHead.RUN));
-        new RunLogs(states()).forgetOldest(1);
+        new RunLogs(states()).deleteOldest(1);
         assertThat(states()).isEmptyDirectory();
     }
 

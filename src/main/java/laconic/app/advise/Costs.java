@@ -69,7 +69,7 @@ public record Costs(double gradient, double encode, double decode, double other)
             double[] gradient = new double[trial.dimension()];
             var data = trial.data(0);
             data.begin(0);
-            data.awaited().gradient(start(trial, stream), gradient);
+            data.blocking().gradient(start(trial, stream), gradient);
             double[] x = Arrays.copyOf(gradient, stream.width());
             double[] into = new double[stream.width()];
             Draw draw = new SeededRandomness(trial.experiment().seed(), trial.n()).draw(stream.purpose(), 0, 0);

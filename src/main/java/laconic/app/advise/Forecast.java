@@ -52,18 +52,21 @@ public final class Forecast {
         if (probe.trial().experiment().gossips()) {
             double senders = (double) probe.trial().n() * last;
             double bits = probe.last().gossipBits() / senders + Probe.degree(probe.trial()) * HEADER_BITS;
-            double looks =
+            double evaluationSeconds =
                     link.latencySeconds() * 2 / probe.trial().experiment().evaluateEvery();
-            fixedSeconds =
-                    r * (link.latencySeconds() + link.lostSeconds(Probe.degree(probe.trial()), 1) + work + looks);
+            fixedSeconds = r
+                    * (link.latencySeconds()
+                            + link.lostSeconds(Probe.degree(probe.trial()), 1)
+                            + work
+                            + evaluationSeconds);
             linkBits = r * bits;
         } else {
             double up = probe.last().upBits() / (double) Math.max(1, probe.answered()) + HEADER_BITS;
-            double down = probe.last().downBits() / (double) Math.max(1, probe.asked()) + HEADER_BITS;
+            double down = probe.last().downBits() / (double) Math.max(1, probe.sampled()) + HEADER_BITS;
             double exchanges = r + probe.openings();
             fixedSeconds = exchanges
                     * (2 * link.latencySeconds()
-                            + link.lostSeconds(Math.max(1, probe.asked() / (last + probe.openings())), 2)
+                            + link.lostSeconds(Math.max(1, probe.sampled() / (last + probe.openings())), 2)
                             + work);
             linkBits = exchanges * (up + link.downInUp() * down);
         }

@@ -25,7 +25,7 @@ import laconic.trial.Trial;
  *
  * @param rows the evaluated rounds, at least one
  * @param openings rounds before round 0, which have no rows: a dense one if the method begins with it
- * @param asked participants of all rounds together
+ * @param sampled participants of all rounds together
  * @param answered uplinks that counted, of all rounds together
  * @param gradientSeconds of one worker's or peer's step, as measured here
  * @param pathSeconds of a round's critical path: one worker's part and the server's, or one peer's; evaluations excluded
@@ -35,7 +35,7 @@ public record Probe(
         Trial trial,
         List<Row> rows,
         long openings,
-        long asked,
+        long sampled,
         long answered,
         double gradientSeconds,
         double pathSeconds,
@@ -98,7 +98,7 @@ public record Probe(
     }
 
     /** Times rounds and the workers' parts of them. */
-    private static final class Ways {
+    private static final class RoundTimer {
 
         private final List<Long> rounds = new ArrayList<>();
         private final List<Long> workers = new ArrayList<>();
@@ -127,7 +127,7 @@ public record Probe(
         }
 
         /** The next round's time starts when a round closes or its evaluation ends. */
-        void see(Report report) {
+        void onReport(Report report) {
             long now = System.nanoTime();
             if (report instanceof Report.RoundClosed closed) {
                 if (began > 0) {
@@ -153,25 +153,25 @@ public record Probe(
     public static Probe of(Trial trial) {
         List<Report.RoundClosed> closed = new ArrayList<>();
         Stopwatch stopwatch = new Stopwatch();
-        Ways ways = new Ways();
+        RoundTimer roundTimer = new RoundTimer();
         List<Node> nodes = IntStream.rangeClosed(0, trial.n())
                 .mapToObj(i -> {
                     Node node = trial.start(i, 0, false, stopwatch::watching);
-                    return i < trial.n() ? ways.watching(node) : node;
+                    return i < trial.n() ? roundTimer.watching(node) : node;
                 })
                 .toList();
         RunHistory history = RunHistory.of(trial, (same, reports) -> new PlainLoop(nodes, report -> {
-                    ways.see(report);
+                    roundTimer.onReport(report);
                     if (report instanceof Report.RoundClosed round) {
                         closed.add(round);
                     }
                     reports.accept(report);
                 })
                 .run());
-        long asked = 0;
+        long sampled = 0;
         long answered = 0;
         for (Report.RoundClosed round : closed) {
-            asked += round.participants();
+            sampled += round.participants();
             answered += round.responders().length;
         }
         long rounds = history.last().round();
@@ -181,10 +181,10 @@ public record Probe(
                 trial,
                 history.rows(),
                 openings,
-                asked,
+                sampled,
                 answered,
                 stopwatch.secondsPerStep(steps),
-                ways.seconds(trial.n(), trial.experiment().gossips()),
+                roundTimer.seconds(trial.n(), trial.experiment().gossips()),
                 history.finished().outcome() != Report.Outcome.STOPPED);
     }
 

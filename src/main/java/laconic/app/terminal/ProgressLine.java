@@ -36,7 +36,7 @@ public final class ProgressLine implements Consumer<Report> {
     private final boolean terminal;
     private final Stop stop;
     private final StopProgress approach;
-    private final String terms;
+    private final String waitReason;
     private final boolean virtual;
     /** When the first report arrived. Before that the run waits for members. */
     private long started;
@@ -55,18 +55,18 @@ public final class ProgressLine implements Consumer<Report> {
 
     private boolean line;
     private Report.Incident declined;
-    private boolean said;
-    private boolean over;
+    private boolean declinePrinted;
+    private boolean finished;
 
     /** A run's progress at one time. {@code done} is the completed fraction. */
     private record Mark(double seconds, long round, double done) {}
 
     /**
-     * @param terms the end of the message about a waiting round; empty if there are no rounds
+     * @param waitReason the end of the message about a waiting round; empty if there are no rounds
      * @param virtual whether the run uses virtual time
      */
-    public ProgressLine(PrintWriter out, boolean terminal, Stop stop, String terms, boolean virtual) {
-        this.terms = terms;
+    public ProgressLine(PrintWriter out, boolean terminal, Stop stop, String waitReason, boolean virtual) {
+        this.waitReason = waitReason;
         this.virtual = virtual;
         this.out = out;
         this.terminal = terminal;
@@ -90,7 +90,7 @@ public final class ProgressLine implements Consumer<Report> {
 
     @Override
     public synchronized void accept(Report report) {
-        if (over || report instanceof Report.Script && !LoopProgress.isIn(report)) {
+        if (finished || report instanceof Report.Script && !LoopProgress.isProgressReport(report)) {
             return;
         }
         loops = loops.after(report);
@@ -106,7 +106,7 @@ public final class ProgressLine implements Consumer<Report> {
         } else if (report instanceof Report.Incident incident) {
             declined = declined == null && incident.kind() == Report.Incident.Kind.DECLINED ? incident : declined;
             if (incident.kind() == Report.Incident.Kind.ASKED_AGAIN) {
-                waits(incident);
+                onStalledRound(incident);
             }
             return;
         }
@@ -128,12 +128,12 @@ public final class ProgressLine implements Consumer<Report> {
     }
 
     /** Prints that a round is stalled, unless another line was printed recently. */
-    private void waits(Report.Incident incident) {
+    private void onStalledRound(Report.Incident incident) {
         long now = System.nanoTime();
         if (now - Math.max(shown, closed) >= PLAIN_LEAST_NANOS) {
             shown = now;
-            out.println(
-                    (line ? CLEAR : "") + "round " + (incident.round() + 1) + " waits: " + incident.detail() + terms);
+            out.println((line ? CLEAR : "") + "round " + (incident.round() + 1) + " waits: " + incident.detail()
+                    + waitReason);
             out.flush();
         }
     }
@@ -146,8 +146,8 @@ public final class ProgressLine implements Consumer<Report> {
     }
 
     private void show(double seconds) {
-        if (declined != null && !said) {
-            said = true;
+        if (declined != null && !declinePrinted) {
+            declinePrinted = true;
             out.println((line ? CLEAR : "") + "node " + declined.node() + " had no answer in round " + declined.round()
                     + ": " + declined.detail() + "; log.txt has all such cases");
         }
@@ -178,7 +178,7 @@ public final class ProgressLine implements Consumer<Report> {
     private String ofRounds(double seconds) {
         long round = approach.round();
         StringBuilder text = new StringBuilder("round ").append(round);
-        if (stop.rounds() < Stop.ROUNDS_MOST) {
+        if (stop.rounds() < Stop.DEFAULT_ROUND_LIMIT) {
             text.append('/').append(stop.rounds());
         }
         if (row != null && !Double.isNaN(row.loss())) {
@@ -191,16 +191,16 @@ public final class ProgressLine implements Consumer<Report> {
             }
         }
         text.append("  ").append(Units.bits(approach.bits()));
-        Mark here = mark(seconds);
+        Mark current = mark(seconds);
         double passed = seconds - from.seconds;
         double rate = (round - from.round) / passed;
         text.append(String.format(Locale.ROOT, rate < 10 ? "  %.2g rounds/s" : "  %.0f rounds/s", rate));
-        if (here.done - from.done >= LEAST_SHARE) {
-            text.append("  ETA ").append(Units.seconds(passed * (1 - here.done) / (here.done - from.done)));
+        if (current.done - from.done >= LEAST_SHARE) {
+            text.append("  ETA ").append(Units.seconds(passed * (1 - current.done) / (current.done - from.done)));
         }
-        if (seconds - newer.seconds >= RECENT_SECONDS && here.done - newer.done >= RECENT_SHARE) {
+        if (seconds - newer.seconds >= RECENT_SECONDS && current.done - newer.done >= RECENT_SHARE) {
             from = newer;
-            newer = here;
+            newer = current;
         }
         return text.toString();
     }
@@ -221,7 +221,7 @@ public final class ProgressLine implements Consumer<Report> {
 
     /** Removes the progress line permanently. */
     public synchronized void close() {
-        over = true;
+        finished = true;
         clear();
     }
 

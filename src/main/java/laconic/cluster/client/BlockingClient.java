@@ -31,12 +31,12 @@ final class BlockingClient implements AutoCloseable {
 
     static final String NO_HOST = "the cluster has no member that hosts workers or peers";
 
-    private static final Duration ASK_EVERY = Duration.ofSeconds(1);
-    private static final Duration SILENCE = Duration.ofSeconds(30);
+    private static final Duration RETRY_EVERY = Duration.ofSeconds(1);
+    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(30);
     /** After this time the user is notified of what is missing. */
-    private static final Duration SOON = Duration.ofSeconds(5);
+    private static final Duration NOTIFY_AFTER = Duration.ofSeconds(5);
 
-    private final BlockingQueue<Reply> told = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Reply> replies = new LinkedBlockingQueue<>();
     /** A separate queue, because members are looked up while other replies may be in flight. */
     private final BlockingQueue<Reply> found = new LinkedBlockingQueue<>();
 
@@ -59,9 +59,9 @@ final class BlockingClient implements AutoCloseable {
      */
     static BlockingClient open(String hostPort, ClusterSubmission.Client client, Consumer<String> notices)
             throws ClusterException, InterruptedException {
-        BlockingClient inquiry = new BlockingClient(notices);
-        inquiry.system = ClientSystem.open(hostPort, client, notices, inquiry::actor, inquiry::fail);
-        return inquiry;
+        BlockingClient connection = new BlockingClient(notices);
+        connection.system = ClientSystem.open(hostPort, client, notices, connection::actor, connection::fail);
+        return connection;
     }
 
     /** @param members contacts, of which at least one should reply */
@@ -75,11 +75,11 @@ final class BlockingClient implements AutoCloseable {
                         return Behaviors.same();
                     })
                     .onAnyMessage(message -> {
-                        (message instanceof Control.Found ? found : told).add(new Reply(message, System.nanoTime()));
+                        (message instanceof Control.Found ? found : replies).add(new Reply(message, System.nanoTime()));
                         return Behaviors.same();
                     })
                     .onSignal(Terminated.class, ended -> {
-                        told.add(new Reply(new Lost(ended.getRef()), System.nanoTime()));
+                        replies.add(new Reply(new Lost(ended.getRef()), System.nanoTime()));
                         return Behaviors.same();
                     })
                     .build();
@@ -89,7 +89,7 @@ final class BlockingClient implements AutoCloseable {
     private void fail(Throwable failure) {
         self.completeExceptionally(failure);
         found.add(new Reply(failure, 0));
-        told.add(new Reply(failure, 0));
+        replies.add(new Reply(failure, 0));
     }
 
     /** The reply address for requests. */
@@ -113,7 +113,7 @@ final class BlockingClient implements AutoCloseable {
      * @throws ClusterException if this client was disconnected
      */
     Reply next(Duration atMost) throws ClusterException, InterruptedException {
-        return next(told, atMost);
+        return next(replies, atMost);
     }
 
     private static Reply next(BlockingQueue<Reply> of, Duration atMost) throws ClusterException, InterruptedException {
@@ -127,35 +127,36 @@ final class BlockingClient implements AutoCloseable {
     /**
      * Polls the cluster for its members until a wanted one appears.
      *
-     * @param whom selects the wanted members from a reply
+     * @param select selects the wanted members from a reply
      * @param atMost how long to wait for one
-     * @param nobody the error message if none appears
+     * @param missingMessage the error message if none appears
      * @throws ClusterException if none appears in time, or no member replies
      */
-    <T> List<T> find(Function<Control.Found, List<T>> whom, Duration atMost, String nobody)
+    <T> List<T> find(Function<Control.Found, List<T>> select, Duration atMost, String missingMessage)
             throws ClusterException, InterruptedException {
         Control.Find question = new Control.Find(self());
         found.removeIf(each -> each.answer instanceof Control.Found); // replies to earlier requests
         boolean answered = false;
-        boolean said = atMost.compareTo(SOON) <= 0;
+        boolean notified = atMost.compareTo(NOTIFY_AFTER) <= 0;
         long began = System.nanoTime();
         long now = began;
-        while (now - began < (answered ? atMost : SILENCE).toNanos()) {
-            if (answered && !said && now - began >= SOON.toNanos()) {
-                said = true;
-                notices.accept(nobody + "; waiting up to " + atMost.toSeconds() + " s");
+        while (now - began < (answered ? atMost : REPLY_TIMEOUT).toNanos()) {
+            if (answered && !notified && now - began >= NOTIFY_AFTER.toNanos()) {
+                notified = true;
+                notices.accept(missingMessage + "; waiting up to " + atMost.toSeconds() + " s");
             }
             contacts.forEach(contact -> contact.tell(question));
-            for (long again = now + ASK_EVERY.toNanos(); now < again; now = System.nanoTime()) {
-                Reply there = next(found, Duration.ofNanos(again - now));
-                if (there != null && !whom.apply((Control.Found) there.answer).isEmpty()) {
-                    return whom.apply((Control.Found) there.answer);
+            for (long again = now + RETRY_EVERY.toNanos(); now < again; now = System.nanoTime()) {
+                Reply reply = next(found, Duration.ofNanos(again - now));
+                if (reply != null && !select.apply((Control.Found) reply.answer).isEmpty()) {
+                    return select.apply((Control.Found) reply.answer);
                 }
-                answered |= there != null;
+                answered |= reply != null;
             }
         }
         throw new ClusterException(
-                ClusterException.NOT_FINISHED, answered ? nobody : ContactActor.silent(contacts, SILENCE));
+                ClusterException.NOT_FINISHED,
+                answered ? missingMessage : ContactActor.noAnswerMessage(contacts, REPLY_TIMEOUT));
     }
 
     @Override

@@ -59,7 +59,7 @@ public final class ClientSystem implements AutoCloseable {
         InetSocketAddress contact = contact("--cluster", hostPort);
         String here = localHost(contact);
         await(contact, hostPort, notices);
-        String mistake = PortProbe.mistake(contact, client.tls());
+        String mistake = PortProbe.misconfiguration(contact, client.tls());
         if (mistake != null) {
             throw new ClusterException(ClusterException.BAD_INPUT, mistake);
         }
@@ -115,8 +115,8 @@ public final class ClientSystem implements AutoCloseable {
     private static void await(InetSocketAddress contact, String hostPort, Consumer<String> notices)
             throws ClusterException, InterruptedException {
         long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(LISTEN_SECONDS);
-        boolean told = false;
-        while (!PortProbe.listens(contact)) {
+        boolean notified = false;
+        while (!PortProbe.isListening(contact)) {
             if (System.nanoTime() > until) {
                 throw new ClusterException(
                         ClusterException.NOT_FINISHED,
@@ -124,10 +124,10 @@ public final class ClientSystem implements AutoCloseable {
                                 + ": no member runs there, or a firewall blocks the connection; any other member of the cluster "
                                 + "works, too");
             }
-            if (!told) {
+            if (!notified) {
                 notices.accept("cannot connect to " + hostPort + " yet; retrying for up to " + LISTEN_SECONDS + " s");
             }
-            told = true;
+            notified = true;
             Thread.sleep(LISTEN_EVERY_MILLIS);
         }
     }
@@ -151,7 +151,7 @@ public final class ClientSystem implements AutoCloseable {
             Function<List<ActorRef<Commands.Contact>>, Behavior<?>> actor,
             Consumer<Throwable> fails) {
         return Behaviors.setup(context -> {
-            Behavior<ThisActorSystemQuarantinedEvent> givenUp = Behaviors.receiveMessage(it -> {
+            Behavior<ThisActorSystemQuarantinedEvent> quarantined = Behaviors.receiveMessage(it -> {
                 fails.accept(new ClusterException(
                         ClusterException.NOT_FINISHED,
                         "the cluster removed this client after too many missed heartbeats"));
@@ -160,7 +160,7 @@ public final class ClientSystem implements AutoCloseable {
             context.getSystem()
                     .eventStream()
                     .tell(new EventStream.Subscribe<>(
-                            ThisActorSystemQuarantinedEvent.class, context.spawn(givenUp, "given-up")));
+                            ThisActorSystemQuarantinedEvent.class, context.spawn(quarantined, "given-up")));
             List<ActorRef<Commands.Contact>> contacts = addresses.stream()
                     .map(address -> ContactActor.at(address, context.getSystem()))
                     .toList();

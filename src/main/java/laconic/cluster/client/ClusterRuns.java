@@ -17,8 +17,8 @@ import laconic.cluster.protocol.Run;
 /** Lists and cancels a cluster's runs from a client process. */
 public final class ClusterRuns {
 
-    private static final Duration ASK_EVERY = Duration.ofSeconds(1);
-    private static final Duration ANSWER = Duration.ofSeconds(15);
+    private static final Duration RETRY_EVERY = Duration.ofSeconds(1);
+    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(15);
     /** Within this time, all members know of a server that has joined. */
     private static final Duration NO_SERVER = Duration.ofSeconds(5);
 
@@ -49,7 +49,7 @@ public final class ClusterRuns {
             ActorRef<Commands.Runs> self = connection.self();
             Map<ActorRef<Commands.Server>, List<Run>> answers = new HashMap<>();
             List<ActorRef<Commands.Server>> servers = List.of();
-            for (long began = System.nanoTime(); System.nanoTime() - began < ANSWER.toNanos(); ) {
+            for (long began = System.nanoTime(); System.nanoTime() - began < REPLY_TIMEOUT.toNanos(); ) {
                 servers = connection.find(Control.Found::servers, NO_SERVER, ContactActor.NO_SERVER);
                 for (ActorRef<Commands.Server> server : servers) {
                     if (!answers.containsKey(server)) {
@@ -58,11 +58,11 @@ public final class ClusterRuns {
                     }
                 }
                 while (!answers.keySet().containsAll(servers)) {
-                    BlockingClient.Reply told = connection.next(ASK_EVERY);
-                    if (told == null) {
+                    BlockingClient.Reply reply = connection.next(RETRY_EVERY);
+                    if (reply == null) {
                         break; // The request or the reply may be lost, or that server is gone.
                     }
-                    Control.Runs runs = (Control.Runs) told.answer();
+                    Control.Runs runs = (Control.Runs) reply.answer();
                     answers.put(runs.server(), runs.runs());
                 }
                 if (answers.keySet().containsAll(servers)) {
@@ -74,7 +74,7 @@ public final class ClusterRuns {
             }
             throw new ClusterException(
                     ClusterException.NOT_FINISHED,
-                    "no answer within " + ANSWER.toSeconds() + " s from the server "
+                    "no answer within " + REPLY_TIMEOUT.toSeconds() + " s from the server "
                             + servers.stream()
                                     .filter(server -> !answers.containsKey(server))
                                     .map(Addresses::name)

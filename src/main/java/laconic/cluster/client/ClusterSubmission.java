@@ -35,14 +35,14 @@ import laconic.store.OpenFile;
 public final class ClusterSubmission implements AutoCloseable {
 
     /** The retry interval, since a request or its reply may be lost. */
-    private static final Duration ASK_EVERY = Duration.ofSeconds(5);
+    private static final Duration RETRY_EVERY = Duration.ofSeconds(5);
 
     private static final Duration FOUND_WITHIN = Duration.ofSeconds(60);
-    private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
+    private static final Duration POLL_EVERY = Duration.ofSeconds(1);
 
     private final BlockingClient connection;
     private final Consumer<String> notices;
-    private final PauseDetector standstill = new PauseDetector(System.nanoTime());
+    private final PauseDetector pauses = new PauseDetector(System.nanoTime());
     /** Pieces of reports that arrived before {@link #started}: at most one flow-control window. */
     private final Deque<TransportMessage.Piece> early = new ArrayDeque<>();
 
@@ -126,8 +126,8 @@ public final class ClusterSubmission implements AutoCloseable {
             throws ClusterException, InterruptedException {
         try (BlockingClient connection = BlockingClient.open(hostPort, client, notices)) {
             ActorRef<Commands.Member> member = null;
-            BlockingClient.Reply told = null;
-            while (told == null) {
+            BlockingClient.Reply reply = null;
+            while (reply == null) {
                 List<ActorRef<Commands.Member>> hosts = connection.find(
                         found -> found.hosts().stream()
                                 .filter(host ->
@@ -140,9 +140,9 @@ public final class ClusterSubmission implements AutoCloseable {
                 }
                 member.tell(
                         new Control.Resolve(experiment, connection.self())); // a member ignores a retry while it works
-                told = connection.next(ASK_EVERY);
+                reply = connection.next(RETRY_EVERY);
             }
-            Control.Resolved resolved = (Control.Resolved) told.answer();
+            Control.Resolved resolved = (Control.Resolved) reply.answer();
             if (!resolved.completed()) {
                 throw new ClusterException(
                         ClusterException.BAD_INPUT,
@@ -230,7 +230,7 @@ public final class ClusterSubmission implements AutoCloseable {
         Object answer = null;
         while (answer == null) {
             server.tell(question);
-            long again = System.nanoTime() + ASK_EVERY.toNanos();
+            long again = System.nanoTime() + RETRY_EVERY.toNanos();
             while (answer == null && System.nanoTime() < again) {
                 answer = next();
             }
@@ -240,28 +240,28 @@ public final class ClusterSubmission implements AutoCloseable {
 
     /** The next message from the server or the run; null on time-out, or if the message was handled here. */
     private Object next() throws ClusterException, InterruptedException {
-        standstill.look(System.nanoTime());
-        BlockingClient.Reply told = connection.next(LOOK_EVERY);
-        Object said = told == null ? null : told.answer();
-        if (said instanceof Control.Notice notice) {
+        pauses.check(System.nanoTime());
+        BlockingClient.Reply reply = connection.next(POLL_EVERY);
+        Object incoming = reply == null ? null : reply.answer();
+        if (incoming instanceof Control.Notice notice) {
             notices.accept(notice.text());
             return null;
         }
-        if (said instanceof TransportMessage.Piece piece && started == null) {
+        if (incoming instanceof TransportMessage.Piece piece && started == null) {
             early.add(piece);
             return null;
         }
-        boolean another = said instanceof BlockingClient.Lost lost
+        boolean another = incoming instanceof BlockingClient.Lost lost
                 && !lost.actor().equals(server)
                 && (started == null || !lost.actor().equals(started.run()));
-        return another ? null : said;
+        return another ? null : incoming;
     }
 
     private ClusterException lost() {
-        long still = standstill.look(System.nanoTime());
+        long pausedSeconds = pauses.check(System.nanoTime());
         return new ClusterException(
                 ClusterException.NOT_FINISHED,
-                (still == 0 ? "" : "this client was paused for " + still + " s, and ") + "the server "
+                (pausedSeconds == 0 ? "" : "this client was paused for " + pausedSeconds + " s, and ") + "the server "
                         + Addresses.name(server) + " was lost");
     }
 
@@ -276,7 +276,7 @@ public final class ClusterSubmission implements AutoCloseable {
     }
 
     /** Whether the run continues without this client, and survives its server. */
-    public boolean kept() {
+    public boolean isPersistent() {
         return started.kept();
     }
 
@@ -296,34 +296,34 @@ public final class ClusterSubmission implements AutoCloseable {
     public void follow(Consumer<Report> reports) throws ClusterException, InterruptedException {
         FrameCodec codec = new FrameCodec(started.session(), 0);
         codec.speak(started.wire());
-        Reassembler assembly = new Reassembler();
+        Reassembler reassembler = new Reassembler();
         boolean finished = false;
         while (!finished) {
-            Object said = early.isEmpty() ? next() : early.remove();
-            if (said instanceof Control.Rejected rejected) {
+            Object incoming = early.isEmpty() ? next() : early.remove();
+            if (incoming instanceof Control.Rejected rejected) {
                 throw new ClusterException(rejected);
             }
-            if (said instanceof BlockingClient.Lost) {
+            if (incoming instanceof BlockingClient.Lost) {
                 throw lost();
             }
-            if (said instanceof TransportMessage.Piece piece) {
-                Report report = report(piece, assembly, codec);
+            if (incoming instanceof TransportMessage.Piece piece) {
+                Report report = report(piece, reassembler, codec);
                 if (report != null) {
                     reports.accept(report);
                 }
                 finished = report instanceof Report.Finished;
-                if (finished || assembly.creditDue()) {
-                    started.run().tell(new TransportMessage.Credit(piece.from(), assembly.received()));
+                if (finished || reassembler.creditDue()) {
+                    started.run().tell(new TransportMessage.Credit(piece.from(), reassembler.received()));
                 }
             }
         }
     }
 
     /** The report that a piece completes; null for none. */
-    private Report report(TransportMessage.Piece piece, Reassembler assembly, FrameCodec codec)
+    private Report report(TransportMessage.Piece piece, Reassembler reassembler, FrameCodec codec)
             throws ClusterException {
-        CompositeBuffer frame = assembly.add(piece);
-        if (assembly.lost() > 0) {
+        CompositeBuffer frame = reassembler.add(piece);
+        if (reassembler.lost() > 0) {
             throw new ClusterException(ClusterException.NOT_FINISHED, "reports of the run were lost");
         }
         try {

@@ -9,21 +9,21 @@ final class PauseDetector {
     /** For this long afterwards, a pause may explain a lost connection. */
     private static final long RECENT = 15_000_000_000L;
 
-    private long lookedAt;
+    private long checkedAt;
     private long endedAt;
     private long nanos;
 
     PauseDetector(long nanoTime) {
-        lookedAt = nanoTime;
+        checkedAt = nanoTime;
     }
 
     /** Records a clock reading. Returns the length of a recent pause in seconds, or 0. */
-    long look(long nanoTime) {
-        if (nanoTime - lookedAt > LATE) {
-            nanos = nanoTime - lookedAt;
+    long check(long nanoTime) {
+        if (nanoTime - checkedAt > LATE) {
+            nanos = nanoTime - checkedAt;
             endedAt = nanoTime;
         }
-        lookedAt = nanoTime;
+        checkedAt = nanoTime;
         return nanoTime - endedAt < RECENT ? nanos / 1_000_000_000 : 0;
     }
 }

@@ -69,10 +69,10 @@ public final class EmbeddedRun {
         }
         nodes.get(n).recall(past);
         CompletableFuture<Void> end = new CompletableFuture<>();
-        Keeping keeping = new Keeping(checkpoint, checkpoint == null ? 0 : restore(nodes, checkpoint.newest()));
+        Snapshots snapshots = new Snapshots(checkpoint, checkpoint == null ? 0 : restore(nodes, checkpoint.newest()));
         Consumer<Report> untilFinished = report -> {
             if (!end.isDone()) {
-                keeping.hears(report);
+                snapshots.onReport(report);
                 reports.accept(report);
                 if (report instanceof Report.Finished) {
                     end.complete(null);
@@ -80,7 +80,7 @@ public final class EmbeddedRun {
             }
         };
         Behavior<Runnable> guardian = Behaviors.setup(context -> {
-            new Nodes(context, processes, keeping, injectedFaults, untilFinished, end).begin(nodes);
+            new Nodes(context, processes, snapshots, injectedFaults, untilFinished, end).begin(nodes);
             return Behaviors.receiveMessage(due -> {
                 due.run();
                 return Behaviors.same();
@@ -93,7 +93,7 @@ public final class EmbeddedRun {
         try {
             end.get();
             if (injectedFaults.faults().crashes().isEmpty()) { // otherwise a node may be down or restarting
-                keeping.keepEnd();
+                snapshots.storeFinal();
             }
         } catch (ExecutionException e) {
             if (e.getCause() instanceof IOException disk) {
@@ -127,23 +127,23 @@ public final class EmbeddedRun {
     }
 
     /** Restores the nodes from a snapshot. Returns the snapshot's time in the run; 0 without one. */
-    private static long restore(List<Node> nodes, Optional<GlobalSnapshot> cut) throws CheckpointException {
-        for (int i = 0; cut.isPresent() && i < nodes.size(); i++) {
+    private static long restore(List<Node> nodes, Optional<GlobalSnapshot> snapshot) throws CheckpointException {
+        for (int i = 0; snapshot.isPresent() && i < nodes.size(); i++) {
             try {
-                nodes.get(i).restore(cut.get().states().get(i), List.of());
+                nodes.get(i).restore(snapshot.get().states().get(i), List.of());
             } catch (DecodeException e) {
                 throw new CheckpointException(
                         "the checkpoint's state of node " + i + " cannot be used: " + e.getMessage());
             }
         }
-        return cut.map(GlobalSnapshot::nanos).orElse(0L);
+        return snapshot.map(GlobalSnapshot::nanos).orElse(0L);
     }
 
     /**
      * Takes global snapshots. When the hub persists its state, every other node receives a save request before any later message from the
      * hub, so the states are consistent.
      */
-    private static final class Keeping implements NodeActor.StateStore {
+    private static final class Snapshots implements NodeActor.StateStore {
 
         private final Checkpoint checkpoint;
         private final long nanos;
@@ -151,7 +151,7 @@ public final class EmbeddedRun {
         private boolean stopped;
         private Map<Integer, ActorRef<Commands.Node>> actors = Map.of();
 
-        Keeping(Checkpoint checkpoint, long nanos) {
+        Snapshots(Checkpoint checkpoint, long nanos) {
             this.checkpoint = checkpoint;
             this.nanos = nanos;
         }
@@ -174,16 +174,17 @@ public final class EmbeddedRun {
             return nanos;
         }
 
-        void hears(Report report) {
+        void onReport(Report report) {
             if (report instanceof Report.Evaluated evaluated) {
                 newest = evaluated.row();
             }
-            stopped =
-                    report instanceof Report.Finished end && end.outcome() == Report.Outcome.STOPPED && !end.deserted();
+            stopped = report instanceof Report.Finished end
+                    && end.outcome() == Report.Outcome.STOPPED
+                    && !end.isDeserted();
         }
 
         /** Takes a final snapshot after the hub has stopped the run. The last row is of the same moment. */
-        void keepEnd() throws InterruptedException, ExecutionException {
+        void storeFinal() throws InterruptedException, ExecutionException {
             if (checkpoint == null || !checkpoint.isUntilEnd() || !stopped || newest == null) {
                 return;
             }
@@ -213,7 +214,7 @@ public final class EmbeddedRun {
 
         private final ActorContext<Runnable> context;
         private final NodeFactory processes;
-        private final Keeping keeping;
+        private final Snapshots snapshots;
         private final InjectedFaults injectedFaults;
         private final Consumer<Report> reports;
         private final CompletableFuture<Void> end;
@@ -226,13 +227,13 @@ public final class EmbeddedRun {
         Nodes(
                 ActorContext<Runnable> context,
                 NodeFactory processes,
-                Keeping keeping,
+                Snapshots snapshots,
                 InjectedFaults injectedFaults,
                 Consumer<Report> reports,
                 CompletableFuture<Void> end) {
             this.context = context;
             this.processes = processes;
-            this.keeping = keeping;
+            this.snapshots = snapshots;
             this.injectedFaults = injectedFaults;
             this.reports = reports;
             this.end = end;
@@ -240,9 +241,9 @@ public final class EmbeddedRun {
 
         void begin(List<Node> nodes) {
             hub = nodes.size() - 1;
-            keeping.actors = actors;
-            if (keeping.checkpoint != null) {
-                keeping.checkpoint.onFailure(end::completeExceptionally);
+            snapshots.actors = actors;
+            if (snapshots.checkpoint != null) {
+                snapshots.checkpoint.onFailure(end::completeExceptionally);
             }
             for (int i = 0; i <= hub; i++) {
                 spawn(i, nodes.get(i), 0);
@@ -260,7 +261,7 @@ public final class EmbeddedRun {
                     hub,
                     node,
                     Router.local(i, hub, codec),
-                    keeping,
+                    snapshots,
                     reports,
                     end::completeExceptionally,
                     null,
@@ -277,30 +278,30 @@ public final class EmbeddedRun {
                 context.stop(actors.get(worker));
                 alive.clear(worker);
             });
-            at(crash.atNanos() + DETECTION_NANOS, this::tellAlive);
+            at(crash.atNanos() + DETECTION_NANOS, this::sendReachable);
             if (crash.backNanos() < Long.MAX_VALUE) {
-                at(crash.backNanos(), () -> comeBack(worker));
+                at(crash.backNanos(), () -> restart(worker));
             }
         }
 
         /** Schedules an action at a time of the run. A resumed run skips the times that have already passed. */
         private void at(long nanos, Runnable what) {
-            long left = nanos - keeping.nanos();
+            long left = nanos - snapshots.nanos();
             if (left >= 0) {
                 context.scheduleOnce(Duration.ofNanos(left), context.getSelf(), what);
             }
         }
 
-        private void comeBack(int worker) {
+        private void restart(int worker) {
             spawn(worker, processes.start(worker, starts.get(worker), true), starts.get(worker));
             ActorRef<Commands.Node> actor = actors.get(worker);
             actors.get(hub).tell(new NodeActor.Connect(Map.of(worker, actor)));
             actor.tell(new NodeActor.Connect(actors));
             actor.tell(new NodeActor.Begin(System.nanoTime() - began));
-            tellAlive();
+            sendReachable();
         }
 
-        private void tellAlive() {
+        private void sendReachable() {
             actors.get(hub).tell(new NodeActor.Reachable((BitSet) alive.clone()));
         }
     }

@@ -25,7 +25,7 @@ final class FaultInjector {
     private final int n;
     private final long process;
     private final long[] sent;
-    private final int[] underWay;
+    private final int[] inFlight;
 
     FaultInjector(InjectedFaults injectedFaults, int self, int n, long process) {
         faults = injectedFaults.faults();
@@ -34,14 +34,14 @@ final class FaultInjector {
         this.n = n;
         this.process = process;
         sent = new long[n + 1];
-        underWay = new int[n + 1];
+        inFlight = new int[n + 1];
     }
 
     /** Decides the faults of a message sent at {@code now}, in nanoseconds of the run. */
     Odds.Fate fate(int to, long now) {
         long number = process * NUMBERS_PER_PROCESS + sent[to]++;
         boolean calm = now >= faults.untilNanos();
-        boolean full = !calm && faults.queue() > 0 && underWay[to] >= faults.queue();
+        boolean full = !calm && faults.queue() > 0 && inFlight[to] >= faults.queue();
         if (full || (to != n || self == n) && cuts(self, to, now)) {
             return new Odds.Fate(true, false, 0, -1);
         }
@@ -70,13 +70,13 @@ final class FaultInjector {
     }
 
     /** Counts a message as in flight. */
-    void leaves(int to) {
-        underWay[to]++;
+    void onSent(int to) {
+        inFlight[to]++;
     }
 
     /** Counts a message as delivered. */
-    void arrives(int to) {
-        underWay[to]--;
+    void onDelivered(int to) {
+        inFlight[to]--;
     }
 
     /** The pauses to inject into this process. A restarted process has none. */

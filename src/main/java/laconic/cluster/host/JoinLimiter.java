@@ -20,7 +20,7 @@ final class JoinLimiter {
 
     /** Counts a message that it refuses. */
     boolean admits(Message message) {
-        boolean admitted = !(message instanceof Message.Join) || joins.admits(System.nanoTime());
+        boolean admitted = !(message instanceof Message.Join) || joins.tryAcquire(System.nanoTime());
         if (!admitted) {
             meter.reached(Traffic.Bound.JOINS);
         }

@@ -166,9 +166,9 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
             if (timer == null) {
                 step.run();
             } else {
-                timer.eventBegins();
+                timer.beginEvent();
                 step.run();
-                timer.eventEnds();
+                timer.endEvent();
             }
             return this;
         } catch (Throwable e) {
@@ -247,13 +247,13 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
         if (nanos == 0) {
             route(to, message, corrupted);
         } else {
-            injector.leaves(to);
+            injector.onSent(to);
             tellAfter(nanos, new Late(to, message, corrupted));
         }
     }
 
     private void leave(Late late) {
-        injector.arrives(late.to);
+        injector.onDelivered(late.to);
         route(late.to, late.message, late.corrupted);
     }
 

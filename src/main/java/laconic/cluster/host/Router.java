@@ -76,9 +76,9 @@ public final class Router {
         if (timer == null) {
             return codec.frames(self, to, message, FrameSender.FRAME_BYTES_MAX);
         }
-        timer.encodingBegins();
+        timer.beginEncoding();
         List<CompositeBuffer> frames = codec.frames(self, to, message, FrameSender.FRAME_BYTES_MAX);
-        timer.encodingEnds();
+        timer.endEncoding();
         return frames;
     }
 

@@ -20,7 +20,7 @@ public final class StepTimer {
     private long encodingBegan;
     private long askedAt = NONE;
     private long gradientNanos;
-    private long elsewhereNanos;
+    private long pendingNanos;
     private long encodeNanos;
 
     public StepTimer(NodeMetrics metrics) {
@@ -54,42 +54,42 @@ public final class StepTimer {
                 return gradient;
             }
 
-            private boolean measured(long began, boolean there) {
-                if (there) {
+            private boolean measured(long began, boolean available) {
+                if (available) {
                     gradientNanos += System.nanoTime() - began;
-                    elsewhereNanos += askedAt == NONE ? 0 : began - askedAt;
+                    pendingNanos += askedAt == NONE ? 0 : began - askedAt;
                     askedAt = NONE;
                 } else if (askedAt == NONE) {
                     askedAt = began;
                 }
-                return there;
+                return available;
             }
         };
     }
 
-    void eventBegins() {
+    void beginEvent() {
         gradientNanos = 0;
-        elsewhereNanos = 0;
+        pendingNanos = 0;
         encodeNanos = 0;
         eventBegan = System.nanoTime();
     }
 
-    void eventEnds() {
+    void endEvent() {
         if (gradientNanos == 0) {
             return;
         }
         long now = System.nanoTime();
         long rest = Math.max(0, now - eventBegan - gradientNanos - encodeNanos);
-        long waited = stepEnded == NONE ? NONE : Math.max(0, eventBegan - elsewhereNanos - stepEnded);
-        metrics.stepped(gradientNanos + elsewhereNanos, rest, encodeNanos, waited);
+        long waited = stepEnded == NONE ? NONE : Math.max(0, eventBegan - pendingNanos - stepEnded);
+        metrics.stepped(gradientNanos + pendingNanos, rest, encodeNanos, waited);
         stepEnded = now;
     }
 
-    void encodingBegins() {
+    void beginEncoding() {
         encodingBegan = System.nanoTime();
     }
 
-    void encodingEnds() {
+    void endEncoding() {
         encodeNanos += System.nanoTime() - encodingBegan;
     }
 }

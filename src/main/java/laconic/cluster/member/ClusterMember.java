@@ -31,10 +31,10 @@ import org.slf4j.LoggerFactory;
 public final class ClusterMember {
 
     /** After this time a member that has not joined logs the likely causes. */
-    private static final Duration SOON = Duration.ofSeconds(5);
+    private static final Duration DIAGNOSE_AFTER = Duration.ofSeconds(5);
 
     /** Multiplies {@code join-timeout} for a member that the cluster already knows. */
-    private static final int KNOWN = 10;
+    private static final int KNOWN_TIMEOUT_FACTOR = 10;
 
     private static final Logger LOG = LoggerFactory.getLogger("laconic.cluster");
 
@@ -56,7 +56,7 @@ public final class ClusterMember {
         this.assembler = assembler;
         metrics = new NodeMetrics(
                 config.role().configName(), version, config.metrics().limits());
-        metrics.tls(LoggingTrustManager.REFUSED::sum, this::certifiedUntil);
+        metrics.tls(LoggingTrustManager.REFUSED::sum, this::certificateExpiry);
         page = new LivePage(config.role().configName(), version);
     }
 
@@ -115,7 +115,7 @@ public final class ClusterMember {
         }
     }
 
-    private Instant certifiedUntil() {
+    private Instant certificateExpiry() {
         Path tls = config.certificates();
         try {
             return tls == null
@@ -154,7 +154,7 @@ public final class ClusterMember {
         enter();
         long began = System.nanoTime();
         Duration limit = config.joinTimeout();
-        Duration next = limit.compareTo(SOON) < 0 ? limit : SOON;
+        Duration next = limit.compareTo(DIAGNOSE_AFTER) < 0 ? limit : DIAGNOSE_AFTER;
         boolean known = false;
         while (!membership.joins(next)) {
             if (dismissal.isDone()) {
@@ -163,12 +163,12 @@ public final class ClusterMember {
             }
             boolean removed = membership.end().isDone();
             known |= removed || membership.isKnown();
-            joinAgain();
+            rejoin();
             if (failure != null) {
                 throw failure;
             }
             Duration waited = Duration.ofNanos(System.nanoTime() - began);
-            Duration most = known ? limit.multipliedBy(KNOWN) : limit;
+            Duration most = known ? limit.multipliedBy(KNOWN_TIMEOUT_FACTOR) : limit;
             if (leaving || waited.compareTo(most) >= 0) {
                 throw new ClusterException(
                         ClusterException.NOT_FINISHED,
@@ -251,7 +251,7 @@ public final class ClusterMember {
         if (membership != null) {
             membership.end().join();
             while (!leaving) {
-                joinAgain();
+                rejoin();
                 membership.end().join();
             }
             if (!membership.system().getWhenTerminated().toCompletableFuture().isDone()) {
@@ -262,7 +262,7 @@ public final class ClusterMember {
         return failure == null ? 0 : failure.exitCode();
     }
 
-    private synchronized void joinAgain() {
+    private synchronized void rejoin() {
         if (leaving || !membership.end().isDone()) {
             return;
         }

@@ -42,7 +42,7 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
     private record Members(String kind, Set<ActorRef<Commands.Member>> all, Set<ActorRef<Commands.Member>> up)
             implements Commands.Deployment {}
 
-    enum Tell implements Commands.Deployment {
+    enum Event implements Commands.Deployment {
         /** Time to send the run's status to the members, and to retry requests. */
         TICK,
         /** The run has ended. */
@@ -56,16 +56,16 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
      * @param live the run's state for the live page
      * @param actor the {@link RunActor}, which is notified of progress
      */
-    record Play(
+    record Plan(
             PersistentRun run,
             Behavior<Commands.Node> hub,
-            Speech speech,
+            Encoding encoding,
             RunActor.Host host,
             LiveRun live,
             ActorRef<Commands.Run> actor) {}
 
     /** The run's frame encoding. The hub's {@code codec} is set to the newest wire version that all members support. */
-    record Speech(FrameCodec codec, NodeKeys keys, FrameVersions wires) {}
+    record Encoding(FrameCodec codec, NodeKeys keys, FrameVersions wires) {}
 
     private static final Duration TICK = Duration.ofSeconds(1);
     /** Without a shared page, a status only checks that a member still hosts its slots. It is then sent once in this many ticks. */
@@ -74,7 +74,7 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
     private static final Comparator<ActorRef<?>> BY_ADDRESS =
             Comparator.<ActorRef<?>, String>comparing(Addresses::hostName).thenComparing(Addresses::port);
 
-    private final Play play;
+    private final Plan plan;
     private final Program program;
     private final ActorRef<Commands.Node> hub;
     private final Placement<ActorRef<Commands.Member>, ActorRef<Commands.Node>> placement;
@@ -90,24 +90,24 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
 
     private boolean ended;
 
-    private DeploymentActor(ActorContext<Commands.Deployment> context, Play play) {
+    private DeploymentActor(ActorContext<Commands.Deployment> context, Plan plan) {
         super(context);
-        this.play = play;
-        program = play.run().program();
+        this.plan = plan;
+        program = plan.run().program();
         sharesPage = context.getSystem().settings().config().getBoolean(AkkaSettings.SHARE_PAGE);
         givesUp = context.getSystem().settings().config().hasPath(AkkaSettings.ONE_RUN);
-        hub = context.spawn(play.hub(), "hub", AkkaSettings.HUB_DISPATCHER);
+        hub = context.spawn(plan.hub(), "hub", AkkaSettings.HUB_DISPATCHER);
         Placement.Terms terms = new Placement.Terms(
                 program.n(),
                 program.gossip(),
                 program.survives(),
-                play.run().members(),
-                play.run().term(),
-                play.run().resumes(),
-                KnownMembers.hosts(play.host().states(), program.gossip()),
-                play.run().hub().lost(),
-                play.speech().wires(),
-                play.host().membersTimeout());
+                plan.run().members(),
+                plan.run().term(),
+                plan.run().resumes(),
+                KnownMembers.hosts(plan.host().states(), program.gossip()),
+                plan.run().hub().lost(),
+                plan.encoding().wires(),
+                plan.host().membersTimeout());
         Comparator<ActorRef<?>> order = Comparator.<ActorRef<?>, Boolean>comparing(
                         member -> !Addresses.name(member).equals(firstMember()))
                 .thenComparing(BY_ADDRESS);
@@ -115,17 +115,17 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
         subscribe();
     }
 
-    static Behavior<Commands.Deployment> create(Play play) {
+    static Behavior<Commands.Deployment> create(Plan plan) {
         return Behaviors.withTimers(timers -> {
-            timers.startTimerWithFixedDelay(Tell.TICK, TICK);
-            return Behaviors.setup(context -> new DeploymentActor(context, play));
+            timers.startTimerWithFixedDelay(Event.TICK, TICK);
+            return Behaviors.setup(context -> new DeploymentActor(context, plan));
         });
     }
 
     private String firstMember() {
-        return play.run().firstMember().isEmpty()
-                ? play.host().assembler().firstMember()
-                : play.run().firstMember();
+        return plan.run().firstMember().isEmpty()
+                ? plan.host().assembler().firstMember()
+                : plan.run().firstMember();
     }
 
     private void subscribe() {
@@ -163,37 +163,37 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
                     end(ClusterException.NOT_FINISHED, "node " + it.node() + " failed: " + it.reason());
                     return Behaviors.stopped();
                 })
-                .onMessage(Tell.class, this::told)
+                .onMessage(Event.class, this::told)
                 .onSignal(PostStop.class, stop -> release())
                 .build();
     }
 
     /** Applies an event to the placement. Stops this actor if the placement has ended the run. */
     private Behavior<Commands.Deployment> place(Runnable event) {
-        synchronized (play.host().claims()) {
+        synchronized (plan.host().claims()) {
             event.run();
-            play.host().claims().take(play.run().session(), placement.taken());
+            plan.host().claims().reserve(plan.run().session(), placement.taken());
         }
         return ended ? Behaviors.stopped() : this;
     }
 
     /** Passes members to the placement. Members claimed by another run count as unreachable. */
     private void offer(Members of) {
-        placement.members(of.kind, of.all, play.host().claims().free(play.run().session(), of.up));
+        placement.members(of.kind, of.all, plan.host().claims().free(plan.run().session(), of.up));
     }
 
-    private Behavior<Commands.Deployment> told(Tell told) {
-        if (told == Tell.OVER) {
+    private Behavior<Commands.Deployment> told(Event told) {
+        if (told == Event.OVER) {
             over = true;
             return Behaviors.stopped();
         }
         sendStatus();
         // A server waits one time-out for the members that it knew, and a second one for any members.
-        Duration timeout = play.host().membersTimeout().multipliedBy(2);
-        if (givesUp && !begun && play.run().resumes() && System.nanoTime() - created > timeout.toNanos()) {
+        Duration timeout = plan.host().membersTimeout().multipliedBy(2);
+        if (givesUp && !begun && plan.run().resumes() && System.nanoTime() - created > timeout.toNanos()) {
             end(
                     ClusterException.NOT_FINISHED,
-                    "its " + play.run().members() + " members have not come back within " + timeout.toSeconds() + " s");
+                    "its " + plan.run().members() + " members have not come back within " + timeout.toSeconds() + " s");
         }
         return place(() -> {
             members.values().forEach(this::offer);
@@ -202,31 +202,31 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
     }
 
     @Override
-    public void ask(ActorRef<Commands.Member> member, Placement.Question question) {
+    public void ask(ActorRef<Commands.Member> member, Placement.Request question) {
         member.tell(
                 question instanceof Placement.Host host
                         ? request(host)
                         : question instanceof Placement.Begin begin
                                 ? new Control.Begin(
-                                        play.run().session(),
+                                        plan.run().session(),
                                         begin.process(),
                                         begin.table(),
                                         placement.wires().newest(),
                                         known(),
                                         getContext().getSelf())
                                 : new Control.Recall(
-                                        play.run().session(), getContext().getSelf()));
+                                        plan.run().session(), getContext().getSelf()));
     }
 
     private Control.Host request(Placement.Host host) {
         return new Control.Host(
-                play.run().session(),
-                play.run().experiment(),
+                plan.run().session(),
+                plan.run().experiment(),
                 host.slots(),
-                host.slots().stream().map(play.speech().keys()::applyAsLong).toList(),
+                host.slots().stream().map(plan.encoding().keys()::applyAsLong).toList(),
                 host.process(),
                 host.returning(),
-                play.run().holdsNodes(),
+                plan.run().holdsNodes(),
                 program.contract(),
                 placement.wires(),
                 getContext().getSelf());
@@ -241,12 +241,12 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
 
     @Override
     public void release(ActorRef<Commands.Member> member) {
-        member.tell(new Control.End(play.run().session()));
+        member.tell(new Control.End(plan.run().session()));
     }
 
     @Override
     public void connect(Map<Integer, ActorRef<Commands.Node>> nodes) {
-        play.speech().codec().speak(placement.wires().newest());
+        plan.encoding().codec().speak(placement.wires().newest());
         hub.tell(new NodeActor.Connect(Map.copyOf(nodes)));
     }
 
@@ -256,29 +256,29 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
         begun = true;
         String where = placement.hosts().keySet().stream().map(Addresses::name).collect(Collectors.joining(", "));
         notice("a run of " + program.n() + " nodes has begun on " + where);
-        play.actor().tell(RunActor.Tell.BEGUN);
+        plan.actor().tell(RunActor.Event.BEGUN);
     }
 
     @Override
     public void reachable(BitSet slots) {
         hub.tell(new NodeActor.Reachable(slots));
-        play.live().reachable(slots);
+        plan.live().reachable(slots);
     }
 
     @Override
     public void notice(String text) {
-        play.actor().tell(new RunActor.Notice(text));
+        plan.actor().tell(new RunActor.Notice(text));
     }
 
     @Override
     public void end(int exitCode, String reason) {
         ended = true;
-        over |= !begun && !play.run().resumes();
-        play.actor().tell(new RunActor.Ended(exitCode, reason));
+        over |= !begun && !plan.run().resumes();
+        plan.actor().tell(new RunActor.Ended(exitCode, reason));
     }
 
     private void sendStatus() {
-        play.live()
+        plan.live()
                 .hosted(placement.tasks().stream()
                         .collect(Collectors.toMap(task -> Addresses.name(task.member()), task -> new int[] {
                             task.slots().get(0), task.slots().get(task.slots().size() - 1)
@@ -286,23 +286,23 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
         if (!sharesPage && ++ticks % TICKS_WITHOUT_PAGE != 0) {
             return;
         }
-        String run = sharesPage ? LivePage.json(play.live()) : "null";
+        String run = sharesPage ? LivePage.json(plan.live()) : "null";
         String told = run.length() <= Control.EXPERIMENT_MAX ? run : "null";
         placement
                 .hosts()
                 .forEach((member, process) -> member.tell(new Control.RunStatus(
-                        play.run().session(), process, told, getContext().getSelf())));
+                        plan.run().session(), process, told, getContext().getSelf())));
     }
 
     private Behavior<Commands.Deployment> release() {
         sendStatus();
-        boolean forGood = over || !play.run().holdsNodes();
+        boolean forGood = over || !plan.run().holdsNodes();
         if (forGood || broken) {
             placement
                     .involved()
-                    .forEach(member -> member.tell(new Control.End(play.run().session(), forGood)));
+                    .forEach(member -> member.tell(new Control.End(plan.run().session(), forGood)));
         }
-        play.host().claims().take(play.run().session(), Set.of());
+        plan.host().claims().reserve(plan.run().session(), Set.of());
         return this;
     }
 }

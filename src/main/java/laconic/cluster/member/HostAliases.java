@@ -36,12 +36,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Lets members and clients reach a member by an alias of its host name, such as {@code localhost} for 127.0.0.1. Akka drops such handshakes
- * and only logs a warning. {@link #called} reads the warning and has the list of members sent to the caller. {@link #calling} then joins
+ * and only logs a warning. {@link #aliasResponder} reads the warning and has the list of members sent to the caller. {@link #seedResolver} then joins
  * with the real name. A client treats that list as the reply to its own request.
  */
 final class HostAliases {
 
-    /** A log filter that passes the warnings which {@link #called} reads, at any log level. */
+    /** A log filter that passes the warnings which {@link #aliasResponder} reads, at any log level. */
     static final class Filter extends Slf4jLoggingFilter {
 
         Filter(ActorSystem.Settings settings, akka.event.EventStream stream) {
@@ -66,7 +66,7 @@ final class HostAliases {
     private static final Logger LOG = LoggerFactory.getLogger("laconic.cluster");
     private static final Pattern DROPPED = Pattern.compile(
             "Request from \\[([^\\]#]+)[^\\]]*] addressed to unknown local address \\[[^@\\]]+@([^\\]]+)]");
-    private static final int SAID_MAX = 100;
+    private static final int LOGGED_MAX = 100;
 
     private HostAliases() {}
 
@@ -76,9 +76,10 @@ final class HostAliases {
             return false;
         }
         try {
-            List<InetAddress> here = List.of(InetAddress.getAllByName(host(own)));
-            List<InetAddress> there = List.of(InetAddress.getAllByName(host(seed)));
-            return there.stream().anyMatch(here::contains) && there.stream().allMatch(HostAliases::isOfThisMachine);
+            List<InetAddress> ownAddresses = List.of(InetAddress.getAllByName(host(own)));
+            List<InetAddress> seedAddresses = List.of(InetAddress.getAllByName(host(seed)));
+            return seedAddresses.stream().anyMatch(ownAddresses::contains)
+                    && seedAddresses.stream().allMatch(HostAliases::isOfThisMachine);
         } catch (UnknownHostException e) {
             return false;
         }
@@ -93,7 +94,7 @@ final class HostAliases {
     }
 
     /** The actor that replies, through this member's {@code contact}, to callers that use an alias. */
-    static Behavior<Logging.Warning> called(ActorRef<Commands.Contact> contact) {
+    static Behavior<Logging.Warning> aliasResponder(ActorRef<Commands.Contact> contact) {
         return Behaviors.setup(context -> {
             context.getSystem()
                     .eventStream()
@@ -101,13 +102,13 @@ final class HostAliases {
             String own = hostPort(Cluster.get(Adapter.toClassic(context.getSystem()))
                     .selfAddress()
                     .toString());
-            Set<String> said = new HashSet<>();
+            Set<String> logged = new HashSet<>();
             return Behaviors.receiveMessage(warning -> {
                 Matcher dropped = DROPPED.matcher(String.valueOf(warning.message()));
                 if (dropped.find()) {
                     contact.tell(new Control.Find(ActorRefResolver.get(context.getSystem())
                             .resolveActorRef(dropped.group(1) + "/user/" + ClientSystem.ACTOR)));
-                    if (said.size() < SAID_MAX && said.add(dropped.group(2))) {
+                    if (logged.size() < LOGGED_MAX && logged.add(dropped.group(2))) {
                         LOG.info(
                                 "{} calls this member {}; it goes by {}, and tells whoever calls it otherwise",
                                 hostPort(dropped.group(1)),
@@ -124,9 +125,9 @@ final class HostAliases {
      * The actor that adds the real names to the seeds, until this member is in a cluster.
      *
      * @param seeds as host:port
-     * @param heard receives each server's real name, as host:port
+     * @param onServerName receives each server's real name, as host:port
      */
-    static Behavior<Control.Found> calling(Collection<String> seeds, Consumer<String> heard) {
+    static Behavior<Control.Found> seedResolver(Collection<String> seeds, Consumer<String> onServerName) {
         return Behaviors.setup(context -> {
             Cluster cluster = Cluster.get(Adapter.toClassic(context.getSystem()));
             Set<Address> addresses = new LinkedHashSet<>();
@@ -136,7 +137,7 @@ final class HostAliases {
                 if (cluster.state().getMembers().iterator().hasNext()) {
                     return Behaviors.same();
                 }
-                found.servers().forEach(server -> heard.accept(Addresses.name(server)));
+                found.servers().forEach(server -> onServerName.accept(Addresses.name(server)));
                 // A member on another port is no seed. It may belong to a foreign cluster at a former member's address.
                 List<Address> names = Stream.<ActorRef<?>>concat(found.servers().stream(), found.hosts().stream())
                         .map(each -> each.path().address())

@@ -29,19 +29,19 @@ final class JoinDiagnosis {
 
     /** Probes the seeds and returns one finding for each. {@code tls} is the certificate directory; null without TLS. */
     static Stream<String> at(List<String> seeds, Path tls) {
-        return seeds.stream().map(seed -> addressOf(seed, tls));
+        return seeds.stream().map(seed -> probeSeed(seed, tls));
     }
 
-    private static String addressOf(String seed, Path tls) {
+    private static String probeSeed(String seed, Path tls) {
         InetSocketAddress at = PortProbe.at(seed);
         if (at.isUnresolved()) {
             return "there is no host " + at.getHostString();
         }
-        if (!PortProbe.listens(at)) {
+        if (!PortProbe.isListening(at)) {
             return "cannot connect to " + seed;
         }
         try {
-            String mistake = PortProbe.mistake(at, tls);
+            String mistake = PortProbe.misconfiguration(at, tls);
             return mistake == null ? seed + " listens, and has not let this member in yet" : mistake;
         } catch (ClusterException e) {
             return e.getMessage();
@@ -51,7 +51,7 @@ final class JoinDiagnosis {
     /** The finding for a server whose own name differs from the name in the seeds. */
     static String otherName(String name) {
         return "the server there goes by " + name + ", "
-                + (PortProbe.listens(PortProbe.at(name))
+                + (PortProbe.isListening(PortProbe.at(name))
                         ? "which seeds should say"
                         : "where it cannot be reached from here");
     }

@@ -49,7 +49,7 @@ public class KeepServer extends DowningProvider {
 
     @Override
     public Option<Props> downingActorProps() {
-        return Option.apply(Props.create(Removing.class, Removing::new));
+        return Option.apply(Props.create(DowningActor.class, DowningActor::new));
     }
 
     static boolean isServer(Member member) {
@@ -74,28 +74,28 @@ public class KeepServer extends DowningProvider {
          * @param now any clock, in nanoseconds
          * @param silent the members that are unreachable now
          * @param servers the servers among them
-         * @param served whether any server is reachable
+         * @param serverReachable whether any server is reachable
          */
-        List<M> overdue(long now, List<M> silent, Set<M> servers, boolean served) {
+        List<M> overdue(long now, List<M> silent, Set<M> servers, boolean serverReachable) {
             Map<M, Long> still = new HashMap<>();
             silent.forEach(member -> still.put(member, since.getOrDefault(member, now)));
             since = still;
             return silent.stream()
                     .filter(member -> now - still.get(member)
-                            >= (served || !servers.contains(member) ? timeout : timeoutWithServer))
+                            >= (serverReachable || !servers.contains(member) ? timeout : timeoutWithServer))
                     .toList();
         }
     }
 
-    private static final class Removing extends AbstractActorWithTimers {
+    private static final class DowningActor extends AbstractActorWithTimers {
 
         private static final Duration EVERY = Duration.ofMillis(500);
 
         private final Cluster cluster = Cluster.get(getContext().getSystem());
         private final Unreachability<UniqueAddress> unreachability;
-        private List<UniqueAddress> told = List.of();
+        private List<UniqueAddress> logged = List.of();
 
-        Removing() {
+        DowningActor() {
             var config = getContext().getSystem().settings().config();
             unreachability = new Unreachability<>(config.getDuration(TIMEOUT), config.getDuration(TIMEOUT_WITH_SERVER));
             getTimers().startTimerWithFixedDelay(EVERY, EVERY, EVERY);
@@ -103,10 +103,10 @@ public class KeepServer extends DowningProvider {
 
         @Override
         public Receive createReceive() {
-            return receiveBuilder().matchEquals(EVERY, tick -> look()).build();
+            return receiveBuilder().matchEquals(EVERY, tick -> downOverdue()).build();
         }
 
-        private void look() {
+        private void downOverdue() {
             ClusterEvent.CurrentClusterState state = cluster.state();
             List<Member> silent =
                     state.getUnreachable().stream().sorted(Member.ordering()).toList();
@@ -114,21 +114,21 @@ public class KeepServer extends DowningProvider {
                     .filter(KeepServer::isServer)
                     .map(Member::uniqueAddress)
                     .collect(Collectors.toSet());
-            boolean served = StreamSupport.stream(state.getMembers().spliterator(), false)
+            boolean serverReachable = StreamSupport.stream(state.getMembers().spliterator(), false)
                     .anyMatch(member -> isServer(member) && !servers.contains(member.uniqueAddress()));
             List<UniqueAddress> overdue = unreachability.overdue(
                     System.nanoTime(),
                     silent.stream().map(Member::uniqueAddress).toList(),
                     servers,
-                    served);
+                    serverReachable);
             // Downing is repeated until all other members agree, which may take a while.
             overdue.forEach(member -> cluster.down(member.address()));
             overdue.stream()
-                    .filter(member -> !told.contains(member))
+                    .filter(member -> !logged.contains(member))
                     .forEach(member -> LOG.warn(
                             "{} missed too many heartbeats and is removed",
                             member.address().hostPort()));
-            told = overdue;
+            logged = overdue;
         }
     }
 }

@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
 final class KnownMembers extends AbstractBehavior<Commands.Known> {
 
     /** Whether any former member's address accepts connections. */
-    private record Listening(boolean there) implements Commands.Known {}
+    private record Listening(boolean present) implements Commands.Known {}
 
     private enum Time implements Commands.Known {
         /** Time to request the list of members. */
@@ -52,7 +52,7 @@ final class KnownMembers extends AbstractBehavior<Commands.Known> {
 
     private static final Logger LOG = LoggerFactory.getLogger("laconic.cluster");
     private static final Duration EVERY = Duration.ofSeconds(1);
-    private static final Duration ANSWER = Duration.ofSeconds(10);
+    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(10);
     /**
      * How often to wait for members that accept connections but do not reply, as on a busy machine. The total is shorter than the time for
      * which a member with nodes waits for a server that has not found it ({@link ServerWatch#STRAY_AFTER}).
@@ -65,9 +65,9 @@ final class KnownMembers extends AbstractBehavior<Commands.Known> {
     private final Cluster cluster = Cluster.get(Adapter.toClassic(getContext().getSystem()));
     private final ActorRefResolver names = ActorRefResolver.get(getContext().getSystem());
     private List<String> known;
-    private final List<ActorRef<Commands.Contact>> asked;
+    private final List<ActorRef<Commands.Contact>> formerContacts;
     private final TimerScheduler<Commands.Known> timers;
-    private boolean joins;
+    private boolean joining;
     private boolean answered;
     private int waited;
 
@@ -83,12 +83,12 @@ final class KnownMembers extends AbstractBehavior<Commands.Known> {
         this.seeds = seeds;
         this.contact = contact;
         known = read(states);
-        asked = known.stream()
+        formerContacts = known.stream()
                 .map(each -> each.replaceFirst("^[^@]*@([^/]*)/.*", "$1"))
                 .distinct()
                 .map(each -> ContactActor.at(each, context.getSystem()))
                 .toList();
-        asked.forEach(this::find);
+        formerContacts.forEach(this::find);
         if (known.isEmpty()) {
             join(List.of());
         }
@@ -98,7 +98,7 @@ final class KnownMembers extends AbstractBehavior<Commands.Known> {
     static Behavior<Commands.Known> create(Path states, List<String> seeds, ActorRef<Commands.Contact> contact) {
         return Behaviors.withTimers(timers -> {
             timers.startTimerWithFixedDelay(Time.POLL, EVERY);
-            timers.startSingleTimer(Time.GONE, ANSWER);
+            timers.startSingleTimer(Time.GONE, REPLY_TIMEOUT);
             return Behaviors.setup(context -> new KnownMembers(context, timers, states, seeds, contact));
         });
     }
@@ -108,13 +108,13 @@ final class KnownMembers extends AbstractBehavior<Commands.Known> {
         return newReceiveBuilder()
                 .onMessage(Control.Found.class, this::found)
                 .onMessageEquals(Time.POLL, () -> {
-                    (joins ? List.of(contact) : asked).forEach(this::find);
+                    (joining ? List.of(contact) : formerContacts).forEach(this::find);
                     return this;
                 })
                 .onMessageEquals(Time.GONE, this::gone)
                 .onMessage(Listening.class, it -> {
-                    if (it.there && !answered && ++waited < WAITS_MAX) {
-                        timers.startSingleTimer(Time.GONE, ANSWER);
+                    if (it.present && !answered && ++waited < WAITS_MAX) {
+                        timers.startSingleTimer(Time.GONE, REPLY_TIMEOUT);
                     } else {
                         join(List.of());
                     }
@@ -124,17 +124,17 @@ final class KnownMembers extends AbstractBehavior<Commands.Known> {
     }
 
     private Behavior<Commands.Known> gone() {
-        if (joins) {
+        if (joining) {
             join(List.of());
             return this;
         }
-        List<String> addresses = asked.stream().map(Addresses::name).toList();
+        List<String> addresses = formerContacts.stream().map(Addresses::name).toList();
         getContext()
                 .pipeToSelf(
                         CompletableFuture.supplyAsync(
-                                () -> addresses.stream().map(PortProbe::at).anyMatch(PortProbe::listens),
+                                () -> addresses.stream().map(PortProbe::at).anyMatch(PortProbe::isListening),
                                 getContext().getSystem().dispatchers().lookup(DispatcherSelector.blocking())),
-                        (there, e) -> new Listening(there != null && there));
+                        (present, e) -> new Listening(present != null && present));
         return this;
     }
 
@@ -143,17 +143,17 @@ final class KnownMembers extends AbstractBehavior<Commands.Known> {
     }
 
     private Behavior<Commands.Known> found(Control.Found found) {
-        List<ActorRef<?>> there = Stream.<Collection<? extends ActorRef<?>>>of(found.servers(), found.hosts())
+        List<ActorRef<?>> present = Stream.<Collection<? extends ActorRef<?>>>of(found.servers(), found.hosts())
                 .flatMap(Collection::stream)
                 .<ActorRef<?>>map(each -> each)
                 .filter(each -> each.path().address().hasGlobalScope())
                 .toList();
         List<String> now =
-                there.stream().map(names::toSerializationFormat).sorted().toList();
-        if (!joins) {
+                present.stream().map(names::toSerializationFormat).sorted().toList();
+        if (!joining) {
             answered = true;
             if (now.stream().anyMatch(known::contains)) {
-                join(there.stream().map(each -> each.path().address()).toList());
+                join(present.stream().map(each -> each.path().address()).toList());
             }
         } else if (!now.isEmpty() && !now.equals(known)) {
             known = now;
@@ -167,11 +167,11 @@ final class KnownMembers extends AbstractBehavior<Commands.Known> {
      * If they disappear before admitting it, it joins through the seeds alone.
      */
     private void join(List<Address> found) {
-        joins = true;
+        joining = true;
         Stream<Address> own = seeds.stream().map(Addresses::address).map(AddressFromURIString::parse);
         cluster.joinSeedNodes(Stream.concat(found.stream(), own).distinct().toList());
         if (!found.isEmpty()) {
-            timers.startSingleTimer(Time.GONE, ANSWER.multipliedBy(2));
+            timers.startSingleTimer(Time.GONE, REPLY_TIMEOUT.multipliedBy(2));
         }
     }
 

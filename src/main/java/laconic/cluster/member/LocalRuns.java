@@ -48,12 +48,15 @@ record LocalRuns(
         Path states)
         implements RunsPages.Runs {
 
-    private static final Duration ANSWER = Duration.ofSeconds(30);
+    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(30);
 
     private <T> T ask(Function<ActorRef<T>, Commands.Server> question) throws InterruptedException, ClusterException {
         try {
             return AskPattern.ask(
-                            server.get(), question::apply, ANSWER, system.get().scheduler())
+                            server.get(),
+                            question::apply,
+                            REPLY_TIMEOUT,
+                            system.get().scheduler())
                     .toCompletableFuture()
                     .get();
         } catch (ExecutionException e) {
@@ -94,7 +97,7 @@ record LocalRuns(
         try {
             run = new RunLogs(states).ended(session);
             FrameCodec codec = new FrameCodec(session, 0);
-            for (RunLog.LogRecord one : run.told()) {
+            for (RunLog.LogRecord one : run.reports()) {
                 Optional.ofNullable(ServerModels.completed(
                                 codec.decode(CompositeBuffer.of(one.frame())).report(), run.models()))
                         .ifPresent(reports::add);

@@ -198,8 +198,8 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
         if (held == null) {
             recall.stage().tell(new Control.Held(self, -1, Map.of(), wires));
         } else {
-            FrameVersions spoken = held.wire == 0 ? wires : new FrameVersions(held.wire, held.wire);
-            recall.stage().tell(new Control.Held(self, held.process, held.nodes, spoken));
+            FrameVersions supported = held.wire == 0 ? wires : new FrameVersions(held.wire, held.wire);
+            recall.stage().tell(new Control.Held(self, held.process, held.nodes, supported));
             LOG.info("the server is back; slots {} continue", held.slots());
         }
         return this;
@@ -223,13 +223,13 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
     }
 
     /** Ignores a duplicate request, and any beyond the limit: the client retries. */
-    private Behavior<Commands.Member> resolve(Control.Resolve asked) {
-        if (resolving.size() < RESOLVING_MAX && resolving.add(asked.client())) {
+    private Behavior<Commands.Member> resolve(Control.Resolve resolveRequest) {
+        if (resolving.size() < RESOLVING_MAX && resolving.add(resolveRequest.client())) {
             getContext()
                     .pipeToSelf(
-                            CompletableFuture.supplyAsync(() -> resolved(asked.experiment()), blocking()),
+                            CompletableFuture.supplyAsync(() -> resolved(resolveRequest.experiment()), blocking()),
                             (answer, e) -> new Answered(
-                                    asked.client(),
+                                    resolveRequest.client(),
                                     answer == null ? new Control.Resolved(false, e.toString()) : answer));
         }
         return this;
@@ -274,7 +274,7 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
         Control.Host host = prepared.host;
         if (prepared.reason != null) {
             LOG.warn("declined to host slots {}: {}", host.slots(), prepared.reason);
-            hosting.notMade(host.session(), host.process(), prepared.reason);
+            hosting.onCreationFailed(host.session(), host.process(), prepared.reason);
             return this;
         }
         int hub = prepared.program.n();
@@ -299,18 +299,18 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
             String name = "node-" + slot + "-" + Long.toHexString(host.session()) + "-" + host.process();
             nodes.put(slot, getContext().spawn(NodeActor.create(hosting), name, AkkaSettings.WORKER_DISPATCHER));
         });
-        hosting.made(host.session(), host.process(), new Hosted(prepared, codec, nodes));
+        hosting.onCreated(host.session(), host.process(), new Hosted(prepared, codec, nodes));
         LOG.info("hosts nodes {}{}", host.slots(), host.returning() ? ", which are returning" : "");
         return this;
     }
 
     private Behavior<Commands.Member> begin(Control.Begin begin) {
-        hosting.begin(begin.session(), begin.process(), begin.table(), begin.stage(), told -> {
+        hosting.begin(begin.session(), begin.process(), begin.table(), begin.stage(), running -> {
             Map<Integer, ActorRef<Commands.Node>> all = new HashMap<>(begin.nodes());
-            all.putAll(told.nodes);
-            told.wire = begin.wire();
-            told.codec.speak(begin.wire());
-            for (ActorRef<Commands.Node> node : told.nodes.values()) {
+            all.putAll(running.nodes);
+            running.wire = begin.wire();
+            running.codec.speak(begin.wire());
+            for (ActorRef<Commands.Node> node : running.nodes.values()) {
                 node.tell(new NodeActor.Connect(all));
                 node.tell(new NodeActor.Begin());
             }
@@ -372,7 +372,7 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
 
     @Override
     public void hold(long session, ActorRef<Commands.Deployment> deployment, Hosted hosted) {
-        hosted.program.processes().rest();
+        hosted.program.processes().releaseResources();
         LOG.info("the server is unreachable; slots {} are kept for {} s", hosted.slots(), serverTimeout.toSeconds());
         getContext().scheduleOnce(serverTimeout, getContext().getSelf(), new Forget(session, deployment));
     }

@@ -244,7 +244,7 @@ public record MemberConfig(
                             + " is no address that others can dial; give this machine's own address or name");
         }
         String domain = settings.get(HOST_DOMAIN);
-        boolean keeps =
+        boolean storesRuns =
                 settings.get(ROLE) == Role.SERVER && !settings.get(STATE).isBlank();
         return new MemberConfig(
                 settings.get(ROLE),
@@ -255,8 +255,8 @@ public record MemberConfig(
                 Duration.ofNanos(settings.get(MEMBERS_TIMEOUT)),
                 metrics(settings.get(METRICS)),
                 new Recovery(
-                        keeps ? Path.of(settings.get(STATE)) : null,
-                        keeps && settings.get(HTTP_PORT) != null
+                        storesRuns ? Path.of(settings.get(STATE)) : null,
+                        storesRuns && settings.get(HTTP_PORT) != null
                                 ? settings.get(HTTP_PORT).intValue()
                                 : -1,
                         Duration.ofNanos(settings.get(SERVER_TIMEOUT)),

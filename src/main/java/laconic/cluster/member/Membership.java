@@ -37,7 +37,7 @@ import laconic.cluster.protocol.Commands;
 import laconic.cluster.protocol.ContactActor;
 import laconic.cluster.protocol.Control;
 import laconic.cluster.protocol.Services;
-import laconic.cluster.rules.Claims;
+import laconic.cluster.rules.MemberReservations;
 import laconic.cluster.web.LivePage;
 import laconic.cluster.wire.ActorSystems;
 import laconic.cluster.wire.AkkaSettings;
@@ -140,7 +140,7 @@ final class Membership {
             LOG.info(
                     "it has joined; members: {}{}",
                     Math.max(1, cluster.state().members().size()),
-                    config.role() == MemberConfig.Role.SERVER || ServerWatch.served(cluster)
+                    config.role() == MemberConfig.Role.SERVER || ServerWatch.hasServer(cluster)
                             ? ""
                             : ", and no server yet");
             joined.complete(true);
@@ -181,8 +181,8 @@ final class Membership {
                 context.spawn(KnownMembers.create(states, seeds, contact), "known-members");
             }
             Adapter.actorOf(context, FastGossip.props(), "fast-gossip");
-            context.spawn(HostAliases.called(contact), "other-names");
-            context.spawn(HostAliases.calling(seeds, names::add), ClientSystem.ACTOR);
+            context.spawn(HostAliases.aliasResponder(contact), "other-names");
+            context.spawn(HostAliases.seedResolver(seeds, names::add), ClientSystem.ACTOR);
             if (config.role() != MemberConfig.Role.SERVER) {
                 Cluster here = Cluster.get(Adapter.toClassic(context.getSystem()));
                 context.spawn(
@@ -200,7 +200,7 @@ final class Membership {
                                     metrics,
                                     metrics.runs(),
                                     page,
-                                    new Claims<>(),
+                                    new MemberReservations<>(),
                                     config.membersTimeout(),
                                     wires,
                                     states)),
@@ -249,7 +249,7 @@ final class Membership {
     /** Whether it is in a cluster that has a server, and takes part in a run where its file asks for that. */
     boolean isReady() {
         return cluster.selfMember().status().equals(MemberStatus.up())
-                && ServerWatch.served(cluster)
+                && ServerWatch.hasServer(cluster)
                 && (metrics.nodesHosted() > 0
                         || !system.settings().config().getBoolean(AkkaSettings.READY_WHEN_TRAINING));
     }

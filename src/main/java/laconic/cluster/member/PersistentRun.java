@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 final class PersistentRun implements NodeActor.StateStore {
 
     /** What remains on disk when a run is closed. */
-    enum Rest {
+    enum Retention {
         /** Everything, so that a server can resume the run. */
         STATE,
         /** Only the reports, because the run has ended. */
@@ -54,14 +54,14 @@ final class PersistentRun implements NodeActor.StateStore {
     private final RunLog log;
     private final List<Report> reports = new ArrayList<>();
     private final FrameCodec codec;
-    private RunLog.Recovered kept;
+    private RunLog.Recovered recovered;
     private Program program;
     private Node hub;
     /** Null until {@link #make}, and for a run that is not stored. */
     private ServerModels models;
 
     private String firstMember = "";
-    private long told;
+    private long forwarded;
     private long rowReported = -1;
     private long newestRow = -1;
     private long roundReported = Long.MIN_VALUE;
@@ -98,7 +98,7 @@ final class PersistentRun implements NodeActor.StateStore {
     static PersistentRun open(long session, Path states) throws IOException {
         RunLog log = RunLog.open(states, session);
         PersistentRun run = new PersistentRun(log.head(), log);
-        run.kept = log.takeRecovered();
+        run.recovered = log.takeRecovered();
         try {
             for (RunLog.LogRecord one : log.takeReports()) {
                 run.earlier(run.codec.decode(CompositeBuffer.of(one.frame())).report());
@@ -133,7 +133,7 @@ final class PersistentRun implements NodeActor.StateStore {
         if (program.n() > FrameCodec.NODES_MAX) {
             throw new IOException(program.n() + " nodes; a cluster runs at most " + FrameCodec.NODES_MAX);
         }
-        if (kept != null) {
+        if (recovered != null) {
             String difference = program.difference(head.contract());
             if (difference != null) {
                 throw new IOException("it cannot go on with the run, because " + difference + " that began it");
@@ -147,18 +147,19 @@ final class PersistentRun implements NodeActor.StateStore {
                 .map(report -> ((Report.Evaluated) report).row())
                 .toList();
         if (log != null) {
-            models = new ServerModels(log.models(), program.processes().keep());
+            models = new ServerModels(log.models(), program.processes().retention());
             rows.forEach(models::evaluated);
             models.persisted();
         }
-        if (kept != null) {
+        if (recovered != null) {
             try {
-                hub.restore(kept.state(), kept.entries());
+                hub.restore(recovered.state(), recovered.entries());
             } catch (DecodeException e) {
                 throw unusable(e);
             }
             hub.recall(rows);
-            kept = new RunLog.Recovered(null, List.of(), kept.round(), kept.nanos(), kept.wireBytes());
+            recovered =
+                    new RunLog.Recovered(null, List.of(), recovered.round(), recovered.nanos(), recovered.wireBytes());
         }
         if (log != null && program.durability() == Durable.Mode.RELAXED) {
             log.inBackground();
@@ -167,7 +168,7 @@ final class PersistentRun implements NodeActor.StateStore {
 
     /** Whether the run continues from a stored state. */
     boolean resumes() {
-        return kept != null;
+        return recovered != null;
     }
 
     /** Whether the run had already ended when it was opened. */
@@ -189,8 +190,8 @@ final class PersistentRun implements NodeActor.StateStore {
 
     /** The name in the resolved experiment text; empty if there is none. */
     String name() {
-        Matcher said = NAME.matcher(head.experiment());
-        return said.find() ? said.group(1) : "";
+        Matcher match = NAME.matcher(head.experiment());
+        return match.find() ? match.group(1) : "";
     }
 
     byte[] secret() {
@@ -237,24 +238,24 @@ final class PersistentRun implements NodeActor.StateStore {
      * and may differ when they are computed again.
      */
     long settledRound() {
-        return term() == 0 ? Long.MAX_VALUE : kept == null ? -1 : kept.round();
+        return term() == 0 ? Long.MAX_VALUE : recovered == null ? -1 : recovered.round();
     }
 
     /**
      * Replays the logged reports that follow a round.
      *
      * @param hasOutput whether the client already has the scripts' output from earlier servers
-     * @param told receives the reports in order
+     * @param forwarded receives the reports in order
      * @return the number that {@link #report} gives to the next report
      */
-    long reportedAfter(long round, boolean hasOutput, Consumer<Report> told) throws IOException {
+    long reportedAfter(long round, boolean hasOutput, Consumer<Report> forwarded) throws IOException {
         if (log == null) {
             return 0;
         }
         RunLog.History history = log.history();
         try {
-            long earlier = history.told().size() - history.here();
-            for (RunLog.LogRecord one : history.told()) {
+            long earlier = history.logged().size() - history.sinceOpen();
+            for (RunLog.LogRecord one : history.logged()) {
                 boolean isEarlier = earlier-- > 0;
                 Report report = one.done() <= round
                         ? null
@@ -262,13 +263,13 @@ final class PersistentRun implements NodeActor.StateStore {
                                 codec.decode(CompositeBuffer.of(one.frame())).report(), log.models());
                 boolean output = report instanceof Report.Script script && script.kind() == Report.Script.Kind.OUTPUT;
                 if (report != null && !(output && isEarlier && hasOutput)) {
-                    told.accept(report);
+                    forwarded.accept(report);
                 }
             }
         } catch (DecodeException e) {
             throw unusable(e);
         }
-        return history.here();
+        return history.sinceOpen();
     }
 
     /** Bytes of unfinished records that were cut off the log's end. */
@@ -293,9 +294,9 @@ final class PersistentRun implements NodeActor.StateStore {
     long report(Report report) {
         if (log != null) {
             log.report(new RunLog.LogRecord(
-                    done(report), codec.encode(0, logged(report)).toBytes()));
+                    roundsRequired(report), codec.encode(0, logged(report)).toBytes()));
         }
-        return told++;
+        return forwarded++;
     }
 
     /** The form in which a report is logged. A model goes into its own file, and the log gets a placeholder. */
@@ -320,7 +321,7 @@ final class PersistentRun implements NodeActor.StateStore {
     }
 
     /** How many rounds a state must have completed for this report to be valid. */
-    private long done(Report report) {
+    private long roundsRequired(Report report) {
         if (report instanceof Report.ModelFile model) {
             // A client that already has the round's row must still get the model.
             return model.round() > Math.max(rowReported, newestRow) ? model.round() : RunLog.ALWAYS;
@@ -349,12 +350,12 @@ final class PersistentRun implements NodeActor.StateStore {
 
     @Override
     public long nanos() {
-        return kept == null ? 0 : kept.nanos();
+        return recovered == null ? 0 : recovered.nanos();
     }
 
     /** The hub's network traffic under earlier servers, in bytes. */
     long wireBytes() {
-        return kept == null ? 0 : kept.wireBytes();
+        return recovered == null ? 0 : recovered.wireBytes();
     }
 
     /** Sets the callback that receives the log's size after each durable write. */
@@ -364,14 +365,14 @@ final class PersistentRun implements NodeActor.StateStore {
         }
     }
 
-    void close(Rest rest) {
+    void close(Retention retention) {
         if (log == null) {
             return;
         }
         try (log) {
-            if (rest == Rest.NOTHING) {
+            if (retention == Retention.NOTHING) {
                 log.discard();
-            } else if (rest == Rest.REPORTS) {
+            } else if (retention == Retention.REPORTS) {
                 log.finish();
             }
         } catch (IOException e) {

@@ -25,27 +25,27 @@ final class ReportSubscribers {
     interface History {
 
         /** Replays the reports. Returns the number of the first report that is still to come. */
-        long tell(Consumer<Report> told) throws IOException;
+        long deliver(Consumer<Report> receiver) throws IOException;
     }
 
     private static final class Subscriber {
         private final int number;
         private final Control.Started started;
         private final FrameCodec codec;
-        private final FrameSender lane;
+        private final FrameSender sender;
         /** The number of the first report that was not in this subscriber's history. */
         private long next;
 
         Subscriber(int number, Control.Started started, ActorRef<Commands.Submit> client) {
             this.number = number;
             this.started = started;
-            lane = new FrameSender(number, true, REPORTS_WAITING_MAX, client::tell);
+            sender = new FrameSender(number, true, REPORTS_WAITING_MAX, client::tell);
             codec = new FrameCodec(started.session(), 0);
             codec.speak(started.wire());
         }
 
-        boolean tell(Report report) {
-            return frames(report).stream().allMatch(frame -> lane.send(frame, System.nanoTime()));
+        boolean deliver(Report report) {
+            return frames(report).stream().allMatch(frame -> sender.send(frame, System.nanoTime()));
         }
 
         /** A model file's chunks are read only when the sender reaches them. */
@@ -68,7 +68,7 @@ final class ReportSubscribers {
     private int numbers;
 
     /** Repeats the reply to a client that retries. Returns false for a new client. */
-    boolean greet(ActorRef<Commands.Submit> client) {
+    boolean repeatReply(ActorRef<Commands.Submit> client) {
         Subscriber known = all.get(client);
         if (known != null) {
             client.tell(known.started);
@@ -78,9 +78,9 @@ final class ReportSubscribers {
 
     /** Subscribes a client that has been sent {@code started}, and replays the history to it. */
     void add(ActorRef<Commands.Submit> client, Control.Started started, History earlier) throws IOException {
-        Subscriber follower = new Subscriber(numbers++, started, client);
-        all.put(client, follower);
-        follower.next = earlier.tell(follower::tell);
+        Subscriber subscriber = new Subscriber(numbers++, started, client);
+        all.put(client, subscriber);
+        subscriber.next = earlier.deliver(subscriber::deliver);
     }
 
     void remove(ActorRef<Commands.Submit> client) {
@@ -96,9 +96,9 @@ final class ReportSubscribers {
     }
 
     /** Forwards a report. A client with too many queued reports is notified and unsubscribed. */
-    void tell(long number, Report report) {
+    void deliver(long number, Report report) {
         all.entrySet().removeIf(each -> {
-            boolean slow = number >= each.getValue().next && !each.getValue().tell(report);
+            boolean slow = number >= each.getValue().next && !each.getValue().deliver(report);
             if (slow) {
                 String reason = "the client did not take " + REPORTS_WAITING_MAX + " reports";
                 each.getKey().tell(new Control.Rejected(ClusterException.NOT_FINISHED, reason, false));
@@ -111,11 +111,11 @@ final class ReportSubscribers {
         all.values().stream()
                 .filter(each -> each.number == credit.from())
                 .findFirst()
-                .ifPresent(each -> each.lane.credit(credit.received(), System.nanoTime()));
+                .ifPresent(each -> each.sender.credit(credit.received(), System.nanoTime()));
     }
 
     /** Whether all subscribers have received all reports. */
     boolean idle() {
-        return all.values().stream().allMatch(each -> each.lane.idle());
+        return all.values().stream().allMatch(each -> each.sender.idle());
     }
 }

@@ -21,7 +21,7 @@ import laconic.cluster.protocol.Addresses;
 import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.protocol.Commands;
 import laconic.cluster.protocol.Control;
-import laconic.cluster.rules.Claims;
+import laconic.cluster.rules.MemberReservations;
 import laconic.cluster.web.LivePage;
 import laconic.cluster.wire.AkkaSettings;
 import laconic.cluster.wire.DirectPort;
@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
  */
 final class RunActor extends AbstractBehavior<Commands.Run> {
 
-    enum Tell implements Commands.Run {
+    enum Event implements Commands.Run {
         /** The run is first in the server's queue. */
         BEGIN,
         /** The run's nodes have started. */
@@ -82,7 +82,7 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
             NodeMetrics metrics,
             RunMetrics runs,
             LivePage page,
-            Claims<ActorRef<Commands.Member>> claims,
+            MemberReservations<ActorRef<Commands.Member>> claims,
             Duration membersTimeout,
             FrameVersions wires,
             Path states) {}
@@ -96,7 +96,7 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
     private final Host host;
     private final LiveRun live;
     private final ActorRef<Commands.Server> server;
-    private final ReportSubscribers followers = new ReportSubscribers();
+    private final ReportSubscribers subscribers = new ReportSubscribers();
     private String name;
     private PersistentRun run;
     private String refusal;
@@ -104,8 +104,8 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
     private ActorRef<Commands.Deployment> deployment;
     private Notice newest;
     private boolean reported;
-    private boolean over;
-    private PersistentRun.Rest rest = PersistentRun.Rest.STATE;
+    private boolean hasEnded;
+    private PersistentRun.Retention retention = PersistentRun.Retention.STATE;
 
     private RunActor(
             ActorContext<Commands.Run> context,
@@ -125,22 +125,22 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
             live.named(run.name());
             this.name = run.name() + " (" + name + ")";
             if (run.ended()) {
-                over = true;
-                rest = PersistentRun.Rest.REPORTS;
+                hasEnded = true;
+                retention = PersistentRun.Retention.REPORTS;
                 run.takeReports().forEach(live::accept);
             }
         } catch (Exception e) {
-            refusal = "the server declined: " + said(e);
-            LOG.warn("run {} cannot be taken up: {}{}", name, said(e), remedy());
+            refusal = "the server declined: " + messageOf(e);
+            LOG.warn("run {} cannot be taken up: {}{}", name, messageOf(e), remedy());
         }
     }
 
     /** Advice for the operator about an unusable state, which stays on disk. */
     private String remedy() {
-        Path kept = host.states() == null ? null : host.states().resolve(name);
-        return kept == null || !Files.exists(kept)
+        Path stored = host.states() == null ? null : host.states().resolve(name);
+        return stored == null || !Files.exists(stored)
                 ? ""
-                : "; it stays in " + kept
+                : "; it stays in " + stored
                         + ": a server of the release that wrote it goes on with it, or remove that directory";
     }
 
@@ -150,43 +150,44 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
         return Behaviors.setup(context -> new RunActor(context, name, opening, host, live, server));
     }
 
-    private static String said(Exception e) {
+    private static String messageOf(Exception e) {
         return e.getMessage() == null ? e.toString() : e.getMessage();
     }
 
     @Override
     public Receive<Commands.Run> createReceive() {
         return newReceiveBuilder()
-                .onMessage(Reported.class, this::pass)
+                .onMessage(Reported.class, this::forward)
                 .onMessage(TransportMessage.Credit.class, this::credit)
                 .onMessage(Follow.class, this::follow)
                 .onMessage(Gone.class, this::gone)
                 .onMessage(Notice.class, this::notice)
                 .onMessage(Ended.class, this::end)
-                .onMessageEquals(Tell.BEGIN, this::begin)
-                .onMessageEquals(Tell.BEGUN, this::begun)
-                .onMessageEquals(Tell.CANCEL, this::cancel)
-                .onMessageEquals(Tell.CLEARED, this::cleared)
+                .onMessageEquals(Event.BEGIN, this::begin)
+                .onMessageEquals(Event.BEGUN, this::begun)
+                .onMessageEquals(Event.CANCEL, this::cancel)
+                .onMessageEquals(Event.CLEARED, this::cleared)
                 .onSignal(PostStop.class, stop -> close())
                 .build();
     }
 
-    private Behavior<Commands.Run> follow(Follow asked) {
+    private Behavior<Commands.Run> follow(Follow request) {
         if (refusal != null) {
             live.refused(refusal);
-            asked.client.tell(new Control.Rejected(ClusterException.BAD_INPUT, refusal, run == null || !run.resumes()));
+            request.client.tell(
+                    new Control.Rejected(ClusterException.BAD_INPUT, refusal, run == null || !run.resumes()));
             return Behaviors.stopped();
         }
-        if (followers.greet(asked.client)) {
+        if (subscribers.repeatReply(request.client)) {
             return this;
         }
-        FrameVersions wires = host.wires().and(asked.wires);
+        FrameVersions wires = host.wires().and(request.wires);
         if (wires.none()) {
-            String reason = "the server speaks wire versions " + host.wires() + ", this client " + asked.wires;
-            asked.client.tell(new Control.Rejected(ClusterException.BAD_INPUT, reason, false));
+            String reason = "the server speaks wire versions " + host.wires() + ", this client " + request.wires;
+            request.client.tell(new Control.Rejected(ClusterException.BAD_INPUT, reason, false));
             return this;
         }
-        long from = Math.min(asked.round, run.settledRound());
+        long from = Math.min(request.round, run.settledRound());
         Control.Started started = new Control.Started(
                 run.session(),
                 wires.newest(),
@@ -194,53 +195,53 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
                 from,
                 run.experiment(),
                 getContext().getSelf());
-        asked.client.tell(started);
+        request.client.tell(started);
         if (newest != null && !reported) {
-            asked.client.tell(new Control.Notice(newest.text));
+            request.client.tell(new Control.Notice(newest.text));
         }
-        getContext().watchWith(asked.client, new Gone(asked.client));
-        LOG.info("run {} is followed by {}", name, Addresses.name(asked.client));
+        getContext().watchWith(request.client, new Gone(request.client));
+        LOG.info("run {} is followed by {}", name, Addresses.name(request.client));
         try {
             // In a cluster for one run, the client is in the server's process. So it has all output of the previous
             // server.
             boolean hasOutput = getContext().getSystem().settings().config().hasPath(AkkaSettings.ONE_RUN);
-            followers.add(asked.client, started, report -> run.reportedAfter(from, hasOutput, report));
+            subscribers.add(request.client, started, report -> run.reportedAfter(from, hasOutput, report));
         } catch (IOException e) {
-            return end(new Ended(ClusterException.NOT_FINISHED, said(e)));
+            return end(new Ended(ClusterException.NOT_FINISHED, messageOf(e)));
         }
         return this;
     }
 
     private Behavior<Commands.Run> gone(Gone client) {
-        followers.remove(client.client);
-        if (!over && run.isPersistent()) {
+        subscribers.remove(client.client);
+        if (!hasEnded && run.isPersistent()) {
             LOG.info("a client of run {} disconnected; the run continues", name);
             return this;
         }
-        if (!followers.none()) {
+        if (!subscribers.none()) {
             return this;
         }
-        if (!over) {
+        if (!hasEnded) {
             watching.accept(failed(Report.Finished.CANCELLED)); // the run was tied to this client
         }
         return Behaviors.stopped();
     }
 
     private Behavior<Commands.Run> credit(TransportMessage.Credit credit) {
-        followers.credit(credit);
-        return rests();
+        subscribers.credit(credit);
+        return stopIfDone();
     }
 
     /** Stops this actor once the run has ended, its deployment is gone, and all clients have all reports. */
-    private Behavior<Commands.Run> rests() {
-        return over && deployment == null && followers.idle() ? Behaviors.stopped() : this;
+    private Behavior<Commands.Run> stopIfDone() {
+        return hasEnded && deployment == null && subscribers.idle() ? Behaviors.stopped() : this;
     }
 
     private Behavior<Commands.Run> notice(Notice notice) {
         LOG.info("run {}: {}", name, notice.text);
         newest = notice;
         live.notice(notice.text);
-        followers.forEach(client -> client.tell(new Control.Notice(notice.text)));
+        subscribers.forEach(client -> client.tell(new Control.Notice(notice.text)));
         return this;
     }
 
@@ -249,13 +250,13 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
             live.refused(refusal);
             return Behaviors.stopped();
         }
-        if (over) {
-            return rests();
+        if (hasEnded) {
+            return stopIfDone();
         }
         try {
             run.make(host.assembler());
         } catch (Exception e) {
-            return reject(ClusterException.BAD_INPUT, "the server declined: " + said(e));
+            return reject(ClusterException.BAD_INPUT, "the server declined: " + messageOf(e));
         }
         ActorRef<Commands.Run> self = getContext().getSelf();
         Program program = run.program();
@@ -295,15 +296,15 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
                 program.injectedFaults().of(hub, hub, run.term()));
         deployment = getContext()
                 .spawn(
-                        DeploymentActor.create(new DeploymentActor.Play(
+                        DeploymentActor.create(new DeploymentActor.Plan(
                                 run,
                                 NodeActor.create(hosting),
-                                new DeploymentActor.Speech(codec, keys, host.wires()),
+                                new DeploymentActor.Encoding(codec, keys, host.wires()),
                                 host,
                                 live,
                                 self)),
                         "stage");
-        getContext().watchWith(deployment, Tell.CLEARED);
+        getContext().watchWith(deployment, Event.CLEARED);
         return this;
     }
 
@@ -317,12 +318,12 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
      * joined or was lost. A client can infer their participants from the other rounds.
      */
     private Consumer<Report> reports(ActorRef<Commands.Run> self) {
-        long[] told = {System.nanoTime()};
+        long[] lastForwarded = {System.nanoTime()};
         boolean[] changed = {false};
-        PersistentRun kept = run;
+        PersistentRun stored = run;
         Consumer<Report> watched = watching;
         return report -> {
-            if (kept.wasReported(report)) {
+            if (stored.wasReported(report)) {
                 return;
             }
             watched.accept(report);
@@ -332,46 +333,46 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
                             && (incident.kind() == Report.Incident.Kind.JOINED
                                     || incident.kind() == Report.Incident.Kind.WORKER_LOST)
                     || changed[0] && !(report instanceof Report.RoundClosed);
-            if (!full || now - told[0] >= ROUND_REPORT_NANOS) {
-                told[0] = now;
-                self.tell(new Reported(kept.report(report), report));
+            if (!full || now - lastForwarded[0] >= ROUND_REPORT_NANOS) {
+                lastForwarded[0] = now;
+                self.tell(new Reported(stored.report(report), report));
             }
         };
     }
 
-    private Behavior<Commands.Run> pass(Reported it) {
-        if (over) {
+    private Behavior<Commands.Run> forward(Reported it) {
+        if (hasEnded) {
             return this;
         }
         reported = true;
-        followers.tell(it.number, it.report);
+        subscribers.deliver(it.number, it.report);
         return it.report instanceof Report.Finished end ? finish(end) : this;
     }
 
     /** Ends the run for good: it cannot be resumed. */
     private Behavior<Commands.Run> finish(Report.Finished end) {
         LOG.info("run {} ended: {}, {}", name, end.outcome(), end.reason());
-        over = true;
-        rest = PersistentRun.Rest.REPORTS;
+        hasEnded = true;
+        retention = PersistentRun.Retention.REPORTS;
         if (deployment != null) {
-            deployment.tell(DeploymentActor.Tell.OVER);
+            deployment.tell(DeploymentActor.Event.OVER);
         }
-        return rests();
+        return stopIfDone();
     }
 
     private Behavior<Commands.Run> cancel() {
-        if (over || refusal != null) {
+        if (hasEnded || refusal != null) {
             return this;
         }
         if (reported && run.program().processes().cancelSoon()) {
-            getContext().scheduleOnce(CANCEL_WITHIN, getContext().getSelf(), Tell.CANCEL);
+            getContext().scheduleOnce(CANCEL_WITHIN, getContext().getSelf(), Event.CANCEL);
             return notice(
                     new Notice(
                             "the run is cancelled, and ends with its model after this round; cancel it again to end it at once"));
         }
         Report.Finished cancelled = failed(Report.Finished.CANCELLED);
         watching.accept(cancelled);
-        followers.tell(run.report(cancelled), cancelled);
+        subscribers.deliver(run.report(cancelled), cancelled);
         return finish(cancelled);
     }
 
@@ -381,7 +382,7 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
 
     /** Ends the run early. A run that has started can be resumed. */
     private Behavior<Commands.Run> end(Ended ended) {
-        if (over) {
+        if (hasEnded) {
             return this;
         }
         if (!reported && !run.resumes()) {
@@ -390,17 +391,19 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
         LOG.warn("run {} cannot go on: {}", name, ended.reason);
         Report.Finished failed = failed(ended.reason);
         watching.accept(failed);
-        followers.tell(Long.MAX_VALUE, failed);
-        over = true;
+        subscribers.deliver(Long.MAX_VALUE, failed);
+        hasEnded = true;
         if (deployment != null) {
             getContext().stop(deployment);
         }
-        return rests();
+        return stopIfDone();
     }
 
     private Behavior<Commands.Run> cleared() {
         deployment = null;
-        return over ? rests() : end(new Ended(ClusterException.NOT_FINISHED, "the server failed; its log says why"));
+        return hasEnded
+                ? stopIfDone()
+                : end(new Ended(ClusterException.NOT_FINISHED, "the server failed; its log says why"));
     }
 
     /** Sends the reason for the rejection to the subscribers. If a new run has none, the reason is stored for later requests. */
@@ -408,12 +411,12 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
         LOG.warn("run {} was refused: {}", name, reason);
         live.refused(reason);
         boolean never = !run.resumes();
-        followers.forEach(client -> client.tell(new Control.Rejected(exitCode, reason, never)));
-        if (never && followers.none()) {
+        subscribers.forEach(client -> client.tell(new Control.Rejected(exitCode, reason, never)));
+        if (never && subscribers.none()) {
             run.report(failed(reason));
-            rest = PersistentRun.Rest.REPORTS;
+            retention = PersistentRun.Retention.REPORTS;
         } else if (never) {
-            rest = PersistentRun.Rest.NOTHING;
+            retention = PersistentRun.Retention.NOTHING;
         }
         return Behaviors.stopped();
     }
@@ -421,7 +424,7 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
     private Behavior<Commands.Run> close() {
         if (run != null) {
             host.metrics().checkpointsEnd();
-            run.close(rest);
+            run.close(retention);
         }
         return this;
     }

@@ -76,12 +76,12 @@ final class ServerActor extends AbstractBehavior<Commands.Server> {
     private ServerActor(ActorContext<Commands.Server> context, RunActor.Host host) {
         super(context);
         this.host = host;
-        kept(host.states())
-                .forEach((session, since) -> take(session, since, () -> PersistentRun.open(session, host.states())));
+        storedRuns(host.states())
+                .forEach((session, since) -> enqueue(session, since, () -> PersistentRun.open(session, host.states())));
         next();
     }
 
-    private static Map<Long, Instant> kept(Path states) {
+    private static Map<Long, Instant> storedRuns(Path states) {
         try {
             return states == null ? Map.of() : new RunLogs(states).sessions();
         } catch (IOException e) {
@@ -121,7 +121,7 @@ final class ServerActor extends AbstractBehavior<Commands.Server> {
                 .findFirst()
                 .orElse(null);
         if (known == null) {
-            if (!submissions.admits(System.nanoTime()) || waiting.size() == WAITING_MAX) {
+            if (!submissions.tryAcquire(System.nanoTime()) || waiting.size() == WAITING_MAX) {
                 host.metrics().reached(Traffic.Bound.SUBMISSIONS);
                 String reason = "the server has too many submissions; try again later";
                 submit.client().tell(new Control.Rejected(ClusterException.NOT_FINISHED, reason, true));
@@ -129,7 +129,7 @@ final class ServerActor extends AbstractBehavior<Commands.Server> {
             }
             long session = new SecureRandom().nextLong();
             Path states = submit.tied() ? null : host.states();
-            known = take(session, Instant.now(), () -> PersistentRun.create(
+            known = enqueue(session, Instant.now(), () -> PersistentRun.create(
                             session, submit.experiment(), submit.members(), states)
                     .beginningAt(submit.first()));
             known.submitter = submit.client();
@@ -147,13 +147,13 @@ final class ServerActor extends AbstractBehavior<Commands.Server> {
                 return this;
             }
             Instant since = known == null ? Instant.now() : known.since;
-            known = take(resume.session(), since, () -> PersistentRun.open(resume.session(), host.states()));
+            known = enqueue(resume.session(), since, () -> PersistentRun.open(resume.session(), host.states()));
         }
         known.run.tell(new RunActor.Follow(resume.client(), resume.round(), resume.wires()));
         return placing == null ? next() : this;
     }
 
-    private Known take(long session, Instant since, Callable<PersistentRun> opening) {
+    private Known enqueue(long session, Instant since, Callable<PersistentRun> opening) {
         Known known = new Known(session, since);
         String name = HexFormat.of().toHexDigits(session);
         known.run = getContext()
@@ -173,7 +173,7 @@ final class ServerActor extends AbstractBehavior<Commands.Server> {
     private Behavior<Commands.Server> next() {
         placing = waiting.poll();
         if (placing != null) {
-            placing.run.tell(RunActor.Tell.BEGIN);
+            placing.run.tell(RunActor.Event.BEGIN);
         }
         return this;
     }
@@ -203,7 +203,7 @@ final class ServerActor extends AbstractBehavior<Commands.Server> {
     private Behavior<Commands.Server> cancel(Control.Cancel cancel) {
         Known known = runs.get(cancel.session());
         if (known != null && known.run != null) {
-            known.run.tell(RunActor.Tell.CANCEL);
+            known.run.tell(RunActor.Event.CANCEL);
         }
         return tell(cancel.client());
     }

@@ -16,7 +16,7 @@ final class ServerModels {
     private static final long NONE = -1;
 
     private final StoredModels files;
-    private final ModelRetention keep;
+    private final ModelRetention retention;
     private long newest = NONE;
     private Row best;
     /** The best model's round when the server's state was last stored: a restarted server may return to that state. */
@@ -24,9 +24,9 @@ final class ServerModels {
 
     private boolean pruned = true;
 
-    ServerModels(StoredModels files, ModelRetention keep) {
+    ServerModels(StoredModels files, ModelRetention retention) {
         this.files = files;
-        this.keep = keep;
+        this.retention = retention;
     }
 
     /** Stores a model. Returns its placeholder for the log. */
@@ -39,7 +39,7 @@ final class ServerModels {
 
     /** Tracks the best row. A row's model is stored before the row arrives. */
     void evaluated(Row row) {
-        best = keep.best() != null && keep.best().isBetter(row, best) ? row : best;
+        best = retention.best() != null && retention.best().isBetter(row, best) ? row : best;
     }
 
     /** Call after the server's state has been stored. */
@@ -53,7 +53,7 @@ final class ServerModels {
     void prune() throws IOException {
         if (!pruned) {
             files.retain(round -> round == newest
-                    || keep.takes(round)
+                    || retention.isPeriodic(round)
                     || round == bestOfState
                     || best != null && round == best.round());
             pruned = true;

@@ -44,14 +44,14 @@ final class ServerWatch extends AbstractBehavior<ServerWatch.Command> {
     private record Probed(boolean open) implements Command {}
 
     /** Measures for how long a non-member has listened at a server's address while this member has no server. */
-    static final class Strangers {
+    static final class ForeignListener {
 
         private static final int HOLDING = 3;
         private final long timeout;
-        private boolean there;
+        private boolean present;
         private long since;
 
-        Strangers(long timeout) {
+        ForeignListener(long timeout) {
             this.timeout = timeout;
         }
 
@@ -60,10 +60,10 @@ final class ServerWatch extends AbstractBehavior<ServerWatch.Command> {
          *
          * @param holding whether this member hosts nodes; rejoining would lose them, so the time-out is longer
          */
-        boolean are(boolean now, long nanos, boolean holding) {
-            since = there ? since : nanos;
-            there = now;
-            return there && nanos - since >= (holding ? HOLDING : 1) * timeout;
+        boolean isOverdue(boolean now, long nanos, boolean holding) {
+            since = present ? since : nanos;
+            present = now;
+            return present && nanos - since >= (holding ? HOLDING : 1) * timeout;
         }
     }
 
@@ -77,7 +77,7 @@ final class ServerWatch extends AbstractBehavior<ServerWatch.Command> {
     private final Set<String> servers = new TreeSet<>();
     private final BooleanSupplier holding;
     private final Runnable strayed;
-    private final Strangers strangers;
+    private final ForeignListener foreignListener;
     private boolean alone;
 
     private ServerWatch(
@@ -87,7 +87,7 @@ final class ServerWatch extends AbstractBehavior<ServerWatch.Command> {
         this.strayed = strayed;
         servers.addAll(seeds);
         cluster = Cluster.get(Adapter.toClassic(context.getSystem()));
-        strangers = new Strangers(
+        foreignListener = new ForeignListener(
                 context.getSystem().settings().config().getDuration(STRAY_AFTER).toNanos());
     }
 
@@ -106,13 +106,13 @@ final class ServerWatch extends AbstractBehavior<ServerWatch.Command> {
     @Override
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
-                .onMessage(Tick.class, look -> look())
+                .onMessage(Tick.class, check -> check())
                 .onMessage(Probed.class, this::probed)
                 .build();
     }
 
     /** Whether a server is reachable. */
-    static boolean served(Cluster cluster) {
+    static boolean hasServer(Cluster cluster) {
         return reachable(cluster.state()).anyMatch(KeepServer::isServer);
     }
 
@@ -121,12 +121,12 @@ final class ServerWatch extends AbstractBehavior<ServerWatch.Command> {
                 .filter(member -> !state.getUnreachable().contains(member));
     }
 
-    private Behavior<Command> look() {
+    private Behavior<Command> check() {
         if (!cluster.selfMember().status().equals(MemberStatus.up())) {
             return this;
         }
-        List<Member> there = reachable(cluster.state()).toList();
-        List<String> up = there.stream()
+        List<Member> present = reachable(cluster.state()).toList();
+        List<String> up = present.stream()
                 .filter(KeepServer::isServer)
                 .map(Addresses::hostPort)
                 .toList();
@@ -140,14 +140,14 @@ final class ServerWatch extends AbstractBehavior<ServerWatch.Command> {
         }
         alone = up.isEmpty();
         if (!alone) {
-            strangers.are(false, System.nanoTime(), false);
+            foreignListener.isOverdue(false, System.nanoTime(), false);
         } else {
             List<String> addresses = List.copyOf(servers);
-            List<String> members = there.stream().map(Addresses::hostPort).toList();
+            List<String> members = present.stream().map(Addresses::hostPort).toList();
             getContext()
                     .pipeToSelf(
                             CompletableFuture.supplyAsync(
-                                    () -> stranger(addresses, members),
+                                    () -> hasForeignListener(addresses, members),
                                     getContext().getSystem().dispatchers().lookup(DispatcherSelector.blocking())),
                             (open, e) -> new Probed(open != null && open));
         }
@@ -155,15 +155,15 @@ final class ServerWatch extends AbstractBehavior<ServerWatch.Command> {
     }
 
     /** Whether one of the addresses accepts connections but is no member's, under any name. */
-    private static boolean stranger(List<String> addresses, List<String> members) {
+    private static boolean hasForeignListener(List<String> addresses, List<String> members) {
         Set<InetSocketAddress> known = members.stream().map(PortProbe::at).collect(Collectors.toSet());
         return addresses.stream()
                 .map(PortProbe::at)
-                .anyMatch(address -> !known.contains(address) && PortProbe.listens(address));
+                .anyMatch(address -> !known.contains(address) && PortProbe.isListening(address));
     }
 
     private Behavior<Command> probed(Probed probed) {
-        if (strangers.are(alone && probed.open, System.nanoTime(), holding.getAsBoolean())) {
+        if (foreignListener.isOverdue(alone && probed.open, System.nanoTime(), holding.getAsBoolean())) {
             strayed.run();
             return Behaviors.stopped();
         }

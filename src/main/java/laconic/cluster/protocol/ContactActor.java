@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 public final class ContactActor extends AbstractBehavior<Commands.Contact> {
 
     /** Members of one kind, as the receptionist knows them. */
-    private record Here(Receptionist.Listing listing) implements Commands.Contact {}
+    private record ListingChanged(Receptionist.Listing listing) implements Commands.Contact {}
 
     /** The error message for a cluster that has members but no server. */
     public static final String NO_SERVER =
@@ -34,7 +34,8 @@ public final class ContactActor extends AbstractBehavior<Commands.Contact> {
 
     private ContactActor(ActorContext<Commands.Contact> context) {
         super(context);
-        ActorRef<Receptionist.Listing> listener = context.messageAdapter(Receptionist.Listing.class, Here::new);
+        ActorRef<Receptionist.Listing> listener =
+                context.messageAdapter(Receptionist.Listing.class, ListingChanged::new);
         Stream.of(Services.SERVERS, Services.WORKERS, Services.PEERS)
                 .forEach(kind -> context.getSystem().receptionist().tell(Receptionist.subscribe(kind, listener)));
     }
@@ -49,7 +50,7 @@ public final class ContactActor extends AbstractBehavior<Commands.Contact> {
     }
 
     /** The error message for contacts that have not answered within this time. */
-    public static String silent(List<ActorRef<Commands.Contact>> contacts, Duration time) {
+    public static String noAnswerMessage(List<ActorRef<Commands.Contact>> contacts, Duration time) {
         return "no cluster answered at " + Addresses.name(contacts.get(0)) + " within " + time.toSeconds()
                 + " s; members of releases before 4b8f47a answer the laconic of their own release only";
     }
@@ -57,12 +58,12 @@ public final class ContactActor extends AbstractBehavior<Commands.Contact> {
     @Override
     public Receive<Commands.Contact> createReceive() {
         return newReceiveBuilder()
-                .onMessage(Here.class, this::here)
+                .onMessage(ListingChanged.class, this::here)
                 .onMessage(Control.Find.class, this::find)
                 .build();
     }
 
-    private Behavior<Commands.Contact> here(Here here) {
+    private Behavior<Commands.Contact> here(ListingChanged here) {
         Receptionist.Listing listing = here.listing;
         if (listing.isForKey(Services.SERVERS)) {
             servers = listing.getServiceInstances(Services.SERVERS);

@@ -46,7 +46,7 @@ public final class Hosting<S, N> {
 
     private static final class Session<S, N> {
         private final long process;
-        private final boolean kept;
+        private final boolean persistent;
         private S deployment;
         /** Null while the nodes are being created. */
         private N nodes;
@@ -54,9 +54,9 @@ public final class Hosting<S, N> {
         private long table = -1;
         private boolean waiting;
 
-        Session(long process, boolean kept, S deployment) {
+        Session(long process, boolean persistent, S deployment) {
             this.process = process;
-            this.kept = kept;
+            this.persistent = persistent;
             this.deployment = deployment;
         }
     }
@@ -85,8 +85,8 @@ public final class Hosting<S, N> {
         this.effects = effects;
     }
 
-    /** Handles a request to host a new process. {@code make} starts creating the nodes, then calls {@link #made} or {@link #notMade}. */
-    public void host(long session, long process, boolean kept, S deployment, Runnable make) {
+    /** Handles a request to host a new process. {@code make} starts creating the nodes, then calls {@link #onCreated} or {@link #onCreationFailed}. */
+    public void host(long session, long process, boolean persistent, S deployment, Runnable make) {
         Session<S, N> known = sessions.get(session);
         if (known != null && process < known.process) {
             return;
@@ -114,12 +114,12 @@ public final class Hosting<S, N> {
             return;
         }
         end(session);
-        sessions.put(session, new Session<>(process, kept, deployment));
+        sessions.put(session, new Session<>(process, persistent, deployment));
         effects.watch(session, null, deployment);
         make.run();
     }
 
-    public void made(long session, long process, N nodes) {
+    public void onCreated(long session, long process, N nodes) {
         Session<S, N> known = sessions.get(session);
         if (known == null || known.process != process) {
             effects.stop(nodes);
@@ -130,7 +130,7 @@ public final class Hosting<S, N> {
         effects.changed();
     }
 
-    public void notMade(long session, long process, String reason) {
+    public void onCreationFailed(long session, long process, String reason) {
         Session<S, N> known = sessions.get(session);
         if (known != null && known.process == process) {
             sessions.remove(session);
@@ -140,14 +140,14 @@ public final class Hosting<S, N> {
     }
 
     /** Handles version {@code table} of the node addresses. The callback passes them to the nodes, and runs only for a newer version. */
-    public void begin(long session, long process, long table, S deployment, Consumer<N> tell) {
+    public void begin(long session, long process, long table, S deployment, Consumer<N> sendTable) {
         if (!acceptsStatus(session, process, deployment)) {
             return;
         }
         Session<S, N> known = sessions.get(session);
         if (table > known.table) {
             known.table = table;
-            tell.accept(known.nodes);
+            sendTable.accept(known.nodes);
         }
         effects.begun(deployment, table);
     }
@@ -191,7 +191,7 @@ public final class Hosting<S, N> {
         if (known == null || !known.deployment.equals(deployment) || known.waiting) {
             return;
         }
-        if (!known.kept || !holds || known.nodes == null) {
+        if (!known.persistent || !holds || known.nodes == null) {
             end(session);
             return;
         }

@@ -29,10 +29,10 @@ import laconic.frame.FrameVersions;
 public final class Placement<M, N> {
 
     /** A request to a member. */
-    public sealed interface Question permits Recall, Host, Begin {}
+    public sealed interface Request permits Recall, Host, Begin {}
 
     /** Asks which slots of this run the member holds. */
-    enum Recall implements Question {
+    enum Recall implements Request {
         HOLD
     }
 
@@ -42,16 +42,16 @@ public final class Placement<M, N> {
      * @param process the increasing number of the slots' new processes
      * @param returning whether the run has begun without these processes
      */
-    public record Host(long process, List<Integer> slots, boolean returning) implements Question {}
+    public record Host(long process, List<Integer> slots, boolean returning) implements Request {}
 
     /** Sends version {@code table} of the node addresses, and starts the nodes of {@code process} if needed. Versions increase. */
-    public record Begin(long process, long table) implements Question {}
+    public record Begin(long process, long table) implements Request {}
 
     /** The actions that the state machine triggers. */
     public interface Effects<M, N> {
 
         /** Sends or resends a request. */
-        void ask(M member, Question question);
+        void ask(M member, Request request);
 
         /** Lets the member drop its nodes of this run. */
         void release(M member);
@@ -112,25 +112,25 @@ public final class Placement<M, N> {
         OVER
     }
 
-    private static final class Open {
-        private final Question question;
+    private static final class PendingRequest {
+        private final Request request;
         private long at;
 
-        Open(Question question, long at) {
-            this.question = question;
+        PendingRequest(Request request, long at) {
+            this.request = request;
             this.at = at;
         }
     }
 
     private static final Duration SETUP_TIMEOUT = Duration.ofMinutes(10);
-    private static final long AGAIN_NANOS = 2_000_000_000L;
+    private static final long RETRY_NANOS = 2_000_000_000L;
 
     private final Terms terms;
     private final Function<? super M, String> name;
     private final Effects<M, N> effects;
     private final Roster<M> roster;
     private final RecallState<M> recalling = new RecallState<>();
-    private final Map<M, Open> open = new LinkedHashMap<>();
+    private final Map<M, PendingRequest> open = new LinkedHashMap<>();
     private final Map<M, Long> processes = new HashMap<>();
     private final Map<Integer, N> nodes = new HashMap<>();
     private Phase phase;
@@ -140,8 +140,8 @@ public final class Placement<M, N> {
     private long table;
     private String waitsFor;
     private long now;
-    private long until;
-    private String otherwise;
+    private long deadline;
+    private String timeoutReason;
 
     /**
      * @param order of members, which is that of their slots
@@ -171,8 +171,8 @@ public final class Placement<M, N> {
 
     private void enter(Phase next, Duration atMost, String reason) {
         phase = next;
-        until = now + atMost.toNanos();
-        otherwise = reason;
+        deadline = now + atMost.toNanos();
+        timeoutReason = reason;
     }
 
     private void awaitMembers() {
@@ -186,22 +186,22 @@ public final class Placement<M, N> {
             case RECALLING -> recall();
             case WAITING -> place();
             case OVER -> {}
-            default -> watch();
+            default -> reconcile();
         }
     }
 
     /** Advances the clock, retries unanswered requests, and handles time-outs. */
     public void tick(long to) {
         now = to;
-        for (Map.Entry<M, Open> each : List.copyOf(open.entrySet())) {
-            if (now - each.getValue().at >= AGAIN_NANOS) {
+        for (Map.Entry<M, PendingRequest> each : List.copyOf(open.entrySet())) {
+            if (now - each.getValue().at >= RETRY_NANOS) {
                 each.getValue().at = now;
-                effects.ask(each.getKey(), each.getValue().question);
+                effects.ask(each.getKey(), each.getValue().request);
             }
         }
-        if (phase == Phase.RECALLING && now >= until) {
-            takeUp();
-        } else if (phase == Phase.WAITING && now >= until) {
+        if (phase == Phase.RECALLING && now >= deadline) {
+            resumeRun();
+        } else if (phase == Phase.WAITING && now >= deadline) {
             int there = roster.presentMembers();
             if (there < terms.least() && !terms.resumes) {
                 end(
@@ -209,23 +209,23 @@ public final class Placement<M, N> {
                         "the run needs " + terms.least() + " members that host nodes, and the cluster has " + there
                                 + "; it has waited for " + terms.timeout.toSeconds() + " s");
             }
-        } else if (phase != Phase.RUNNING && phase != Phase.OVER && now >= until) {
-            end(ClusterException.NOT_FINISHED, otherwise);
+        } else if (phase != Phase.RUNNING && phase != Phase.OVER && now >= deadline) {
+            end(ClusterException.NOT_FINISHED, timeoutReason);
         }
     }
 
-    private void ask(M member, Question question) {
-        open.put(member, new Open(question, now));
-        effects.ask(member, question);
+    private void ask(M member, Request request) {
+        open.put(member, new PendingRequest(request, now));
+        effects.ask(member, request);
     }
 
-    private boolean answers(M member, Class<? extends Question> kind, long number) {
-        Open asked = open.get(member);
-        if (asked == null || !kind.isInstance(asked.question)) {
+    private boolean isExpectedReply(M member, Class<? extends Request> kind, long number) {
+        PendingRequest asked = open.get(member);
+        if (asked == null || !kind.isInstance(asked.request)) {
             return false;
         }
-        return !(asked.question instanceof Host host && host.process != number
-                || asked.question instanceof Begin begin && begin.table != number);
+        return !(asked.request instanceof Host host && host.process != number
+                || asked.request instanceof Begin begin && begin.table != number);
     }
 
     private void recall() {
@@ -233,18 +233,19 @@ public final class Placement<M, N> {
         int slots = recalling.slots();
         boolean answered = Collections.disjoint(open.keySet(), roster.reachableMembers());
         // As many members as before have replied, so the missing slots were lost with their processes.
-        boolean everybody = answered
+        boolean allReplied = answered
                 && terms.survives
                 && terms.known > 0
                 && roster.reachableMembers().size() >= terms.known;
-        if (slots == terms.n || slots > 0 && answered && recalling.complete(terms.n, terms.lost) || everybody) {
-            takeUp();
+        if (slots == terms.n || slots > 0 && answered && recalling.isComplete(terms.n, terms.lost) || allReplied) {
+            resumeRun();
         } else {
-            waits("waiting for the members that hold the run's nodes: " + slots + " of " + terms.n + " are found");
+            reportWaiting(
+                    "waiting for the members that hold the run's nodes: " + slots + " of " + terms.n + " are found");
         }
     }
 
-    private void waits(String what) {
+    private void reportWaiting(String what) {
         if (!what.equals(waitsFor)) {
             waitsFor = what;
             effects.notice(what);
@@ -257,7 +258,7 @@ public final class Placement<M, N> {
      * @param theirs the nodes' wire version, or the member's supported versions if the nodes have not started
      */
     public void held(M member, long number, Map<Integer, N> there, FrameVersions theirs) {
-        boolean asked = answers(member, Recall.class, 0);
+        boolean asked = isExpectedReply(member, Recall.class, 0);
         if (asked) {
             open.remove(member);
         }
@@ -280,16 +281,16 @@ public final class Placement<M, N> {
     }
 
     /** Resumes the run on the members that hold slots. If no member holds any, places all slots anew. */
-    private void takeUp() {
+    private void resumeRun() {
         open.clear();
         if (recalling.slots() == 0) {
             awaitMembers();
             place();
         } else {
-            roster.take(terms.n, recalling.tasks());
+            roster.adopt(terms.n, recalling.tasks());
             enter(Phase.HOSTING, SETUP_TIMEOUT, "the members did not get ready in time");
             if (terms.survives) { // Slots that a free member can host do not miss a round.
-                roster.adoptions().forEach(this::host);
+                roster.assignUnhosted().forEach(this::host);
             }
             beginIfHosted();
         }
@@ -302,7 +303,7 @@ public final class Placement<M, N> {
             enter(Phase.HOSTING, SETUP_TIMEOUT, "the members did not get ready in time");
             roster.place(terms.n, terms.members == 0 ? terms.n : terms.members).forEach(this::host);
         } else {
-            waits("waiting for " + terms.least() + " members, " + here + " are here"
+            reportWaiting("waiting for " + terms.least() + " members, " + here + " are here"
                     + (busy > 0 ? "; others are silent or have another run: " + busy : ""));
         }
     }
@@ -314,7 +315,7 @@ public final class Placement<M, N> {
 
     /** Handles a member's reply that it hosts the slots of this process. */
     public void hosted(M member, long number, Map<Integer, N> there, FrameVersions theirs) {
-        if (!answers(member, Host.class, number)) {
+        if (!isExpectedReply(member, Host.class, number)) {
             return;
         }
         if (wires.and(theirs).none()) {
@@ -322,14 +323,14 @@ public final class Placement<M, N> {
             return;
         }
         open.remove(member);
-        roster.settle(member);
+        roster.confirm(member);
         nodes.putAll(there);
         if (phase == Phase.RUNNING) {
             effects.notice(name.apply(member) + " hosts nodes " + there.keySet() + " again");
             effects.connect(there);
             table++;
-            (terms.gossip ? roster.settledHosts() : List.of(member)).forEach(this::begin);
-            tellReachable();
+            (terms.gossip ? roster.confirmedHosts() : List.of(member)).forEach(this::begin);
+            reportReachable();
         } else {
             narrow(member, theirs);
             beginIfHosted();
@@ -338,7 +339,7 @@ public final class Placement<M, N> {
 
     /** A new run needs all its slots. A resumed run needs only those that have a member. */
     private void beginIfHosted() {
-        if (recalling.slots() > 0 ? open.isEmpty() : roster.complete()) {
+        if (recalling.slots() > 0 ? open.isEmpty() : roster.isComplete()) {
             beginAll();
         }
     }
@@ -376,16 +377,16 @@ public final class Placement<M, N> {
 
     /** Handles a member's reply that its nodes have the address table and have started. */
     public void begun(M member, long number) {
-        if (!answers(member, Begin.class, number)) {
+        if (!isExpectedReply(member, Begin.class, number)) {
             return;
         }
         open.remove(member);
-        watch();
+        reconcile();
     }
 
     /** Handles a member's refusal to host slots. */
     public void declined(M member, long number, String why) {
-        if (!answers(member, Host.class, number)) {
+        if (!isExpectedReply(member, Host.class, number)) {
             return;
         }
         open.remove(member);
@@ -396,21 +397,21 @@ public final class Placement<M, N> {
         }
         effects.notice(reason);
         roster.decline(member);
-        watch();
+        reconcile();
     }
 
     /** Handles a member's report that it no longer hosts this process, although the run continues. */
     public void released(M member, long number) {
         if (phase != Phase.OVER && number == process(member)) {
             lost(roster.release(member));
-            watch();
+            reconcile();
         }
     }
 
     /** The process number of each member that has confirmed its slots. */
     public Map<M, Long> hosts() {
         Map<M, Long> hosts = new LinkedHashMap<>();
-        roster.settledHosts().forEach(member -> hosts.put(member, process(member)));
+        roster.confirmedHosts().forEach(member -> hosts.put(member, process(member)));
         return hosts;
     }
 
@@ -430,7 +431,7 @@ public final class Placement<M, N> {
     }
 
     /** Handles lost members, gives unhosted slots to free members, and advances the phase. */
-    private void watch() {
+    private void reconcile() {
         lost(roster.lost());
         if (phase == Phase.BEGINNING && open.isEmpty()) {
             phase = Phase.RUNNING;
@@ -438,13 +439,13 @@ public final class Placement<M, N> {
             effects.begin();
         }
         if (phase == Phase.HOSTING || phase == Phase.RUNNING) {
-            roster.adoptions().forEach(this::host);
+            roster.assignUnhosted().forEach(this::host);
         }
         if (phase == Phase.HOSTING) {
             beginIfHosted();
         }
         if (phase == Phase.RUNNING) {
-            tellReachable();
+            reportReachable();
         }
     }
 
@@ -466,8 +467,8 @@ public final class Placement<M, N> {
      * Notifies the hub of the reachable slots: those whose members the cluster has not removed. The run waits for a member that is merely
      * silent, such as during garbage collection or under load, so that pauses do not change a result.
      */
-    private void tellReachable() {
-        BitSet slots = roster.settledSlots();
+    private void reportReachable() {
+        BitSet slots = roster.confirmedSlots();
         slots.set(terms.n);
         if (!slots.equals(reachable)) {
             reachable = slots;

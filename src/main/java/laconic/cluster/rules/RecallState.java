@@ -39,7 +39,7 @@ final class RecallState<M> {
     }
 
     /** Whether all of 0 … n-1 are found except perhaps lost ones. */
-    boolean complete(int n, BitSet lost) {
+    boolean isComplete(int n, BitSet lost) {
         return IntStream.range(0, n).allMatch(slot -> slots.contains(slot) || lost.get(slot));
     }
 

@@ -25,8 +25,8 @@ public final class Roster<M> {
     private final Comparator<? super M> order;
     private final Map<String, Set<M>> present = new HashMap<>();
     private final Map<String, Set<M>> reachable = new HashMap<>();
-    private final Set<M> settled = new HashSet<>();
-    private final Set<M> unwilling = new HashSet<>();
+    private final Set<M> confirmed = new HashSet<>();
+    private final Set<M> declined = new HashSet<>();
     /** The member of each block, or null if it has none. Block b has the slots from[b] to from[b + 1] − 1. */
     private List<M> hosts = List.of();
 
@@ -68,28 +68,28 @@ public final class Roster<M> {
     }
 
     /** Adopts an existing placement of n slots, whose members count as confirmed. Each gap becomes one block without a member. */
-    void take(int n, List<Task<M>> tasks) {
+    void adopt(int n, List<Task<M>> tasks) {
         hosts = new ArrayList<>();
-        List<Integer> begins = new ArrayList<>();
+        List<Integer> starts = new ArrayList<>();
         int next = 0;
         for (Task<M> task : tasks.stream()
                 .sorted(Comparator.comparing(task -> task.slots.get(0)))
                 .toList()) {
             if (task.slots.get(0) > next) {
                 hosts.add(null);
-                begins.add(next);
+                starts.add(next);
             }
             hosts.add(task.member);
-            begins.add(task.slots.get(0));
+            starts.add(task.slots.get(0));
             next = task.slots.get(task.slots.size() - 1) + 1;
         }
         if (next < n) {
             hosts.add(null);
-            begins.add(next);
+            starts.add(next);
         }
-        begins.add(n);
-        from = begins.stream().mapToInt(Integer::intValue).toArray();
-        settled.addAll(hosts());
+        starts.add(n);
+        from = starts.stream().mapToInt(Integer::intValue).toArray();
+        confirmed.addAll(hosts());
     }
 
     private Task<M> task(M member) {
@@ -99,18 +99,18 @@ public final class Roster<M> {
     }
 
     /** Records that a member has confirmed its slots. Returns false if it has none, or had confirmed them already. */
-    boolean settle(M member) {
-        return hosts.contains(member) && settled.add(member);
+    boolean confirm(M member) {
+        return hosts.contains(member) && confirmed.add(member);
     }
 
     /** Whether every block has a member that has confirmed it. */
-    boolean complete() {
-        return settled.containsAll(hosts);
+    boolean isComplete() {
+        return confirmed.containsAll(hosts);
     }
 
     /** Frees the slots of a member that refuses to host them. The member is not asked again. */
     void decline(M member) {
-        unwilling.add(member);
+        declined.add(member);
         free(member);
     }
 
@@ -123,8 +123,8 @@ public final class Roster<M> {
         return hosts().stream().map(this::task).toList();
     }
 
-    List<M> settledHosts() {
-        return hosts().stream().filter(settled::contains).toList();
+    List<M> confirmedHosts() {
+        return hosts().stream().filter(confirmed::contains).toList();
     }
 
     /** Frees and returns the block of a member that is still in the cluster; empty if it had none. */
@@ -150,15 +150,15 @@ public final class Roster<M> {
     }
 
     private void free(M member) {
-        settled.remove(member);
+        confirmed.remove(member);
         hosts.replaceAll(host -> member.equals(host) ? null : host);
     }
 
     /** Gives unhosted blocks to reachable members that host nothing, one block each. */
-    List<Task<M>> adoptions() {
+    List<Task<M>> assignUnhosted() {
         List<Task<M>> tasks = new ArrayList<>();
         for (M member : reachableMembers()) {
-            if (hosts.contains(null) && !hosts.contains(member) && !unwilling.contains(member)) {
+            if (hosts.contains(null) && !hosts.contains(member) && !declined.contains(member)) {
                 hosts.set(hosts.indexOf(null), member);
                 tasks.add(task(member));
             }
@@ -167,10 +167,10 @@ public final class Roster<M> {
     }
 
     /** The confirmed slots of members that are not lost. */
-    BitSet settledSlots() {
+    BitSet confirmedSlots() {
         BitSet slots = new BitSet();
         for (M member : hosts()) {
-            if (settled.contains(member)) {
+            if (confirmed.contains(member)) {
                 task(member).slots().forEach(slots::set);
             }
         }

@@ -25,13 +25,13 @@ public final class LoggingTrustManager extends X509ExtendedTrustManager {
 
     private static final RateLimiter LOG_LIMIT = new RateLimiter(5, LINES_A_SECOND);
 
-    private final X509ExtendedTrustManager other;
+    private final X509ExtendedTrustManager delegate;
 
-    LoggingTrustManager(X509ExtendedTrustManager other) {
-        this.other = other;
+    LoggingTrustManager(X509ExtendedTrustManager delegate) {
+        this.delegate = delegate;
     }
 
-    private static void naming(X509Certificate[] chain, String host, Check check) throws CertificateException {
+    private static void logRefusal(X509Certificate[] chain, String host, Check check) throws CertificateException {
         try {
             check.run();
         } catch (CertificateException e) {
@@ -46,7 +46,7 @@ public final class LoggingTrustManager extends X509ExtendedTrustManager {
     public static void refused(String which, String reason) {
         REFUSED.increment();
         synchronized (LOG_LIMIT) {
-            if (LOG_LIMIT.admits(System.nanoTime())) {
+            if (LOG_LIMIT.tryAcquire(System.nanoTime())) {
                 LOG.warn("a connection {} is refused: {}", which, reason);
             }
         }
@@ -54,36 +54,36 @@ public final class LoggingTrustManager extends X509ExtendedTrustManager {
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
-        naming(chain, null, () -> other.checkClientTrusted(chain, type, engine));
+        logRefusal(chain, null, () -> delegate.checkClientTrusted(chain, type, engine));
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
-        naming(chain, engine.getPeerHost(), () -> other.checkServerTrusted(chain, type, engine));
+        logRefusal(chain, engine.getPeerHost(), () -> delegate.checkServerTrusted(chain, type, engine));
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) throws CertificateException {
-        other.checkClientTrusted(chain, type, socket);
+        delegate.checkClientTrusted(chain, type, socket);
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket) throws CertificateException {
-        other.checkServerTrusted(chain, type, socket);
+        delegate.checkServerTrusted(chain, type, socket);
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
-        other.checkClientTrusted(chain, type);
+        delegate.checkClientTrusted(chain, type);
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
-        other.checkServerTrusted(chain, type);
+        delegate.checkServerTrusted(chain, type);
     }
 
     @Override
     public X509Certificate[] getAcceptedIssuers() {
-        return other.getAcceptedIssuers();
+        return delegate.getAcceptedIssuers();
     }
 }

@@ -33,7 +33,7 @@ public final class PortProbe {
         return new InetSocketAddress(hostPort.substring(0, colon), Integer.parseInt(hostPort.substring(colon + 1)));
     }
 
-    public static boolean listens(InetSocketAddress at) {
+    public static boolean isListening(InetSocketAddress at) {
         try (Socket socket = new Socket()) {
             socket.connect(at, CONNECT_MILLIS);
             return true;
@@ -47,8 +47,8 @@ public final class PortProbe {
      *
      * @param tls this process's certificate directory; null without TLS
      */
-    public static String mistake(InetSocketAddress at, Path tls) throws ClusterException {
-        String there = at.getHostString() + ":" + at.getPort();
+    public static String misconfiguration(InetSocketAddress at, Path tls) throws ClusterException {
+        String target = at.getHostString() + ":" + at.getPort();
         try (Socket socket = new Socket()) {
             socket.connect(at, CONNECT_MILLIS);
             if (tls != null) {
@@ -56,14 +56,14 @@ public final class PortProbe {
             }
             if (takesPlaintext(socket)) {
                 return speaksHttp(socket)
-                        ? there + " speaks HTTP, as the port of a member's page and metrics does; the one that members"
+                        ? target + " speaks HTTP, as the port of a member's page and metrics does; the one that members"
                                 + " and clients speak to is port in its file, 2551 of cluster-config/server.conf"
                         : null;
             }
-            return there + " ends connections without TLS: this process needs a directory of certificates (--tls, or"
+            return target + " ends connections without TLS: this process needs a directory of certificates (--tls, or"
                     + " tls.directory of a member), or no member is there";
         } catch (SSLException e) {
-            return there + " and this process do not agree on TLS: " + reason(e, at.getHostString());
+            return target + " and this process do not agree on TLS: " + reason(e, at.getHostString());
         } catch (IOException e) {
             return null; // nothing listens
         }
@@ -117,10 +117,10 @@ public final class PortProbe {
     }
 
     private static String reason(SSLException e, String host) {
-        String said = String.valueOf(e.getMessage());
-        int alert = said.indexOf(ALERT); // newer JDKs put the alert's name first
+        String message = String.valueOf(e.getMessage());
+        int alert = message.indexOf(ALERT); // newer JDKs put the alert's name first
         if (alert >= 0) {
-            return "it refuses this process's certificate (" + said.substring(alert + ALERT.length())
+            return "it refuses this process's certificate (" + message.substring(alert + ALERT.length())
                     + "), which may be of another authority or no longer valid";
         }
         for (Throwable cause = e; cause != null; cause = cause.getCause()) {
@@ -128,7 +128,7 @@ public final class PortProbe {
                 return refusal(cause, null, host);
             }
         }
-        return "it does not speak TLS (" + said + ")";
+        return "it does not speak TLS (" + message + ")";
     }
 
     /**
@@ -143,9 +143,9 @@ public final class PortProbe {
                 return "the other's certificate is not valid now: " + cause.getMessage();
             }
         }
-        String said = String.valueOf(refused.getMessage());
-        return said.startsWith("No ")
-                ? "the other's certificate does not name " + host + ": " + said
+        String message = String.valueOf(refused.getMessage());
+        return message.startsWith("No ")
+                ? "the other's certificate does not name " + host + ": " + message
                 : "the other's certificate is of an authority that ca.crt does not hold"
                         + (certificate == null ? "" : ", " + certificate.getIssuerX500Principal());
     }

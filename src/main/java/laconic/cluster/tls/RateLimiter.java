@@ -7,24 +7,24 @@ public final class RateLimiter {
 
     private final double burst;
     private final double perSecond;
-    private double left;
+    private double tokens;
     private long at;
 
     /** Requires {@code burst} ≥ 1 and {@code perSecond} &gt; 0. */
     public RateLimiter(double burst, double perSecond) {
         this.burst = burst;
         this.perSecond = perSecond;
-        left = burst;
+        tokens = burst;
     }
 
     /** Takes a token if one is available at this time, in nanoseconds of any clock. */
-    public boolean admits(long nanos) {
-        left = Math.min(burst, left + Math.max(0, nanos - at) / NANOS * perSecond);
+    public boolean tryAcquire(long nanos) {
+        tokens = Math.min(burst, tokens + Math.max(0, nanos - at) / NANOS * perSecond);
         at = nanos;
-        if (left < 1) {
+        if (tokens < 1) {
             return false;
         }
-        left--;
+        tokens--;
         return true;
     }
 }

@@ -106,15 +106,15 @@ public final class LivePage {
     /** The page's resources, by URL path. */
     public Map<String, MemberPages.Content> contents() {
         Map<String, MemberPages.Content> contents = new LinkedHashMap<>();
-        still(contents, "/", "live.html", "text/html; charset=utf-8");
-        still(contents, "/live.css", "live.css", "text/css; charset=utf-8");
-        still(contents, "/live.js", "live.js", "text/javascript; charset=utf-8");
-        still(contents, "/graph.js", "graph.js", "text/javascript; charset=utf-8");
+        addStatic(contents, "/", "live.html", "text/html; charset=utf-8");
+        addStatic(contents, "/live.css", "live.css", "text/css; charset=utf-8");
+        addStatic(contents, "/live.js", "live.js", "text/javascript; charset=utf-8");
+        addStatic(contents, "/graph.js", "graph.js", "text/javascript; charset=utf-8");
         contents.put("/live.json", new MemberPages.Content("application/json", this::json));
         return contents;
     }
 
-    private static void still(Map<String, MemberPages.Content> contents, String path, String file, String type) {
+    private static void addStatic(Map<String, MemberPages.Content> contents, String path, String file, String type) {
         try (InputStream in = LivePage.class.getResourceAsStream("/laconic/web/" + file)) {
             String text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
             contents.put(path, new MemberPages.Content(type, () -> text));
@@ -151,15 +151,15 @@ public final class LivePage {
         }
         synchronized (absences) {
             absences.forEach((address, absence) -> {
-                Map<String, Object> there = members.stream()
+                Map<String, Object> listed = members.stream()
                         .filter(row -> row.get("address").equals(address))
                         .findFirst()
                         .orElse(null);
-                Map<String, Object> row = there != null
-                        ? there
+                Map<String, Object> row = listed != null
+                        ? listed
                         : row(address, absence.role, absence.why.name().toLowerCase(Locale.ROOT), false);
                 row.put("away", (System.nanoTime() - absence.since) / 1e9);
-                if (there == null) {
+                if (listed == null) {
                     members.add(row);
                 }
             });

@@ -59,7 +59,7 @@ public record RunsPages(String name, Runs runs) implements WebServer.Pages {
      * Whether a Host header names this server. Guards against DNS rebinding: a foreign page can point its own name here, but cannot use an
      * IP address or this member's name as its host.
      */
-    private boolean isHere(String host) {
+    private boolean isOwnHost(String host) {
         String asked =
                 host.toLowerCase(Locale.ROOT).replaceFirst(":[0-9]*$", "").replaceFirst("\\.$", "");
         return asked.matches("[0-9.]+|\\[[0-9a-f:.]+]|localhost")
@@ -67,7 +67,7 @@ public record RunsPages(String name, Runs runs) implements WebServer.Pages {
     }
 
     /** The response to a method that is not among {@code methods}. */
-    private static Answer other(HttpExchange exchange, String methods) {
+    private static Answer wrongMethod(HttpExchange exchange, String methods) {
         exchange.getResponseHeaders().set("Allow", methods.replace(" or ", ", ") + ", HEAD, OPTIONS");
         return Answer.sentence(exchange.getRequestMethod().equals("OPTIONS") ? 200 : 405, methods);
     }
@@ -75,7 +75,7 @@ public record RunsPages(String name, Runs runs) implements WebServer.Pages {
     @Override
     public Answer answer(HttpExchange exchange) throws Exception {
         String host = exchange.getRequestHeaders().getFirst("Host"); // browsers always send it
-        if (host != null && !isHere(host)) {
+        if (host != null && !isOwnHost(host)) {
             return Answer.sentence(403, "this is not " + host + "; ask " + name + ", or this machine's address");
         }
         Matcher path = PATH.matcher(exchange.getRequestURI().getPath());
@@ -87,7 +87,7 @@ public record RunsPages(String name, Runs runs) implements WebServer.Pages {
             return switch (method) {
                 case "GET" -> json(200, runs.all().stream().map(Run::fields).toList());
                 case "POST" -> submit(exchange);
-                default -> other(exchange, "GET or POST");
+                default -> wrongMethod(exchange, "GET or POST");
             };
         }
         long session = HexFormat.fromHexDigitsToLong(path.group(1));
@@ -105,7 +105,7 @@ public record RunsPages(String name, Runs runs) implements WebServer.Pages {
             return json(run.active() ? 202 : 200, run.fields());
         }
         if (!method.equals("GET")) {
-            return other(exchange, path.group(2) == null ? "GET or DELETE" : "GET");
+            return wrongMethod(exchange, path.group(2) == null ? "GET or DELETE" : "GET");
         }
         if (path.group(2) == null) {
             return json(200, run.fields());

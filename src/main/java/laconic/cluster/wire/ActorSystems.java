@@ -41,7 +41,7 @@ public final class ActorSystems {
         checkTransport(settings, host, bindHost);
         AkkaSettings.versions(settings);
         ActorSystem<Void> created = ActorSystem.create(guardian, Addresses.SYSTEM, settings);
-        Remoting.mend(Adapter.toClassic(created));
+        Remoting.patch(Adapter.toClassic(created));
         return created;
     }
 

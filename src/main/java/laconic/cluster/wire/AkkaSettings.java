@@ -122,13 +122,14 @@ public final class AkkaSettings {
     /** @throws ClusterException if the settings name wire versions that this program does not support */
     public static FrameVersions versions(Config settings) throws ClusterException {
         FrameVersions ours = FrameVersions.OURS;
-        FrameVersions said = new FrameVersions(settings.getInt(WIRE + ".oldest"), settings.getInt(WIRE + ".newest"));
-        if (said.oldest() < ours.oldest() || said.newest() > ours.newest() || said.none()) {
+        FrameVersions configured =
+                new FrameVersions(settings.getInt(WIRE + ".oldest"), settings.getInt(WIRE + ".newest"));
+        if (configured.oldest() < ours.oldest() || configured.newest() > ours.newest() || configured.none()) {
             throw new ClusterException(
                     ClusterException.BAD_INPUT,
-                    "wire versions " + said + " were asked for; this program speaks " + ours);
+                    "wire versions " + configured + " were asked for; this program speaks " + ours);
         }
-        return said;
+        return configured;
     }
 
     /** The address on which a member listens. It may differ from the name by which others reach it. */

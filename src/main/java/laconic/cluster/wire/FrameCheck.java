@@ -89,7 +89,7 @@ final class FrameCheck extends GraphStage<FlowShape<ByteString, ByteString>> {
                     int skipped = Math.min(frameLeft, bytes.length() - at);
                     frameLeft -= skipped;
                     at += skipped;
-                } else if (!takes(bytes.apply(at++))) {
+                } else if (!acceptHeaderByte(bytes.apply(at++))) {
                     return false;
                 }
             }
@@ -97,7 +97,7 @@ final class FrameCheck extends GraphStage<FlowShape<ByteString, ByteString>> {
         }
 
         /** Consumes one byte of a five-byte header: magic and stream number, or length and version. Returns false if it is invalid. */
-        private boolean takes(byte next) {
+        private boolean acceptHeaderByte(byte next) {
             if (headBytes < Integer.BYTES) {
                 head |= (next & 0xFF) << Byte.SIZE * headBytes++;
                 return headBytes < Integer.BYTES || (begun ? head >= FRAME_MIN && head <= frameMax : head == MAGIC);

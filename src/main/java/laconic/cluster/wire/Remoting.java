@@ -20,9 +20,9 @@ import scala.concurrent.Future;
 /** Patches two defects of Akka 2.8.5's remoting: it closes connections with malformed frames, and TLS connections left open at shutdown. */
 public final class Remoting {
 
-    private static final Duration LOOK = Duration.ofSeconds(1);
+    private static final Duration CHECK_EVERY = Duration.ofSeconds(1);
     /** Longer than Akka needs to announce its shutdown to the other members ({@code shutdown-flush-timeout}). */
-    private static final Duration TOLD = Duration.ofSeconds(2);
+    private static final Duration FLUSH_DELAY = Duration.ofSeconds(2);
 
     private final ActorSystem system;
     private final Object transport;
@@ -41,15 +41,15 @@ public final class Remoting {
     }
 
     /** Applies the patches for the lifetime of a system. */
-    static void mend(ActorSystem system) {
+    static void patch(ActorSystem system) {
         try {
             Remoting remoting = new Remoting(system);
             remoting.checkFrames();
             // Akka recreates the flow after one of its streams fails.
-            remoting.repeat(LOOK, remoting::checkFrames);
+            remoting.repeat(CHECK_EVERY, remoting::checkFrames);
             CoordinatedShutdown.get(system)
                     .addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "end-tls", () -> {
-                        remoting.repeat(TOLD, remoting::endTls);
+                        remoting.repeat(FLUSH_DELAY, remoting::endTls);
                         return CompletableFuture.completedFuture(Done.getInstance());
                     });
         } catch (ReflectiveOperationException e) {
@@ -58,7 +58,7 @@ public final class Remoting {
     }
 
     private void repeat(Duration first, Runnable task) {
-        system.scheduler().scheduleWithFixedDelay(first, LOOK, task, system.dispatcher());
+        system.scheduler().scheduleWithFixedDelay(first, CHECK_EVERY, task, system.dispatcher());
     }
 
     /** Inserts {@link FrameCheck} before Akka's framing, in the flow of all accepted connections. */

@@ -85,7 +85,7 @@ final class BenchCluster implements AutoCloseable {
 
     /** The nanoseconds of each stage between two marks, of all members together. */
     Map<Stages.Stage, Double> stages() throws IOException {
-        order(BenchMember.TELL);
+        order(BenchMember.REPORT);
         Map<Stages.Stage, Double> nanos = new EnumMap<>(Stages.Stage.class);
         for (Process member : members) {
             String[] words = answer(member).split(" ");

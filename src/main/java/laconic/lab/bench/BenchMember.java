@@ -12,7 +12,7 @@ public final class BenchMember {
     static final int RECORD = 'r';
     static final int MARK = 'm';
     /** Is answered by a line: {@link #ANSWER}, and the nanoseconds of all stages in their order. */
-    static final int TELL = 't';
+    static final int REPORT = 't';
 
     static final String ANSWER = "stages ";
 

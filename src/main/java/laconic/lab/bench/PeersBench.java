@@ -122,12 +122,12 @@ public final class PeersBench {
                         store.toString())
                 .redirectErrorStream(true)
                 .start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
         if (process.waitFor() != 0) {
             throw new BadInputException("bench peers needs a " + python + " with PyTorch, or LACONIC_PYTHON names one: "
-                    + said.substring(said.lastIndexOf('\n') + 1));
+                    + output.substring(output.lastIndexOf('\n') + 1));
         }
-        String[] times = said.substring(said.lastIndexOf('\n') + 1).split(" ");
+        String[] times = output.substring(output.lastIndexOf('\n') + 1).split(" ");
         return new Gloo(Double.parseDouble(times[0]), Double.parseDouble(times[1]));
     }
 }

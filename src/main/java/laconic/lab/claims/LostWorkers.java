@@ -84,21 +84,21 @@ final class LostWorkers {
                 List.of(each.text(false, "stand-in"), each.text(true, "stand-in"), each.text(true, "leave")),
                 trial -> end(trial, each.n - each.lost));
         End whole = ends.get(0);
-        End stand = ends.get(1);
+        End standIn = ends.get(1);
         End leave = ends.get(2);
         return Finding.of(
                 "gap at the end, at most a tenth of that where memories stand in",
                 Finding.BOUNDS,
                 List.of(
-                        Measured.beside("memories stand in", stand.gap(), "%.1e"),
-                        Measured.atMost("nobody lost", stand.gap() / 10, whole.gap()),
-                        Measured.atMost("they leave: over the others' data", stand.gap() / 10, leave.others),
+                        Measured.beside("memories stand in", standIn.gap(), "%.1e"),
+                        Measured.atMost("nobody lost", standIn.gap() / 10, whole.gap()),
+                        Measured.atMost("they leave: over the others' data", standIn.gap() / 10, leave.others),
                         Measured.beside("over all", leave.gap(), "%.1e")),
                 Laboratory.semilog(
                         each.name + ", " + each.lost + " of " + each.n + " lost after " + each.at + " rounds",
                         "round",
                         "gap over all data",
-                        List.of(curve("nobody lost", whole), curve("stand in", stand), curve("leave", leave))));
+                        List.of(curve("nobody lost", whole), curve("stand in", standIn), curve("leave", leave))));
     }
 
     private static Plot.Curve curve(String label, End end) {

@@ -124,7 +124,7 @@ final class Unprotected {
                 if (times > 0) {
                     server.show(workers[i], times);
                     data[i].begin(t);
-                    workers[i].half.step(t, data[i].awaited());
+                    workers[i].half.step(t, data[i].blocking());
                     int copies = arrivals();
                     server.take(workers[i], copies);
                     if (copies > 0) {
@@ -158,7 +158,7 @@ final class Unprotected {
 
         /** The downlink of a round to one worker: what was written since the last round's. */
         void show(Worker worker, int times) throws DecodeException {
-            worker.streams.tell(streams.coins());
+            worker.streams.setCoins(streams.coins());
             for (int s = 0; s < shown.length; s++) {
                 Replica end = worker.streams.ends().get(s);
                 if (streams.shared(s, worker.number) instanceof Outlet outlet) {

@@ -44,7 +44,7 @@ final class UnprotectedPeers {
                     peers[i] = new Peer(i);
                 }
                 run.data[i].begin(tick);
-                peers[i].half.step(tick, run.data[i].awaited());
+                peers[i].half.step(tick, run.data[i].blocking());
             }
             for (Peer peer : peers) {
                 List<Increment> increments =

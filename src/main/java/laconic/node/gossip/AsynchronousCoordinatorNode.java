@@ -32,25 +32,25 @@ import laconic.topology.MixingMatrix;
 public final class AsynchronousCoordinatorNode extends Coordinator {
 
     /** Exceeds the number of requests between two checkpoints. A restored coordinator skips this many request numbers. */
-    private static final long ASKED_MAX = 1L << Integer.SIZE;
+    private static final long REQUESTS_MAX = 1L << Integer.SIZE;
 
-    private final Message.Progress[] told;
+    private final Message.Progress[] reported;
     private final AdaptiveTimeout[] timeout;
     /** The epoch in which each peer's process began. */
     private final long[] began;
 
     /** The peers that have not reported since this coordinator was restored. */
-    private final BitSet unheard = new BitSet();
+    private final BitSet unreported = new BitSet();
 
-    private long looked;
+    private long evaluatedRound;
     /** The live peers at the last evaluation. Simultaneous departures arrive one by one, so {@link #last} lags by one evaluation. */
-    private BitSet before = (BitSet) last.clone();
+    private BitSet liveAtEvaluation = (BitSet) last.clone();
 
-    private long asked;
+    private long requestNumber;
     /** From this request number on, all peers got the same instruction and the same set of lost peers. */
     private long since;
 
-    private boolean resting;
+    private boolean pausing;
     private boolean restored;
 
     /** @param starts x_i at the start, shape (n, d) */
@@ -58,16 +58,16 @@ public final class AsynchronousCoordinatorNode extends Coordinator {
             Plan plan, Schedule schedule, GossipMethod method, MixingMatrix mixing, double[][] starts) {
         super(plan, schedule, method, mixing, starts);
         began = new long[plan.n()];
-        told = new Message.Progress[plan.n()];
+        reported = new Message.Progress[plan.n()];
         timeout = new AdaptiveTimeout[plan.n()];
         for (int i = 0; i < plan.n(); i++) {
             timeout[i] = new AdaptiveTimeout(plan.retry());
-            told[i] = new Message.Progress(statuses[i], 0, false, 0, new long[mixing.neighbours(i).length]);
+            reported[i] = new Message.Progress(statuses[i], 0, false, 0, new long[mixing.neighbours(i).length]);
         }
     }
 
     private SavedState state() {
-        StateWriter out = new StateWriter().count(looked).count(asked);
+        StateWriter out = new StateWriter().count(evaluatedRound).count(requestNumber);
         epoch.save(out);
         save(out.numbers(began));
         return out.saved();
@@ -81,14 +81,14 @@ public final class AsynchronousCoordinatorNode extends Coordinator {
     @Override
     public void restore(SavedState snapshot, List<SavedState> entries) throws DecodeException {
         StateReader in = new StateReader(snapshot);
-        looked = in.count();
-        asked = in.count() + ASKED_MAX;
-        Epoch kept = Epoch.load(in, plan.n());
-        epoch = hub.losesRounds() ? kept.anew() : kept;
+        evaluatedRound = in.count();
+        requestNumber = in.count() + REQUESTS_MAX;
+        Epoch stored = Epoch.load(in, plan.n());
+        epoch = hub.losesRounds() ? stored.withFirstProcesses() : stored;
         in.numbers(began);
-        load(in, looked);
+        load(in, evaluatedRound);
         in.end();
-        unheard.set(0, plan.n());
+        unreported.set(0, plan.n());
         restored = true;
     }
 
@@ -96,11 +96,13 @@ public final class AsynchronousCoordinatorNode extends Coordinator {
     public void onStart(Outbox out) {
         Row counts = counts(present(), out);
         if (!restored) {
-            hub.evaluateConcurrently(0, counts, witnesses(), out);
+            hub.evaluateConcurrently(0, counts, evaluators(), out);
         }
-        if (restored || hub.isEvaluating() || hub.continues(0, counts, witnesses(), out)) {
+        if (restored || hub.isEvaluating() || hub.continues(0, counts, evaluators(), out)) {
             hub.checkpointIfStrict(
-                    looked, this::state, out); // A successor must not reuse request numbers that peers have received.
+                    evaluatedRound,
+                    this::state,
+                    out); // A successor must not reuse request numbers that peers have received.
             grantAll(out);
             out.wakeAfter(plan.retryNanos(), new Timer(Timer.Cause.RETRY, 0));
         }
@@ -117,167 +119,170 @@ public final class AsynchronousCoordinatorNode extends Coordinator {
 
     @Override
     long round() {
-        return looked;
+        return evaluatedRound;
     }
 
     @Override
-    void hears(int from, Message message, Outbox out) {
+    void onPeerMessage(int from, Message message, Outbox out) {
         if (message instanceof Message.Progress progress) {
             progress(from, progress, out);
         } else if (Hub.isAnswer(message)) {
-            seen(from, message, out);
+            onEvaluationAnswer(from, message, out);
         } else {
             throw new IllegalStateException("a coordinator does not expect " + message);
         }
     }
 
-    private void seen(int peer, Message answer, Outbox out) {
-        boolean met = hub.onAnswer(peer, answer, witnesses(), out);
-        if (resting) {
+    private void onEvaluationAnswer(int peer, Message answer, Outbox out) {
+        boolean met = hub.onAnswer(peer, answer, evaluators(), out);
+        if (pausing) {
             settle(out);
         } else if (met) {
-            rest(out);
+            pauseAll(out);
         }
     }
 
     private void progress(int peer, Message.Progress progress, Outbox out) {
         boolean ofProcess = Arrays.stream(progress.exchanges()).allMatch(each -> each >>> Integer.SIZE >= began[peer]);
-        if (!ofProcess || !reachable.get(peer) || !progress.after(told[peer])) {
+        if (!ofProcess || !reachable.get(peer) || !progress.isAtLeastAsNewAs(reported[peer])) {
             return;
         }
-        told[peer] = progress;
+        reported[peer] = progress;
         statuses[peer] = progress.status();
-        unheard.clear(peer);
-        timeout[peer].answeredInTime(out.nanos());
+        unreported.clear(peer);
+        timeout[peer].onDependentReply(out.nanos());
         if (lost.get(peer)) {
             lost.clear(peer);
-            out.report(new Report.Incident(Report.Incident.Kind.PEER_RETURNED, peer, looked, "it has reported"));
+            out.report(
+                    new Report.Incident(Report.Incident.Kind.PEER_RETURNED, peer, evaluatedRound, "it has reported"));
             grantAll(out);
         }
-        if (!resting) {
-            look(out);
+        if (!pausing) {
+            evaluateIfDue(out);
         }
-        if (resting) {
+        if (pausing) {
             settle(out);
         } else {
             grant(peer, out);
         }
     }
 
-    private void look(Outbox out) {
+    private void evaluateIfDue(Outbox out) {
         long rounds = steps() / plan.n();
-        long due = hub.nextEvaluation(looked);
-        if (due > rounds || unheard.intersects(live())) {
+        long due = hub.nextEvaluation(evaluatedRound);
+        if (due > rounds || unreported.intersects(live())) {
             return;
         }
         for (long next = hub.nextEvaluation(due); next > due && next <= rounds; next = hub.nextEvaluation(due)) {
             due = next;
         }
-        looked = due;
-        last = before;
-        before = live();
+        evaluatedRound = due;
+        last = liveAtEvaluation;
+        liveAtEvaluation = live();
         Row counts = counts(out);
-        out.report(new Report.RoundClosed(looked - 1, plan.n(), live().stream().toArray(), 0, 0, gossipBits()));
-        boolean met = hub.seemsMet(looked, counts, out);
-        hub.checkpointIfStrict(looked, this::state, out);
-        if (met || hub.isCheckpointDue(looked) && lost.isEmpty()) {
-            rest(out);
+        out.report(new Report.RoundClosed(
+                evaluatedRound - 1, plan.n(), live().stream().toArray(), 0, 0, gossipBits()));
+        boolean met = hub.seemsMet(evaluatedRound, counts, out);
+        hub.checkpointIfStrict(evaluatedRound, this::state, out);
+        if (met || hub.isCheckpointDue(evaluatedRound) && lost.isEmpty()) {
+            pauseAll(out);
         } else {
-            hub.evaluateConcurrently(looked, counts, witnesses(), out);
+            hub.evaluateConcurrently(evaluatedRound, counts, evaluators(), out);
         }
     }
 
-    private void rest(Outbox out) {
-        resting = true;
+    private void pauseAll(Outbox out) {
+        pausing = true;
         grantAll(out);
     }
 
     private Row counts(Outbox out) {
-        int lag = Arrays.stream(told).mapToInt(Message.Progress::lagMax).max().orElse(0);
+        int lag =
+                Arrays.stream(reported).mapToInt(Message.Progress::lagMax).max().orElse(0);
         return counts(present(), out).set(Column.STALENESS_MAX, lag);
     }
 
     /** Continues or ends the run once all live peers have paused and both ends of every edge count the same exchanges. */
     private void settle(Outbox out) {
         BitSet live = live();
-        boolean rests = !live.isEmpty() && live.stream().allMatch(i -> rests(i, live));
-        if (hub.isEvaluating() || hub.finished() || !rests && !hub.ends()) {
+        boolean isPaused = !live.isEmpty() && live.stream().allMatch(i -> isPaused(i, live));
+        if (hub.isEvaluating() || hub.finished() || !isPaused && !hub.isEnding()) {
             return;
         }
-        if (hub.continues(looked, counts(out), witnesses(), out)) {
+        if (hub.continues(evaluatedRound, counts(out), evaluators(), out)) {
             if (lost.isEmpty()) {
-                hub.checkpointPeriodically(looked, this::state, out);
+                hub.checkpointPeriodically(evaluatedRound, this::state, out);
             }
-            resting = false;
+            pausing = false;
             grantAll(out);
         }
     }
 
-    private boolean rests(int i, BitSet live) {
+    private boolean isPaused(int i, BitSet live) {
         int[] neighbours = mixing.neighbours(i);
         for (int e = 0; e < neighbours.length; e++) {
             int back = Arrays.binarySearch(mixing.neighbours(neighbours[e]), i);
             if (live.get(neighbours[e])
-                    && told[i].exchanges()[e] != told[neighbours[e]].exchanges()[back]) {
+                    && reported[i].exchanges()[e] != reported[neighbours[e]].exchanges()[back]) {
                 return false;
             }
         }
-        return told[i].rests() && told[i].heard() >= since;
+        return reported[i].paused() && reported[i].lastAskNumber() >= since;
     }
 
     /** Gives each new process its own epoch. Nobody waits for a new or unreachable peer until that peer has reported. */
     @Override
-    void goOn(Outbox out) {
+    void onMembershipChange(Outbox out) {
         for (int i = 0; i < plan.n(); i++) {
             if (newest[i] != epoch.processes()[i]) {
                 epoch = new Epoch(epoch.number() + 1, 0, 1, newest.clone(), new BitSet());
                 began[i] = epoch.number();
             }
         }
-        hub.onPeers(witnesses(), out);
-        hub.checkpointIfStrict(looked, this::state, out);
+        hub.onPeers(evaluators(), out);
+        hub.checkpointIfStrict(evaluatedRound, this::state, out);
         grantAll(out);
-        if (resting) {
+        if (pausing) {
             settle(out);
         }
     }
 
     @Override
     void end(Outbox out) {
-        looked = Math.max(looked, (steps() + plan.n() - 1) / plan.n());
-        resting = true;
+        evaluatedRound = Math.max(evaluatedRound, (steps() + plan.n() - 1) / plan.n());
+        pausing = true;
         settle(out);
     }
 
     private void grantAll(Outbox out) {
-        since = asked + 1;
+        since = requestNumber + 1;
         reachable.stream().forEach(i -> grant(i, out));
     }
 
     private void grant(int peer, Outbox out) {
-        timeout[peer].ask(out.nanos());
+        timeout[peer].onRequest(out.nanos());
         ask(peer, out);
     }
 
     /** Asks a peer to pause, to report at once if it is lost, or to report after its pace-based share of the steps until evaluation. */
     private void ask(int peer, Outbox out) {
         long done = statuses[peer].tick();
-        double left = (double) hub.nextEvaluation(looked) * plan.n() - steps();
+        double left = (double) hub.nextEvaluation(evaluatedRound) * plan.n() - steps();
         double pace = Math.min((double) done / Math.max(1, steps()), 2.0 / plan.n());
         long share = lost.get(peer) ? 0 : (long) Math.max(1, left * pace);
         Epoch own = began[peer] == 0
                 ? Epoch.first(plan.n())
                 : new Epoch((int) began[peer], 0, 1, epoch.processes(), new BitSet());
         Message.Grant grant = new Message.Grant(done + share, own, (BitSet) lost.clone());
-        out.send(peer, new Message.Ask(++asked, resting, grant));
+        out.send(peer, new Message.Ask(++requestNumber, pausing, grant));
     }
 
     @Override
-    void askAgain(Timer timer, Outbox out) {
+    void retry(Timer timer, Outbox out) {
         long now = out.nanos();
-        if (reachable.stream().anyMatch(i -> timeout[i].isOver(now))) { // Peers answer with their models.
+        if (reachable.stream().anyMatch(i -> timeout[i].isExpired(now))) { // Peers answer with their models.
             reachable.stream().forEach(i -> {
-                timeout[i].askAgain(now);
+                timeout[i].onRetry(now);
                 ask(i, out);
             });
         }

@@ -31,12 +31,12 @@ final class AsynchronousEdge extends Edge {
 
     private final double weight;
     private final double[] mine;
-    private long shown;
-    private long taken;
-    private long metAt;
-    private Message.Meeting before;
-    private Message.Meeting given;
-    private Message.Meeting got;
+    private long sentVersion;
+    private long completed;
+    private long lastExchangeTick;
+    private Message.AsyncExchange previousHalf;
+    private Message.AsyncExchange sentHalf;
+    private Message.AsyncExchange receivedHalf;
     private List<Payload> payloads = List.of();
 
     private AsynchronousEdge(GossipMethod method, Plan plan, int neighbour, double weight) {
@@ -55,15 +55,15 @@ final class AsynchronousEdge extends Edge {
     /** Writes the state. No exchange may be open. */
     void save(StateWriter out) {
         theirs.save(out);
-        out.count(epoch).number(shown).count(taken).count(metAt);
+        out.count(epoch).number(sentVersion).count(completed).count(lastExchangeTick);
     }
 
     void load(StateReader in) throws DecodeException {
         theirs.load(in);
         epoch = in.size();
-        shown = in.number();
-        taken = in.count();
-        metAt = in.count();
+        sentVersion = in.number();
+        completed = in.count();
+        lastExchangeTick = in.count();
     }
 
     /**
@@ -74,49 +74,49 @@ final class AsynchronousEdge extends Edge {
      * @return whether the last flow may have been applied at one end only
      */
     boolean renew(int since, long tick) {
-        boolean doubtful = given != null || got == null && taken > 0;
-        if (got != null) {
+        boolean doubtful = sentHalf != null || receivedHalf == null && completed > 0;
+        if (receivedHalf != null) {
             fold();
         }
         epoch = since;
-        given = null;
-        got = null;
-        before = null;
-        kept();
+        sentHalf = null;
+        receivedHalf = null;
+        previousHalf = null;
+        takeDeferred();
         forgetRecalled();
-        taken = 0;
-        metAt = tick;
-        shown = NOTHING;
+        completed = 0;
+        lastExchangeTick = tick;
+        sentVersion = NOTHING;
         return doubtful;
     }
 
     /** An approximate bound on the norm of a flow that only one end applied: ‖w_ij (x̂_j − x̂_i)‖. */
-    double doubt() {
+    double flowBound() {
         return weight * Math.sqrt(Vectors.squaredDistance(mine, theirs.now()));
     }
 
     @Override
     void begin(boolean held, long version) {
-        shown = held ? version : NOTHING;
-        metAt = version;
+        sentVersion = held ? version : NOTHING;
+        lastExchangeTick = version;
     }
 
     /** Sets whether the neighbour is lost. Returns true if a lost neighbour has returned. */
     boolean suspend(boolean lost, long tick) {
         boolean back = suspended && !lost;
-        metAt = back ? tick : metAt;
+        lastExchangeTick = back ? tick : lastExchangeTick;
         suspended = lost;
         return back;
     }
 
     /** The number of completed exchanges plus epoch × 2^32, so that the value never decreases. */
-    long taken() {
-        return (long) epoch << Integer.SIZE | taken;
+    long completed() {
+        return (long) epoch << Integer.SIZE | completed;
     }
 
     /** Whether no exchange has completed since a process at either end was replaced. */
     boolean isNew() {
-        return epoch > 0 && taken == 0;
+        return epoch > 0 && completed == 0;
     }
 
     /** This peer's vector in the last half sent. */
@@ -125,8 +125,8 @@ final class AsynchronousEdge extends Edge {
     }
 
     /** The version of {@link #mine}. */
-    long shown() {
-        return shown;
+    long sentVersion() {
+        return sentVersion;
     }
 
     double weight() {
@@ -134,76 +134,76 @@ final class AsynchronousEdge extends Edge {
     }
 
     /** Whether this end has sent its half of the open exchange and awaits the neighbour's. */
-    boolean waits() {
-        return given != null;
+    boolean isWaiting() {
+        return sentHalf != null;
     }
 
     /** Whether the neighbour's half of the open exchange has arrived. */
-    boolean asked() {
-        return got != null;
+    boolean hasNeighbourHalf() {
+        return receivedHalf != null;
     }
 
     /** Own steps since the last exchange or the neighbour's return; 0 while the neighbour is lost. */
     long lag(long tick) {
-        return suspended ? 0 : tick - metAt;
+        return suspended ? 0 : tick - lastExchangeTick;
     }
 
     /** Whether the last half sent is at least {@code steps} own steps old. If none was sent, its version counts as −1. */
     boolean isOutdated(long tick, int steps) {
-        return tick - shown >= steps;
+        return tick - sentVersion >= steps;
     }
 
     /** Creates this end's half of the open exchange from the current vector. */
-    Message.Meeting give(Outlet own, long nanos) {
-        given = new Message.Meeting(epoch, taken, own.since(shown), own.digest());
-        shown = own.version();
+    Message.AsyncExchange createHalf(Outlet own, long nanos) {
+        sentHalf = new Message.AsyncExchange(epoch, completed, own.since(sentVersion), own.digest());
+        sentVersion = own.version();
         Vectors.copy(own.now(), mine);
-        timeout.ask(nanos);
-        return given;
+        timeout.onRequest(nanos);
+        return sentHalf;
     }
 
     /** Completes the exchange; false if a half is missing. The caller computes the flow from {@link #mine} and {@link #theirs}. */
-    boolean meets(long tick) {
-        if (given == null || got == null) {
+    boolean tryComplete(long tick) {
+        if (sentHalf == null || receivedHalf == null) {
             return false;
         }
         fold();
-        before = given;
-        given = null;
-        taken++;
-        metAt = tick;
+        previousHalf = sentHalf;
+        sentHalf = null;
+        completed++;
+        lastExchangeTick = tick;
         return true;
     }
 
     private void fold() {
-        if (got.offer() instanceof CatchUp.Replay replay) {
+        if (receivedHalf.offer() instanceof CatchUp.Replay replay) {
             for (int k = 0; k < payloads.size(); k++) {
                 theirs.fold(replay.increments().get(k), payloads.get(k));
             }
         } else {
-            theirs.take((CatchUp.Snapshot) got.offer());
+            theirs.take((CatchUp.Snapshot) receivedHalf.offer());
         }
     }
 
-    /** Clears the exchange that {@link #meets} completed. Returns false if the copy's digest differs from the original's. */
-    boolean agrees() {
-        boolean equal = theirs.digest() == got.digest();
-        got = null;
+    /** Clears the exchange that {@link #tryComplete} completed. Returns false if the copy's digest differs from the original's. */
+    boolean finishAndVerify() {
+        boolean equal = theirs.digest() == receivedHalf.digest();
+        receivedHalf = null;
         return equal;
     }
 
     /** Accepts the neighbour's half. Returns true if it repeats the previous exchange, so that the neighbour lacks this end's half. */
-    boolean take(Message.Meeting meeting) throws DecodeException {
-        if (meeting.number() == taken + 1) {
-            keep(meeting);
+    boolean receive(Message.AsyncExchange meeting) throws DecodeException {
+        if (meeting.number() == completed + 1) {
+            defer(meeting);
         }
-        if (meeting.number() != taken || got != null) {
-            return meeting.number() == taken - 1 && before != null;
+        if (meeting.number() != completed || receivedHalf != null) {
+            return meeting.number() == completed - 1 && previousHalf != null;
         }
         List<Payload> decoded = new ArrayList<>();
         if (meeting.offer() instanceof CatchUp.Replay replay) {
             if (replay.from() != theirs.version()) {
-                throw new DecodeException("exchange " + taken + " with peer " + neighbour + " goes on from version "
+                throw new DecodeException("exchange " + completed + " with peer " + neighbour + " goes on from version "
                         + replay.from() + ", not " + theirs.version());
             }
             for (Increment increment : replay.increments()) {
@@ -213,16 +213,16 @@ final class AsynchronousEdge extends Edge {
             theirs.check(((CatchUp.Snapshot) meeting.offer()).state());
         }
         payloads = decoded;
-        got = meeting;
-        before = null;
+        receivedHalf = meeting;
+        previousHalf = null;
         return false;
     }
 
     /** The halves that the neighbour may lack, oldest first. */
-    List<Message.Meeting> again(long nanos) {
-        timeout.askAgain(nanos);
-        List<Message.Meeting> halves = new ArrayList<>();
-        for (Message.Meeting half : new Message.Meeting[] {before, given}) {
+    List<Message.AsyncExchange> halvesToResend(long nanos) {
+        timeout.onRetry(nanos);
+        List<Message.AsyncExchange> halves = new ArrayList<>();
+        for (Message.AsyncExchange half : new Message.AsyncExchange[] {previousHalf, sentHalf}) {
             if (half != null) {
                 halves.add(half);
             }

@@ -34,7 +34,7 @@ public final class AsynchronousPeerNode extends Peer<AsynchronousEdge> {
     private static final long NOT_ASKED = Long.MAX_VALUE;
 
     /** Steps beyond its grant after which the peer waits for the coordinator. */
-    private static final long UNHEARD_MAX = 256;
+    private static final long STEPS_BEYOND_GRANT_MAX = 256;
 
     private static final int NONE = -1;
 
@@ -43,11 +43,11 @@ public final class AsynchronousPeerNode extends Peer<AsynchronousEdge> {
     /** The epoch in which this process began. */
     private int epoch;
 
-    private long heard;
-    private Message.Ask asked;
+    private long requestNumber;
+    private Message.Ask pendingRequest;
     private long reportAt = NOT_ASKED;
     private long until;
-    private boolean resting = true;
+    private boolean pausing = true;
     private boolean stepArmed;
     private int lagSeen;
 
@@ -59,16 +59,16 @@ public final class AsynchronousPeerNode extends Peer<AsynchronousEdge> {
             GossipMethod method, Plan plan, MixingMatrix mixing, int lagMax, int peer, Gradients data, long process) {
         super(method, plan, peer, AsynchronousEdge.all(method, plan, mixing, peer), 1, data, process);
         this.lagMax = lagMax;
-        epoch = blank ? NONE : 0;
+        epoch = lacksModel ? NONE : 0;
     }
 
     /** The peer must be paused, with no exchange open. */
     @Override
     public SavedState save() {
-        if (!rests()) {
+        if (!isPaused()) {
             throw new IllegalStateException("peer " + peer + " does not rest");
         }
-        StateWriter out = new StateWriter().count(tick).count(heard);
+        StateWriter out = new StateWriter().count(tick).count(requestNumber);
         counts.save(out);
         steps.save(out);
         for (AsynchronousEdge edge : edges) {
@@ -82,7 +82,7 @@ public final class AsynchronousPeerNode extends Peer<AsynchronousEdge> {
     public void restore(SavedState snapshot, List<SavedState> entries) throws DecodeException {
         StateReader in = new StateReader(snapshot);
         tick = in.count();
-        heard = in.count();
+        requestNumber = in.count();
         counts.load(in);
         steps.load(in);
         for (AsynchronousEdge edge : edges) {
@@ -102,8 +102,8 @@ public final class AsynchronousPeerNode extends Peer<AsynchronousEdge> {
     }
 
     /** The version of this peer's vector in the last half sent to a neighbour. */
-    public long shownTo(int neighbour) {
-        return edge(neighbour).shown();
+    public long versionSentTo(int neighbour) {
+        return edge(neighbour).sentVersion();
     }
 
     /** The largest lead so far over an edge's last exchange, in steps. */
@@ -113,7 +113,7 @@ public final class AsynchronousPeerNode extends Peer<AsynchronousEdge> {
 
     /** The number of completed exchanges with a neighbour plus the edge's epoch × 2^32, for invariant checks. */
     public long exchanges(int neighbour) {
-        return edge(neighbour).taken();
+        return edge(neighbour).completed();
     }
 
     @Override
@@ -126,81 +126,81 @@ public final class AsynchronousPeerNode extends Peer<AsynchronousEdge> {
     @Override
     public void onMessage(int from, Message message, Outbox out) {
         if (message instanceof Message.Ask ask) {
-            if (ask.grant().epoch().processes()[peer] == process && ask.number() > heard) {
-                heard = ask.number();
-                asked = ask;
-                goOn(out);
+            if (ask.grant().epoch().processes()[peer] == process && ask.number() > requestNumber) {
+                requestNumber = ask.number();
+                pendingRequest = ask;
+                proceed(out);
             }
         } else if (message instanceof Message.Gossip gossip) {
             AsynchronousEdge edge = edge(from);
             if (epoch != NONE && edge != null) {
                 gossip(edge, gossip, out);
             }
-        } else if (message instanceof Message.Working working) {
-            works(from, working, out);
+        } else if (message instanceof Message.Heartbeat working) {
+            onHeartbeat(from, working, out);
         } else {
             throw new IllegalStateException("a peer without a global round does not expect " + message);
         }
     }
 
-    private void hear(Outbox out) {
-        Message.Grant grant = asked.grant();
-        resting = asked.rest();
-        reportAt = resting ? tick : grant.tick();
-        until = grant.tick() + UNHEARD_MAX;
-        asked = null;
+    private void applyRequest(Outbox out) {
+        Message.Grant grant = pendingRequest.grant();
+        pausing = pendingRequest.rest();
+        reportAt = pausing ? tick : grant.tick();
+        until = grant.tick() + STEPS_BEYOND_GRANT_MAX;
+        pendingRequest = null;
         if (broken != null) {
             out.send(plan.hub(), broken);
             return;
         }
-        boolean begins = epoch == NONE;
-        if (begins) {
+        boolean isStarting = epoch == NONE;
+        if (isStarting) {
             epoch = grant.epoch().number();
         }
         for (AsynchronousEdge edge : edges) {
-            if (begins) {
+            if (isStarting) {
                 edge.renew(epoch, tick);
             }
-            if (edge.suspend(grant.lost().get(edge.neighbour), tick) && edge.waits()) {
-                again(edge, out);
-                arm(out);
+            if (edge.suspend(grant.lost().get(edge.neighbour), tick) && edge.isWaiting()) {
+                resend(edge, out);
+                armRetry(out);
             }
-            if (resting && edge.isNew()) {
-                tell(edge, out);
+            if (pausing && edge.isNew()) {
+                sendEpoch(edge, out);
             }
         }
-        if (begins) {
+        if (isStarting) {
             recall(out);
         }
     }
 
-    private void tell(AsynchronousEdge edge, Outbox out) {
+    private void sendEpoch(AsynchronousEdge edge, Outbox out) {
         out.send(edge.neighbour, new Message.Recall(edge.epoch, false));
     }
 
     private void gossip(AsynchronousEdge edge, Message.Gossip gossip, Outbox out) {
         if (gossip.epoch() < edge.epoch) {
-            if (!(gossip instanceof Message.Recollection)) {
-                tell(edge, out); // A reply gets no reply.
+            if (!(gossip instanceof Message.RecallReply)) {
+                sendEpoch(edge, out); // A reply gets no reply.
             }
             return;
         }
         if (gossip.epoch() > edge.epoch) {
             if (edge.renew(gossip.epoch(), tick)) {
-                abandon(edge, edge.doubt(), out);
+                abandon(edge, edge.flowBound(), out);
             }
-            if (blank) {
+            if (lacksModel) {
                 recall(out);
             }
         }
-        if (gossip instanceof Message.Meeting meeting) {
-            take(edge, meeting, out);
-            if (flow(edge, out) && resting) {
+        if (gossip instanceof Message.AsyncExchange meeting) {
+            receive(edge, meeting, out);
+            if (flow(edge, out) && pausing) {
                 report(out);
             }
         } else {
             try {
-                recollect(edge, gossip, out);
+                onRecoveryMessage(edge, gossip, out);
             } catch (DecodeException e) {
                 incident(Report.Incident.Kind.UNDECODABLE, e.getMessage(), out);
             }
@@ -208,11 +208,11 @@ public final class AsynchronousPeerNode extends Peer<AsynchronousEdge> {
         advance(out);
     }
 
-    private void take(AsynchronousEdge edge, Message.Meeting meeting, Outbox out) {
+    private void receive(AsynchronousEdge edge, Message.AsyncExchange meeting, Outbox out) {
         try {
-            boolean asks = edge.take(meeting);
-            if (asks && !edge.timeout.isFresh(out.nanos())) {
-                again(edge, out); // Otherwise retries that answer retries would multiply.
+            boolean needsResend = edge.receive(meeting);
+            if (needsResend && !edge.timeout.mayBeInFlight(out.nanos())) {
+                resend(edge, out); // Otherwise retries that answer retries would multiply.
             }
         } catch (DecodeException e) {
             incident(Report.Incident.Kind.UNDECODABLE, e.getMessage(), out);
@@ -221,24 +221,29 @@ public final class AsynchronousPeerNode extends Peer<AsynchronousEdge> {
 
     /** Sends the halves that are due, and schedules the next step if one is allowed. */
     private void advance(Outbox out) {
-        if (broken != null || steps.waits() || blank && !returns(out)) {
+        if (broken != null || steps.isWaiting() || lacksModel && !tryResume(out)) {
             return;
         }
         for (AsynchronousEdge edge : edges) {
-            boolean due = resting || edge.isOutdated(tick, lagMax) && isAhead();
-            if (due && edge.asked() && !edge.waits() && !edge.suspended() && give(edge, out) && resting) {
+            boolean due = pausing || edge.isOutdated(tick, lagMax) && isAhead();
+            if (due
+                    && edge.hasNeighbourHalf()
+                    && !edge.isWaiting()
+                    && !edge.suspended()
+                    && sendHalf(edge, out)
+                    && pausing) {
                 report(out);
             }
         }
-        if (!resting && !stepArmed && !isAhead()) {
+        if (!pausing && !stepArmed && !isAhead()) {
             stepArmed = true;
             out.wakeAfter(0, new Timer(Timer.Cause.STEP, tick));
         }
     }
 
     /** Returns whether a new process has recovered its vector. It then continues after the step that produced this vector. */
-    private boolean returns(Outbox out) {
-        if (epoch == NONE || !recalled(out)) {
+    private boolean tryResume(Outbox out) {
+        if (epoch == NONE || !tryRecover(out)) {
             return false;
         }
         tick = own.version();
@@ -258,15 +263,15 @@ public final class AsynchronousPeerNode extends Peer<AsynchronousEdge> {
 
     @Override
     void step(Outbox out) {
-        if (!take(() -> {}, out)) {
+        if (!tryStep(() -> {}, out)) {
             return;
         }
         counts.stepped(method.theoryBits(own.newest().theoryBits(), edges.length));
         tick++;
         for (AsynchronousEdge edge : edges) {
             lagSeen = Math.max(lagSeen, (int) edge.lag(tick));
-            if (!edge.waits()) {
-                give(edge, out);
+            if (!edge.isWaiting()) {
+                sendHalf(edge, out);
             }
         }
         if (tick >= reportAt) {
@@ -276,12 +281,12 @@ public final class AsynchronousPeerNode extends Peer<AsynchronousEdge> {
 
     /** Handles the request and the flows that were deferred while a step waited for its gradient. */
     @Override
-    void goOn(Outbox out) {
-        if (steps.waits()) {
+    void proceed(Outbox out) {
+        if (steps.isWaiting()) {
             return;
         }
-        if (asked != null) {
-            hear(out);
+        if (pendingRequest != null) {
+            applyRequest(out);
         }
         for (AsynchronousEdge edge : edges) {
             flow(edge, out);
@@ -293,33 +298,33 @@ public final class AsynchronousPeerNode extends Peer<AsynchronousEdge> {
     }
 
     /** Sends this end's half of the open exchange; true if that completes the exchange. */
-    private boolean give(AsynchronousEdge edge, Outbox out) {
-        Message.Meeting half = edge.give(own, out.nanos());
+    private boolean sendHalf(AsynchronousEdge edge, Outbox out) {
+        Message.AsyncExchange half = edge.createHalf(own, out.nanos());
         counts.sent(half.payloadBits(), edge.isNew());
         out.send(edge.neighbour, half);
-        arm(out);
+        armRetry(out);
         return flow(edge, out);
     }
 
     private boolean flow(AsynchronousEdge edge, Outbox out) {
-        boolean paused = resting && edge.suspended(); // A lost peer must not change the state under evaluation.
-        if (broken != null || paused || steps.waits() || !edge.meets(tick)) {
+        boolean paused = pausing && edge.suspended(); // A lost peer must not change the state under evaluation.
+        if (broken != null || paused || steps.isWaiting() || !edge.tryComplete(tick)) {
             return false;
         }
-        if (!edge.agrees()) {
+        if (!edge.finishAndVerify()) {
             stopAsCopyDiffers(edge, out);
             return false;
         }
-        edge.timeout.answeredInTime(out.nanos());
+        edge.timeout.onDependentReply(out.nanos());
         half.absorb(edge.weight(), edge.mine(), edge.theirs.now());
-        if (edge.kept() instanceof Message.Meeting early) {
-            take(edge, early, out);
+        if (edge.takeDeferred() instanceof Message.AsyncExchange early) {
+            receive(edge, early, out);
         }
         return true;
     }
 
-    private void again(AsynchronousEdge edge, Outbox out) {
-        for (Message.Meeting half : edge.again(out.nanos())) {
+    private void resend(AsynchronousEdge edge, Outbox out) {
+        for (Message.AsyncExchange half : edge.halvesToResend(out.nanos())) {
             counts.sent(half.payloadBits(), true);
             out.send(edge.neighbour, half);
         }
@@ -327,17 +332,17 @@ public final class AsynchronousPeerNode extends Peer<AsynchronousEdge> {
 
     @Override
     void report(Outbox out) {
-        if (!blank && broken == null) {
+        if (!lacksModel && broken == null) {
             reportAt = NOT_ASKED;
             long[] exchanges =
-                    Arrays.stream(edges).mapToLong(AsynchronousEdge::taken).toArray();
-            out.send(plan.hub(), new Message.Progress(status(out), heard, rests(), lagSeen, exchanges));
+                    Arrays.stream(edges).mapToLong(AsynchronousEdge::completed).toArray();
+            out.send(plan.hub(), new Message.Progress(status(out), requestNumber, isPaused(), lagSeen, exchanges));
         }
     }
 
     /** Whether the peer is paused and has no open exchange with a live neighbour. */
-    private boolean rests() {
-        return resting && Arrays.stream(edges).noneMatch(edge -> edge.waits() && !edge.suspended());
+    private boolean isPaused() {
+        return pausing && Arrays.stream(edges).noneMatch(edge -> edge.isWaiting() && !edge.suspended());
     }
 
     @Override
@@ -347,27 +352,27 @@ public final class AsynchronousPeerNode extends Peer<AsynchronousEdge> {
             return;
         }
         stepArmed = false;
-        if (!resting && broken == null && !isAhead()) {
+        if (!pausing && broken == null && !isAhead()) {
             step(out);
         }
         advance(out);
     }
 
     @Override
-    void askAgain(Outbox out) {
+    void retry(Outbox out) {
         onStart(out);
-        if (blank && epoch != NONE) {
+        if (lacksModel && epoch != NONE) {
             recall(out);
             advance(out);
         }
         for (AsynchronousEdge edge : edges) {
-            if (edge.waits() && !edge.suspended()) {
-                if (edge.timeout.isOver(out.nanos())) {
-                    String what = "exchange " + edge.taken() + " with peer " + edge.neighbour + " is not complete";
+            if (edge.isWaiting() && !edge.suspended()) {
+                if (edge.timeout.isExpired(out.nanos())) {
+                    String what = "exchange " + edge.completed() + " with peer " + edge.neighbour + " is not complete";
                     incident(Report.Incident.Kind.ASKED_AGAIN, what, out);
-                    again(edge, out);
+                    resend(edge, out);
                 }
-                arm(out);
+                armRetry(out);
             }
         }
     }

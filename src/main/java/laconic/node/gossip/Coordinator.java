@@ -47,11 +47,11 @@ abstract class Coordinator implements Node {
     BitSet last = new BitSet();
 
     /** Set when a peer leaves a method that needs all peers: why the run stops unless the others leave at the same tick. Otherwise null. */
-    private String stuck;
+    private String stopReason;
 
     final double[] mean;
     Epoch epoch;
-    private final Message.PeerStatus[] before;
+    private final Message.PeerStatus[] formerCounts;
 
     /**
      * @param mixing of the whole graph
@@ -63,10 +63,10 @@ abstract class Coordinator implements Node {
         this.mixing = mixing;
         hub = new Hub(plan, schedule, this::meanModel, this::absent);
         statuses = new Message.PeerStatus[plan.n()];
-        before = new Message.PeerStatus[plan.n()];
+        formerCounts = new Message.PeerStatus[plan.n()];
         for (int i = 0; i < plan.n(); i++) {
             statuses[i] = new Message.PeerStatus(0, starts[i], 0, 0, 0, 0, 0, 0);
-            before[i] = statuses[i];
+            formerCounts[i] = statuses[i];
         }
         newest = new long[plan.n()];
         mean = new double[starts[0].length];
@@ -98,13 +98,13 @@ abstract class Coordinator implements Node {
     }
 
     /** The peers that can evaluate a model: the live ones or, if there are none, reachable ones that have left. */
-    final BitSet witnesses() {
-        BitSet there = live();
-        if (there.isEmpty()) {
-            there.or(left);
-            there.and(hosted);
+    final BitSet evaluators() {
+        BitSet candidates = live();
+        if (candidates.isEmpty()) {
+            candidates.or(left);
+            candidates.and(hosted);
         }
-        return there;
+        return candidates;
     }
 
     private List<Report.Absent> absent() {
@@ -119,7 +119,7 @@ abstract class Coordinator implements Node {
     final void save(StateWriter out) {
         out.numbers(newest);
         for (int i = 0; i < plan.n(); i++) {
-            Message.PeerStatus earlier = epoch.has(i) ? before[i] : sum(before[i], statuses[i]);
+            Message.PeerStatus earlier = epoch.has(i) ? formerCounts[i] : sum(formerCounts[i], statuses[i]);
             PeerCounts.of(earlier).save(out);
             out.number(earlier.wireBytes()).count(statuses[i].tick());
         }
@@ -133,10 +133,10 @@ abstract class Coordinator implements Node {
         if (!hub.losesRounds()) { // With a log only the coordinator was lost, not the peers.
             System.arraycopy(known, 0, newest, 0, known.length);
         }
-        for (int i = 0; i < before.length; i++) {
+        for (int i = 0; i < formerCounts.length; i++) {
             PeerCounts counts = new PeerCounts();
             counts.load(in);
-            before[i] = counts.status(0, before[i].model(), in.number());
+            formerCounts[i] = counts.status(0, formerCounts[i].model(), in.number());
             statuses[i] = new PeerCounts().status(in.isBefore(3) ? rounds : in.count(), statuses[i].model(), 0);
         }
         hub.load(in, rounds);
@@ -144,7 +144,7 @@ abstract class Coordinator implements Node {
 
     @Override
     public final void recall(List<Row> rows) {
-        hub.recall(rows);
+        hub.restoreRows(rows);
     }
 
     /** Updates the mean of the live peers' models. Returns a row with the consensus distance and all traffic so far. */
@@ -167,7 +167,7 @@ abstract class Coordinator implements Node {
                 .set(Column.SUSPENDED_EDGES, suspendedEdges(live))
                 .set(Column.EPOCH, epoch.number());
         for (int i = 0; i < plan.n(); i++) {
-            PeerCounts.add(before[i], row);
+            PeerCounts.add(formerCounts[i], row);
             PeerCounts.add(statuses[i], row);
         }
         return row;
@@ -187,7 +187,7 @@ abstract class Coordinator implements Node {
     final long gossipBits() {
         long bits = 0;
         for (int i = 0; i < plan.n(); i++) {
-            bits += before[i].gossipBits() + statuses[i].gossipBits();
+            bits += formerCounts[i].gossipBits() + statuses[i].gossipBits();
         }
         return bits;
     }
@@ -197,29 +197,29 @@ abstract class Coordinator implements Node {
         if (hub.finished()) {
             return;
         }
-        if (message instanceof Message.Broken broken) {
+        if (message instanceof Message.NodeFailure broken) {
             if (broken.outcome() == Report.Outcome.STOPPED) {
-                leaves(from, broken.reason(), out);
+                onPeerLeft(from, broken.reason(), out);
             } else {
                 hub.finish(broken.outcome(), broken.reason(), out);
             }
-        } else if (message instanceof Message.Working working) {
+        } else if (message instanceof Message.Heartbeat working) {
             hub.onHeartbeat(from, working, out);
         } else if (message instanceof Message.Join join) {
-            hub.onJoin(from, witnesses(), out);
-            if (!hub.ends()) {
-                joins(from, join.nonce(), out);
+            hub.onJoin(from, evaluators(), out);
+            if (!hub.isEnding()) {
+                onPeerJoined(from, join.nonce(), out);
             }
         } else {
-            hears(from, message, out);
+            onPeerMessage(from, message, out);
         }
     }
 
     /** Handles the messages that {@link #onMessage} leaves to the subclass. */
-    abstract void hears(int peer, Message message, Outbox out);
+    abstract void onPeerMessage(int peer, Message message, Outbox out);
 
     /** Called after peers have joined, left, been lost or become reachable. */
-    abstract void goOn(Outbox out);
+    abstract void onMembershipChange(Outbox out);
 
     /** Called when all peers have left: ends the run with their last reported state. */
     abstract void end(Outbox out);
@@ -228,7 +228,7 @@ abstract class Coordinator implements Node {
     abstract long round();
 
     /** A peer that leaves counts as lost until a new process replaces it. */
-    private void leaves(int peer, String why, Outbox out) {
+    private void onPeerLeft(int peer, String why, Outbox out) {
         if (left.get(peer)) {
             return;
         }
@@ -241,9 +241,9 @@ abstract class Coordinator implements Node {
             hub.end("all peers have" + Report.Finished.LEFT + why);
             end(out);
         } else if (method.survives()) {
-            goOn(out);
-        } else if (stuck == null) {
-            stuck = "peer " + peer + " has" + Report.Finished.LEFT + why
+            onMembershipChange(out);
+        } else if (stopReason == null) {
+            stopReason = "peer " + peer + " has" + Report.Finished.LEFT + why
                     + " (this method needs all peers; choco-sgd and d-psgd do not)";
             out.wakeAfter(plan.timeoutNanos(), new Timer(Timer.Cause.DEADLINE, 0));
         }
@@ -255,21 +255,21 @@ abstract class Coordinator implements Node {
             return;
         }
         switch (timer.cause()) {
-            case EVALUATION -> hub.onTimer(timer, witnesses(), out);
+            case EVALUATION -> hub.onTimer(timer, evaluators(), out);
             case DEADLINE -> {
-                if (!hub.ends()) {
-                    hub.finish(Report.Outcome.STOPPED, stuck, out);
+                if (!hub.isEnding()) {
+                    hub.finish(Report.Outcome.STOPPED, stopReason, out);
                 }
             }
-            default -> askAgain(timer, out);
+            default -> retry(timer, out);
         }
     }
 
     /** Repeats the requests whose replies are overdue. */
-    abstract void askAgain(Timer timer, Outbox out);
+    abstract void retry(Timer timer, Outbox out);
 
     /** Registers a peer's new process. The earlier process counts as dead, even if the host still reports it reachable. */
-    void joins(int peer, long process, Outbox out) {
+    void onPeerJoined(int peer, long process, Outbox out) {
         if (left.get(peer) && process >= newest[peer]) {
             left.clear(peer);
             reachable.set(peer);
@@ -279,7 +279,7 @@ abstract class Coordinator implements Node {
         }
         newest[peer] = process;
         Message.PeerStatus last = statuses[peer];
-        before[peer] = sum(before[peer], last);
+        formerCounts[peer] = sum(formerCounts[peer], last);
         statuses[peer] =
                 new Message.PeerStatus(last.tick(), last.model(), 0, 0, 0, last.wireBytes() < 0 ? -1 : 0, 0, 0);
         if (!method.survives()) {
@@ -289,7 +289,7 @@ abstract class Coordinator implements Node {
             return;
         }
         lose(peer, "a new process stands for it", out);
-        goOn(out);
+        onMembershipChange(out);
     }
 
     @Override
@@ -308,7 +308,7 @@ abstract class Coordinator implements Node {
                 lose(i, "it cannot be reached", out);
             }
         }
-        goOn(out);
+        onMembershipChange(out);
     }
 
     private void lose(int peer, String why, Outbox out) {

@@ -87,9 +87,9 @@ public final class CoordinatorNode extends Coordinator {
         StateReader in = new StateReader(snapshot);
         granted = in.count();
         restoredPaused = in.flag();
-        Epoch kept = Epoch.load(in, plan.n());
-        epoch = hub.losesRounds() ? kept.anew() : kept;
-        weights = epoch.of(mixing);
+        Epoch stored = Epoch.load(in, plan.n());
+        epoch = hub.losesRounds() ? stored.withFirstProcesses() : stored;
+        weights = epoch.mixing(mixing);
         load(in, granted);
         in.end();
         restored = true;
@@ -102,20 +102,19 @@ public final class CoordinatorNode extends Coordinator {
         } else if (restored) {
             begin(out);
         } else {
-            look(out);
+            evaluate(out);
         }
     }
 
     /** Evaluates the paused peers' mean model, and grants the next ticks unless the run ends. */
-    private void look(Outbox out) {
+    private void evaluate(Outbox out) {
         BitSet present = present();
         last = present;
-        if (hub.continues(granted, counts(present, out), witnesses(), out)) {
+        if (hub.continues(granted, counts(present, out), evaluators(), out)) {
             if (present.cardinality() == plan.n()) {
-                hub.checkpointPeriodically(
-                        granted, () -> state(true), out); // An absent peer's state cannot be saved.
+                hub.checkpointPeriodically(granted, () -> state(true), out); // An absent peer's state cannot be saved.
             }
-            renew(out);
+            renewEpoch(out);
             hub.checkpointIfStrict(granted, () -> state(true), out);
             nextGrant(out);
         }
@@ -128,8 +127,8 @@ public final class CoordinatorNode extends Coordinator {
 
     private void begin(Outbox out) {
         paused.clear();
-        timeout = new AdaptiveTimeout(plan.retry().soon());
-        timeout.ask(out.nanos());
+        timeout = new AdaptiveTimeout(plan.retry().startingAtMin());
+        timeout.onRequest(out.nanos());
         grant(out);
         out.wakeAfter(plan.retryNanos(), new Timer(Timer.Cause.RETRY, granted));
     }
@@ -142,7 +141,7 @@ public final class CoordinatorNode extends Coordinator {
     }
 
     /** Begins a new epoch at the tick where the live peers have paused, if the membership has changed. */
-    private void renew(Outbox out) {
+    private void renewEpoch(Outbox out) {
         BitSet members = reachable;
         if (divided == Divided.STOP_MINORITY) {
             members = new BitSet();
@@ -184,12 +183,12 @@ public final class CoordinatorNode extends Coordinator {
     }
 
     @Override
-    void hears(int from, Message message, Outbox out) {
+    void onPeerMessage(int from, Message message, Outbox out) {
         if (message instanceof Message.PeerStatus status) {
             onStatus(from, status, out);
         } else if (Hub.isAnswer(message)) {
-            if (hub.onAnswer(from, message, witnesses(), out)) {
-                look(out);
+            if (hub.onAnswer(from, message, evaluators(), out)) {
+                evaluate(out);
             }
         } else {
             throw new IllegalStateException("a coordinator does not expect " + message);
@@ -197,12 +196,12 @@ public final class CoordinatorNode extends Coordinator {
     }
 
     private void onStatus(int peer, Message.PeerStatus status, Outbox out) {
-        boolean leaves = status.tick() < granted && status.tick() > statuses[peer].tick();
-        if (status.tick() != granted && !leaves || paused.get(peer) || !live().get(peer)) {
+        boolean isLeaving = status.tick() < granted && status.tick() > statuses[peer].tick();
+        if (status.tick() != granted && !isLeaving || paused.get(peer) || !live().get(peer)) {
             return;
         }
         statuses[peer] = status;
-        if (!leaves) {
+        if (!isLeaving) {
             paused.set(peer);
             closeIfComplete(out);
         }
@@ -214,16 +213,16 @@ public final class CoordinatorNode extends Coordinator {
             return;
         }
         out.report(new Report.RoundClosed(granted - 1, plan.n(), live.stream().toArray(), 0, 0, gossipBits()));
-        look(out);
+        evaluate(out);
     }
 
     /** Releases the live peers from waiting for lost ones. If no peer is live, a new epoch begins as soon as one is reachable. */
     @Override
-    void goOn(Outbox out) {
+    void onMembershipChange(Outbox out) {
         paused.andNot(lost);
-        hub.onPeers(witnesses(), out);
+        hub.onPeers(evaluators(), out);
         if (live().isEmpty()) {
-            renew(out);
+            renewEpoch(out);
             if (!live().isEmpty()) {
                 hub.checkpointIfStrict(granted, () -> state(false), out);
                 begin(out);
@@ -239,14 +238,14 @@ public final class CoordinatorNode extends Coordinator {
         for (Message.PeerStatus each : statuses) {
             granted = each == statuses[0] ? each.tick() : Math.max(granted, each.tick());
         }
-        look(out);
+        evaluate(out);
     }
 
     @Override
-    void askAgain(Timer timer, Outbox out) {
+    void retry(Timer timer, Outbox out) {
         if (timer.number() == granted) {
-            if (timeout.isOver(out.nanos())) { // A paused peer replies with its model.
-                timeout.askAgain(out.nanos());
+            if (timeout.isExpired(out.nanos())) { // A paused peer replies with its model.
+                timeout.onRetry(out.nanos());
                 grant(out);
             }
             out.wakeAfter(plan.retryNanos(), new Timer(Timer.Cause.RETRY, granted));

@@ -21,7 +21,7 @@ abstract class Edge {
     boolean suspended;
 
     private Message.Gossip early;
-    private Message.Recollection recollection;
+    private Message.RecallReply recollection;
 
     Edge(GossipMethod method, Plan plan, int neighbour) {
         this.neighbour = neighbour;
@@ -38,30 +38,30 @@ abstract class Edge {
     abstract void begin(boolean held, long version);
 
     /** Stores a message that arrived too early, in place of any stored before. */
-    final void keep(Message.Gossip message) {
+    final void defer(Message.Gossip message) {
         early = message;
     }
 
     /** Removes and returns the stored message; null if there is none. */
-    final Message.Gossip kept() {
+    final Message.Gossip takeDeferred() {
         Message.Gossip message = early;
         early = null;
         return message;
     }
 
     /** Describes this end's copy to a neighbour that has lost its vector. */
-    final Message.Recollection recollection(boolean blank, boolean whole) {
+    final Message.RecallReply recollection(boolean blank, boolean whole) {
         long version = blank ? 0 : theirs.version();
-        return new Message.Recollection(
+        return new Message.RecallReply(
                 epoch, version, theirs.digest(), whole ? theirs.now().clone() : new double[0]);
     }
 
     /** The neighbour's description of its copy of this peer's vector; null until it replies. */
-    final Message.Recollection recalled() {
+    final Message.RecallReply recalled() {
         return recollection;
     }
 
-    final void recalled(Message.Recollection what) {
+    final void recalled(Message.RecallReply what) {
         if (recollection == null || recollection.state().length == 0) {
             recollection = what;
         }

@@ -37,28 +37,28 @@ public abstract class Peer<E extends Edge> implements Node {
     private final PeerRecovery recall;
 
     /** Whether this process replaces a lost one and has not recovered the model yet. */
-    boolean blank;
+    boolean lacksModel;
 
     /** Own steps so far. */
     long tick;
 
     /** Why the peer has failed or left; null while it runs. */
-    Message.Broken broken;
+    Message.NodeFailure broken;
 
     private boolean retryArmed;
 
-    /** @param keepsAtLeast the least number of increments to retain for resending */
-    Peer(GossipMethod method, Plan plan, int peer, E[] edges, int keepsAtLeast, Gradients data, long process) {
+    /** @param minRetained the least number of increments to retain for resending */
+    Peer(GossipMethod method, Plan plan, int peer, E[] edges, int minRetained, Gradients data, long process) {
         this.method = method;
         this.plan = plan;
         this.peer = peer;
         this.process = process;
         this.edges = edges;
-        steps = new PeerSteps(method, plan, peer, keepsAtLeast, data);
+        steps = new PeerSteps(method, plan, peer, minRetained, data);
         own = steps.own;
         half = steps.half;
         recall = new PeerRecovery(edges, own, half);
-        blank = process != Epoch.FIRST;
+        lacksModel = process != Epoch.FIRST;
     }
 
     /** x_i at this moment. */
@@ -90,32 +90,32 @@ public abstract class Peer<E extends Edge> implements Node {
     /** Announces a new process to the coordinator. The retry timer repeats this until the coordinator replies. */
     final void join(Outbox out) {
         out.send(plan.hub(), new Message.Join(process));
-        arm(out);
+        armRetry(out);
     }
 
     /** Asks the neighbours for their copies of this peer's vector. */
     final void recall(Outbox out) {
         recall.ask(out);
-        arm(out);
+        armRetry(out);
     }
 
     /** Advances the recovery. Returns true once the vector is restored, or if no neighbour has a copy. */
-    final boolean recalled(Outbox out) {
-        blank = !recall.done(out);
+    final boolean tryRecover(Outbox out) {
+        lacksModel = !recall.tryFinish(out);
         if (recall.contradiction() != null) {
             stop(Report.Outcome.FAILED, Report.Incident.Kind.DIGEST_MISMATCH, recall.contradiction(), out);
         }
-        return !blank;
+        return !lacksModel;
     }
 
     /** Replies to a recovering neighbour's request, or accepts a reply for this peer's own recovery. */
-    final void recollect(E edge, Message.Gossip gossip, Outbox out) throws DecodeException {
+    final void onRecoveryMessage(E edge, Message.Gossip gossip, Outbox out) throws DecodeException {
         if (gossip instanceof Message.Recall question) {
-            Message.Recollection answer = edge.recollection(blank, question.whole());
+            Message.RecallReply answer = edge.recollection(lacksModel, question.whole());
             counts.sent(answer.payloadBits(), question.whole());
             out.send(edge.neighbour, answer);
-        } else if (blank) {
-            recall.take(edge, (Message.Recollection) gossip);
+        } else if (lacksModel) {
+            recall.onReply(edge, (Message.RecallReply) gossip);
         }
     }
 
@@ -128,15 +128,15 @@ public abstract class Peer<E extends Edge> implements Node {
     }
 
     /** Runs or resumes a step, and calls back once the increment is written. False if a gradient is pending or the peer has stopped. */
-    final boolean take(Runnable show, Outbox out) {
+    final boolean tryStep(Runnable onWritten, Outbox out) {
         try {
-            return steps.take(tick, show, out);
+            return steps.tryStep(tick, onWritten, out);
         } catch (NonFiniteException e) {
             stop(Report.Outcome.DIVERGED, Report.Incident.Kind.DECLINED, e.getMessage(), out);
         } catch (DeclinedException e) {
             if (e.outcome() == Report.Outcome.STOPPED) {
                 report(out);
-                broken = new Message.Broken(e.outcome(), e.getMessage());
+                broken = new Message.NodeFailure(e.outcome(), e.getMessage());
                 out.send(plan.hub(), broken);
             } else {
                 stop(
@@ -151,7 +151,7 @@ public abstract class Peer<E extends Edge> implements Node {
 
     /** Ends the run. */
     final void stop(Report.Outcome outcome, Report.Incident.Kind kind, String reason, Outbox out) {
-        broken = new Message.Broken(outcome, "peer " + peer + ", step " + tick + ": " + reason);
+        broken = new Message.NodeFailure(outcome, "peer " + peer + ", step " + tick + ": " + reason);
         incident(kind, reason, out);
         out.send(plan.hub(), broken);
     }
@@ -170,14 +170,14 @@ public abstract class Peer<E extends Edge> implements Node {
     }
 
     /** Extends the edge's time-out while the neighbour is in a long step. */
-    final void works(int from, Message.Working working, Outbox out) {
+    final void onHeartbeat(int from, Message.Heartbeat working, Outbox out) {
         E edge = edge(from);
         if (edge != null) {
-            edge.timeout.works(working.againNanos(), out.nanos());
+            edge.timeout.onHeartbeat(working.nextHeartbeatNanos(), out.nanos());
         }
     }
 
-    final void arm(Outbox out) {
+    final void armRetry(Outbox out) {
         if (!retryArmed) {
             retryArmed = true;
             out.wakeAfter(plan.retryNanos(), new Timer(Timer.Cause.RETRY, tick));
@@ -189,13 +189,13 @@ public abstract class Peer<E extends Edge> implements Node {
         if (timer.cause() == Timer.Cause.RETRY) {
             retryArmed = false;
             if (broken == null) {
-                askAgain(out);
+                retry(out);
             }
-        } else if (steps.gradients.arrived(timer)) {
+        } else if (steps.gradients.isAwaitedTimer(timer)) {
             step(out);
-            goOn(out);
+            proceed(out);
         } else {
-            Message.Working working = steps.gradients.due(timer, out);
+            Message.Heartbeat working = steps.gradients.heartbeatFor(timer, out);
             for (int k = 0; working != null && k < edges.length; k++) {
                 out.send(edges[k].neighbour, working);
             }
@@ -209,8 +209,8 @@ public abstract class Peer<E extends Edge> implements Node {
     abstract void step(Outbox out);
 
     /** Does the work that was deferred during a step, and any other work that is now possible. */
-    abstract void goOn(Outbox out);
+    abstract void proceed(Outbox out);
 
     /** Repeats the requests whose replies are overdue. */
-    abstract void askAgain(Outbox out);
+    abstract void retry(Outbox out);
 }

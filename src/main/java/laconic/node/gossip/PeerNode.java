@@ -53,15 +53,15 @@ public final class PeerNode extends Peer<TickingEdge> {
      * @param process {@link Epoch#FIRST}, or for a replacement, which must join, a number above those of all earlier processes
      */
     public PeerNode(GossipMethod method, Plan plan, Mixing mixing, int peer, Gradients data, long process) {
-        super(method, plan, peer, TickingEdge.all(method, plan, mixing, peer), kept(method, mixing), data, process);
+        super(method, plan, peer, TickingEdge.all(method, plan, mixing, peer), retained(method, mixing), data, process);
         this.mixing = mixing;
-        phase = blank ? Phase.AWAY : Phase.READY;
+        phase = lacksModel ? Phase.AWAY : Phase.READY;
         epoch = Epoch.first(plan.n());
         sum = method instanceof SummedGossip ? own.now().clone() : null;
     }
 
     /** The least number of increments to retain. An edge may be idle for up to two periods, or indefinitely if the graph has no period. */
-    private static int kept(GossipMethod method, Mixing mixing) {
+    private static int retained(GossipMethod method, Mixing mixing) {
         if (mixing.period() < Mixing.ENDLESS) {
             return 2 * mixing.period();
         }
@@ -100,7 +100,7 @@ public final class PeerNode extends Peer<TickingEdge> {
         granted = tick;
         counts.load(in);
         steps.load(in);
-        Mixing weights = epoch.of(mixing);
+        Mixing weights = epoch.mixing(mixing);
         for (TickingEdge edge : edges) {
             edge.enter(epoch, weights);
             edge.load(in, tick);
@@ -139,7 +139,7 @@ public final class PeerNode extends Peer<TickingEdge> {
     }
 
     /** Whether the edge to a neighbour is suspended, for invariant checks. */
-    public boolean suspends(int neighbour) {
+    public boolean isSuspended(int neighbour) {
         return edge(neighbour).suspended();
     }
 
@@ -159,8 +159,8 @@ public final class PeerNode extends Peer<TickingEdge> {
             if (edge != null) {
                 gossip(edge, gossip, out);
             }
-        } else if (message instanceof Message.Working working) {
-            works(from, working, out);
+        } else if (message instanceof Message.Heartbeat working) {
+            onHeartbeat(from, working, out);
         } else {
             throw new IllegalStateException("a peer does not expect " + message);
         }
@@ -175,7 +175,7 @@ public final class PeerNode extends Peer<TickingEdge> {
             out.send(plan.hub(), broken);
             return;
         }
-        if (steps.waits()) {
+        if (steps.isWaiting()) {
             return; // The open step finishes first; the coordinator repeats the grant.
         }
         granted = Math.max(granted, grant.tick());
@@ -190,49 +190,49 @@ public final class PeerNode extends Peer<TickingEdge> {
         if (phase == Phase.READY && grant.tick() <= tick) {
             report(out);
         }
-        goOn(out);
+        proceed(out);
     }
 
     private void suspend(TickingEdge edge, Outbox out) {
         if (edge.suspend()) {
-            abandon(edge, edge.doubt(tick, own.now()), out);
+            abandon(edge, edge.flowBound(tick, own.now()), out);
         }
     }
 
     /** Defers a message of a later epoch until this peer enters that epoch. */
     private void gossip(TickingEdge edge, Message.Gossip gossip, Outbox out) {
         if (gossip.epoch() > epoch.number() || phase == Phase.AWAY) {
-            edge.keep(gossip);
+            edge.defer(gossip);
         } else if (gossip.epoch() < epoch.number() || edge.suspended()) {
             return;
         } else {
             try {
-                take(edge, gossip, out);
+                receive(edge, gossip, out);
             } catch (DecodeException e) {
                 incident(Report.Incident.Kind.UNDECODABLE, e.getMessage(), out);
             }
         }
-        goOn(out);
+        proceed(out);
     }
 
-    private void take(TickingEdge edge, Message.Gossip gossip, Outbox out) throws DecodeException {
+    private void receive(TickingEdge edge, Message.Gossip gossip, Outbox out) throws DecodeException {
         if (gossip instanceof Message.Exchange exchange) {
-            boolean asks = edge.take(exchange);
-            if (!edge.awaited(tick)) {
-                edge.timeout.answeredInTime(out.nanos());
+            boolean needsResend = edge.receive(exchange);
+            if (!edge.isAwaited(tick)) {
+                edge.timeout.onDependentReply(out.nanos());
             }
-            if (asks && !edge.timeout.isFresh(out.nanos())) {
+            if (needsResend && !edge.timeout.mayBeInFlight(out.nanos())) {
                 send(edge, true, out); // Otherwise retries that answer retries would multiply.
             }
         } else {
-            recollect(edge, gossip, out);
+            onRecoveryMessage(edge, gossip, out);
         }
     }
 
     private void enter(Epoch next, Outbox out) {
         boolean returning = next.returning().get(peer);
         epoch = next;
-        Mixing among = next.of(mixing);
+        Mixing among = next.mixing(mixing);
         for (TickingEdge edge : edges) {
             if (returning || !next.has(edge.neighbour) || next.returning().get(edge.neighbour)) {
                 suspend(edge, out);
@@ -242,29 +242,29 @@ public final class PeerNode extends Peer<TickingEdge> {
         if (returning) {
             tick = next.tick();
             own.renumber(tick);
-            phase = blank ? Phase.RECALLING : Phase.READY;
-            if (blank) {
+            phase = lacksModel ? Phase.RECALLING : Phase.READY;
+            if (lacksModel) {
                 recall(out);
             }
         }
         half.renew();
         for (TickingEdge edge : edges) {
-            Message kept = edge.kept();
-            if (kept != null) {
-                onMessage(edge.neighbour, kept, out);
+            Message retained = edge.takeDeferred();
+            if (retained != null) {
+                onMessage(edge.neighbour, retained, out);
             }
         }
     }
 
     /** Steps and completes ticks as far as the grant and the neighbours' increments allow. */
     @Override
-    void goOn(Outbox out) {
-        while (broken == null && !steps.waits()) {
+    void proceed(Outbox out) {
+        while (broken == null && !steps.isWaiting()) {
             if (phase == Phase.READY && tick < granted) {
                 step(out);
-            } else if (phase == Phase.EXCHANGING && complete()) {
+            } else if (phase == Phase.EXCHANGING && isTickComplete()) {
                 finishTick(out);
-            } else if (phase == Phase.RECALLING && recalled(out)) {
+            } else if (phase == Phase.RECALLING && tryRecover(out)) {
                 own.renumber(tick);
                 phase = Phase.READY;
                 if (tick == granted) {
@@ -278,15 +278,15 @@ public final class PeerNode extends Peer<TickingEdge> {
 
     @Override
     void step(Outbox out) {
-        if (take(() -> show(out), out) && tick + 1 < granted) {
+        if (tryStep(() -> sendIncrement(out), out) && tick + 1 < granted) {
             steps.prepare(tick + 1);
         }
         if (phase == Phase.EXCHANGING && broken == null) {
-            arm(out);
+            armRetry(out);
         }
     }
 
-    private void show(Outbox out) {
+    private void sendIncrement(Outbox out) {
         counts.stepped(method.theoryBits(own.newest().theoryBits(), receivers()));
         phase = Phase.EXCHANGING;
         if (mixing.period() == Mixing.ENDLESS) {
@@ -307,40 +307,40 @@ public final class PeerNode extends Peer<TickingEdge> {
                 : edges.length;
     }
 
-    private void sendAll(boolean again, Outbox out) {
+    private void sendAll(boolean isRetry, Outbox out) {
         for (TickingEdge edge : edges) {
             if (edge.weightInForce(tick) > 0) {
-                send(edge, again, out);
+                send(edge, isRetry, out);
             }
         }
     }
 
     private boolean isLate(Outbox out) {
         for (TickingEdge edge : edges) {
-            if (edge.awaited(tick) && edge.timeout.isOver(out.nanos())) {
+            if (edge.isAwaited(tick) && edge.timeout.isExpired(out.nanos())) {
                 return true;
             }
         }
         return false;
     }
 
-    private void send(TickingEdge edge, boolean again, Outbox out) {
-        Message.Exchange opening = edge.opening(own, again);
+    private void send(TickingEdge edge, boolean isRetry, Outbox out) {
+        Message.Exchange opening = edge.opening(own, isRetry);
         if (opening != null) {
             counts.sent(opening.payloadBits(), true);
             out.send(edge.neighbour, opening);
         }
-        for (Message.Exchange exchange : edge.send(own, again, out.nanos())) {
+        for (Message.Exchange exchange : edge.send(own, isRetry, out.nanos())) {
             if (opening == null || exchange.payloadBits() > 0) {
-                counts.sent(exchange.payloadBits(), again);
+                counts.sent(exchange.payloadBits(), isRetry);
                 out.send(edge.neighbour, exchange);
             }
         }
     }
 
-    private boolean complete() {
+    private boolean isTickComplete() {
         for (TickingEdge edge : edges) {
-            if (edge.awaited(tick)) {
+            if (edge.isAwaited(tick)) {
                 return false;
             }
         }
@@ -349,7 +349,7 @@ public final class PeerNode extends Peer<TickingEdge> {
 
     private void finishTick(Outbox out) {
         for (TickingEdge edge : edges) {
-            if (!edge.flows(tick)) {
+            if (!edge.hasFlow(tick)) {
                 continue;
             }
             boolean equal = edge.fold(tick);
@@ -379,18 +379,18 @@ public final class PeerNode extends Peer<TickingEdge> {
     }
 
     @Override
-    void askAgain(Outbox out) {
+    void retry(Outbox out) {
         if (phase == Phase.AWAY) {
             onStart(out);
         } else if (phase == Phase.RECALLING) {
             recall(out);
-            goOn(out);
+            proceed(out);
         } else if (phase == Phase.EXCHANGING) {
             if (isLate(out)) {
                 incident(Report.Incident.Kind.ASKED_AGAIN, "the tick is not complete", out);
                 sendAll(true, out);
             }
-            arm(out);
+            armRetry(out);
         }
     }
 }

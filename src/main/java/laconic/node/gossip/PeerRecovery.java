@@ -17,7 +17,7 @@ final class PeerRecovery {
     private final Outlet own;
     private final GossipMethod.PeerHalf half;
     private Edge asked;
-    private int asking;
+    private int askedEpoch;
     private String contradiction;
 
     PeerRecovery(Edge[] edges, Outlet own, GossipMethod.PeerHalf half) {
@@ -28,7 +28,7 @@ final class PeerRecovery {
 
     /** Asks the neighbours that have not replied. */
     void ask(Outbox out) {
-        if (asked != null && (asked.epoch != asking || asked.timeout.isOver(out.nanos()))) {
+        if (asked != null && (asked.epoch != askedEpoch || asked.timeout.isExpired(out.nanos()))) {
             asked = null;
         }
         for (Edge edge : edges) {
@@ -38,7 +38,7 @@ final class PeerRecovery {
         }
     }
 
-    void take(Edge edge, Message.Recollection recollection) throws DecodeException {
+    void onReply(Edge edge, Message.RecallReply recollection) throws DecodeException {
         if (recollection.state().length > 0) {
             own.check(recollection.state());
         }
@@ -51,7 +51,7 @@ final class PeerRecovery {
     }
 
     /** Requests or restores the newest copy. Returns true once it is restored, or if no neighbour has a copy. */
-    boolean done(Outbox out) {
+    boolean tryFinish(Outbox out) {
         Edge best = null;
         for (Edge edge : edges) {
             if (edge.suspended()) {
@@ -67,8 +67,8 @@ final class PeerRecovery {
         if (best != null && best.recalled().state().length == 0) {
             if (best != asked) {
                 asked = best;
-                asking = best.epoch;
-                best.timeout.ask(out.nanos());
+                askedEpoch = best.epoch;
+                best.timeout.onRequest(out.nanos());
                 out.send(best.neighbour, new Message.Recall(best.epoch, true));
             }
             return false;
@@ -76,7 +76,7 @@ final class PeerRecovery {
         return best == null || restore(best.recalled());
     }
 
-    private boolean restore(Message.Recollection best) {
+    private boolean restore(Message.RecallReply best) {
         for (Edge edge : edges) {
             boolean held = !edge.suspended() && edge.recalled().version() == best.version();
             if (held && edge.recalled().digest() != best.digest()) {

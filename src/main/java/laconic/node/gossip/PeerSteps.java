@@ -25,11 +25,11 @@ final class PeerSteps implements GossipMethod.PeerEnds {
     final GossipMethod.PeerHalf half;
     final StepGradients gradients;
     private final List<double[]> vectors = new ArrayList<>();
-    private boolean shown;
+    private boolean written;
 
-    /** @param keepsAtLeast the least number of increments of x̂_i to retain for resending, ≥ 1 */
-    PeerSteps(GossipMethod method, Plan plan, int peer, int keepsAtLeast, Gradients data) {
-        own = new Outlet(method.stream(), peer, plan.n(), plan.randomness(), plan.wire(), keepsAtLeast);
+    /** @param minRetained the least number of increments of x̂_i to retain for resending, ≥ 1 */
+    PeerSteps(GossipMethod method, Plan plan, int peer, int minRetained, Gradients data) {
+        own = new Outlet(method.stream(), peer, plan.n(), plan.randomness(), plan.wire(), minRetained);
         half = method.peer(peer, this);
         gradients = new StepGradients(data, plan);
     }
@@ -38,37 +38,37 @@ final class PeerSteps implements GossipMethod.PeerEnds {
      * Runs or resumes the step of a tick.
      *
      * @param show called once the increment is written
-     * @return false if a gradient is pending: the peer {@link #waits} for it, and then calls this again
+     * @return false if a gradient is pending: the peer {@link #isWaiting} for it, and then calls this again
      */
-    boolean take(long tick, Runnable show, Outbox out) {
-        if (!shown) {
+    boolean tryStep(long tick, Runnable show, Outbox out) {
+        if (!written) {
             long version = own.version();
-            if (!gradients.take(tick, oracle -> half.step(tick, oracle), out)) {
+            if (!gradients.runStep(tick, oracle -> half.step(tick, oracle), out)) {
                 if (own.version() != version) {
                     throw new IllegalStateException(
                             "a peer's step asks for a gradient after it has written its increment");
                 }
                 return false;
             }
-            shown = true;
+            written = true;
             show.run();
         }
-        if (!gradients.take(tick, oracle -> half.finish(tick, oracle), out)) {
+        if (!gradients.runStep(tick, oracle -> half.finish(tick, oracle), out)) {
             return false;
         }
-        shown = false;
+        written = false;
         gradients.settle(true);
         return true;
     }
 
     /** Computes the next gradient early, if it does not depend on the flows of this tick. */
     void prepare(long tick) {
-        gradients.prepare(tick, oracle -> half.prepare(tick, oracle));
+        gradients.prefetch(tick, oracle -> half.prepare(tick, oracle));
     }
 
     /** Whether a step has begun and waits for a gradient. */
-    boolean waits() {
-        return gradients.waits();
+    boolean isWaiting() {
+        return gradients.isWaiting();
     }
 
     /** Writes the peer's vectors, without the state of the gradient source. */

@@ -38,7 +38,7 @@ final class TickingEdge extends Edge {
     private Mixing mixing;
     private double scale;
     private boolean used;
-    private long begins;
+    private long firstTick;
     private long received;
     private long acknowledged;
     private long sent;
@@ -63,10 +63,10 @@ final class TickingEdge extends Edge {
     /** Writes the state. No message may be in flight on this edge. */
     void save(StateWriter out) {
         theirs.save(out);
-        out.count(begins).number(received).number(sent).flag(used);
+        out.count(firstTick).number(received).number(sent).flag(used);
     }
 
-    private boolean changes() {
+    private boolean isTimeVarying() {
         return mixing.period() > 1;
     }
 
@@ -84,9 +84,9 @@ final class TickingEdge extends Edge {
      */
     void load(StateReader in, long tick) throws DecodeException {
         theirs.load(in);
-        begins = in.count();
+        firstTick = in.count();
         received = Math.min(in.number(), theirs.version());
-        sent = Math.min(in.number(), shownBy(tick));
+        sent = Math.min(in.number(), deliveredVersion(tick));
         acknowledged = sent;
         used = in.flag();
     }
@@ -100,9 +100,9 @@ final class TickingEdge extends Edge {
     }
 
     /** The version that both ends have received when all peers pause at a tick: that of the edge's last active tick. */
-    private long shownBy(long tick) {
+    private long deliveredVersion(long tick) {
         long version = tick;
-        while (version > begins && weight(version - 1) == 0) {
+        while (version > firstTick && weight(version - 1) == 0) {
             version--;
         }
         return version;
@@ -123,16 +123,16 @@ final class TickingEdge extends Edge {
         if (epoch.returning().get(neighbour) || epoch.returning().get(peer)) {
             arrived.clear();
             replacing.clear();
-            begins = epoch.tick();
+            firstTick = epoch.tick();
             received = NOTHING;
-            begin(false, begins);
+            begin(false, firstTick);
         }
     }
 
     @Override
     void begin(boolean held, long version) {
         opening = null;
-        acknowledged = held ? begins : NOTHING;
+        acknowledged = held ? firstTick : NOTHING;
         sent = acknowledged;
     }
 
@@ -150,12 +150,12 @@ final class TickingEdge extends Edge {
     }
 
     /** Whether the tick must wait for the neighbour. */
-    boolean awaited(long tick) {
+    boolean isAwaited(long tick) {
         return received <= tick && !suspended && weight(tick) > 0;
     }
 
     /** Whether the flow of a tick is applied. Increments that arrived before a suspension still count. */
-    boolean flows(long tick) {
+    boolean hasFlow(long tick) {
         return received > tick && weight(tick) > 0;
     }
 
@@ -170,7 +170,7 @@ final class TickingEdge extends Edge {
     }
 
     /** A bound on the norm of a flow that only one end applied: ‖w_ij (x̂_j − x̂_i)‖. */
-    double doubt(long tick, double[] mine) {
+    double flowBound(long tick, double[] mine) {
         return weight(tick) * Math.sqrt(Vectors.squaredDistance(mine, theirs.now()));
     }
 
@@ -178,8 +178,8 @@ final class TickingEdge extends Edge {
      * The whole state, for a neighbour without a copy; otherwise null. A retry also sends the state of the edge's first tick, so that both
      * ends compute each flow from the same pair of versions.
      */
-    Message.Exchange opening(Outlet own, boolean again) {
-        if ((again ? acknowledged : sent) != NOTHING) {
+    Message.Exchange opening(Outlet own, boolean isRetry) {
+        if ((isRetry ? acknowledged : sent) != NOTHING) {
             return null;
         }
         if (opening == null) {
@@ -191,16 +191,16 @@ final class TickingEdge extends Edge {
     }
 
     /** The messages that the neighbour needs: unsent increments or, in a retry, all unacknowledged ones. */
-    List<Message.Exchange> send(Outlet own, boolean again, long nanos) {
-        long from = again && acknowledged != NOTHING ? acknowledged : sent;
+    List<Message.Exchange> send(Outlet own, boolean isRetry, long nanos) {
+        long from = isRetry && acknowledged != NOTHING ? acknowledged : sent;
         used = true;
         sent = own.version();
-        if (again) {
-            timeout.askAgain(nanos);
+        if (isRetry) {
+            timeout.onRetry(nanos);
         } else {
-            timeout.ask(nanos);
+            timeout.onRequest(nanos);
         }
-        if (!changes() || !own.stream().fold().replaces()) {
+        if (!isTimeVarying() || !own.stream().fold().replaces()) {
             return List.of(new Message.Exchange(epoch, own.replay(from), received, own.digest()));
         }
         long newest = own.version() - 1;
@@ -224,7 +224,7 @@ final class TickingEdge extends Edge {
     }
 
     /** Buffers new increments. Returns true for a duplicate whose sender lacks increments, which amounts to a request to resend. */
-    boolean take(Message.Exchange exchange) throws DecodeException {
+    boolean receive(Message.Exchange exchange) throws DecodeException {
         acknowledged = Math.max(acknowledged, exchange.acknowledged());
         if (acknowledged != NOTHING) {
             opening = null;
@@ -238,15 +238,15 @@ final class TickingEdge extends Edge {
                 received = state.version();
             }
         } else {
-            take((CatchUp.Replay) offer, exchange.digest());
+            receive((CatchUp.Replay) offer, exchange.digest());
         }
         return repeat && exchange.acknowledged() < sent;
     }
 
-    private void take(CatchUp.Replay replay, long digest) throws DecodeException {
-        if (received == NOTHING && (replay.from() == begins || isSkipped(begins, replay.from()))) {
-            theirs.renumber(begins); // The neighbour has found that this end has a copy of its vector.
-            received = begins;
+    private void receive(CatchUp.Replay replay, long digest) throws DecodeException {
+        if (received == NOTHING && (replay.from() == firstTick || isSkipped(firstTick, replay.from()))) {
+            theirs.renumber(firstTick); // The neighbour has found that this end has a copy of its vector.
+            received = firstTick;
         }
         if (received != NOTHING && isSkipped(received, replay.from())) {
             received = replay.from();

@@ -17,41 +17,41 @@ import laconic.node.Report;
  */
 final class Attendance {
 
-    private final long[] counted;
+    private final long[] lastCountedRound;
     /** For each worker, the number of rounds in which it has counted since this server started. */
-    private final long[] rounds;
+    private final long[] roundsCounted;
 
     private final int[] everyone;
-    private final boolean leave;
+    private final boolean excludesLost;
     private BitSet lost = new BitSet();
-    private BitSet before = lost;
+    private BitSet lostBefore = lost;
 
     Attendance(Plan plan) {
-        counted = new long[plan.n()];
-        Arrays.fill(counted, -1);
-        rounds = new long[plan.n()];
+        lastCountedRound = new long[plan.n()];
+        Arrays.fill(lastCountedRound, -1);
+        roundsCounted = new long[plan.n()];
         everyone = IntStream.range(0, plan.n()).toArray();
-        leave = plan.lost() == Plan.Lost.LEAVE;
+        excludesLost = plan.lost() == Plan.Lost.LEAVE;
     }
 
     void save(StateWriter out) {
-        out.numbers(counted).workers(lost());
+        out.numbers(lastCountedRound).workers(lost());
     }
 
     void load(StateReader in) throws DecodeException {
-        in.numbers(counted);
+        in.numbers(lastCountedRound);
         lost = new BitSet();
-        Arrays.stream(in.workers(counted.length)).forEach(lost::set);
+        Arrays.stream(in.workers(lastCountedRound.length)).forEach(lost::set);
     }
 
     /** Records a closed round: {@code workers} counted in it, and {@code away} were unreachable. */
-    void closes(long round, int[] workers, int[] away) {
-        before = lost;
+    void onRoundClosed(long round, int[] workers, int[] away) {
+        lostBefore = lost;
         lost = (BitSet) lost.clone();
         Arrays.stream(away).forEach(lost::set);
         for (int i : workers) {
-            counted[i] = round;
-            rounds[i]++;
+            lastCountedRound[i] = round;
+            roundsCounted[i]++;
             lost.clear(i);
         }
     }
@@ -59,7 +59,7 @@ final class Attendance {
     /** Reports the workers that were lost or returned in the round just closed. {@code why} gives the reason of a loss. */
     void report(long round, IntFunction<String> why, Outbox out) {
         BitSet changed = (BitSet) lost.clone();
-        changed.xor(before);
+        changed.xor(lostBefore);
         changed.stream()
                 .mapToObj(i -> lost.get(i)
                         ? new Report.Incident(Report.Incident.Kind.WORKER_LOST, i, round, why.apply(i))
@@ -78,7 +78,7 @@ final class Attendance {
 
     /** The workers over which the server averages, ascending; all workers if all are lost. */
     int[] members() {
-        return lost.isEmpty() || !leave || lost.cardinality() == everyone.length
+        return lost.isEmpty() || !excludesLost || lost.cardinality() == everyone.length
                 ? everyone
                 : Arrays.stream(everyone).filter(i -> !lost.get(i)).toArray();
     }
@@ -87,15 +87,15 @@ final class Attendance {
      * Whether the remaining workers would only make up for missed rounds, without those that have left. That would pull the model toward
      * their data. Also true if workers have left and none remains.
      */
-    boolean onlyStragglers(BitSet remaining, BitSet left) {
-        long most = left.stream().mapToLong(i -> rounds[i]).max().orElse(-1);
+    boolean hasOnlyStragglers(BitSet remaining, BitSet left) {
+        long most = left.stream().mapToLong(i -> roundsCounted[i]).max().orElse(-1);
         return !left.isEmpty()
                 && remaining.cardinality() <= left.cardinality()
-                && remaining.stream().allMatch(i -> rounds[i] < most);
+                && remaining.stream().allMatch(i -> roundsCounted[i] < most);
     }
 
     /** The round after the last one in which the worker counted. */
-    long since(int worker) {
-        return counted[worker] + 1;
+    long absentSince(int worker) {
+        return lastCountedRound[worker] + 1;
     }
 }

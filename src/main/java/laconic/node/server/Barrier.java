@@ -36,7 +36,7 @@ public record Barrier(Participation participation, int n) implements RoundPolicy
         if (round.counted() >= quorum(round)) {
             return Verdict.CLOSE;
         }
-        return round.awaits() ? Verdict.WAIT : Verdict.HOPELESS;
+        return round.expectsAnswers() ? Verdict.WAIT : Verdict.HOPELESS;
     }
 
     /**
@@ -45,17 +45,17 @@ public record Barrier(Participation participation, int n) implements RoundPolicy
      * such workers may close empty.
      */
     private int quorum(Round round) {
-        BitSet there = round.members();
+        BitSet expected = round.members();
         if (round.needsEveryone()) {
-            return there.cardinality();
+            return expected.cardinality();
         }
         if (round.number() < 0 || participation.sampling().probability() == 1) {
-            return participation.quorumOf(there.cardinality());
+            return participation.quorumOf(expected.cardinality());
         }
         BitSet gone = (BitSet) round.waiting().clone();
         gone.andNot(round.reachable());
-        there.andNot(gone);
-        return there.isEmpty() && round.reachesAnybody() ? 0 : participation.quorumOf(there.cardinality());
+        expected.andNot(gone);
+        return expected.isEmpty() && round.reachesAnybody() ? 0 : participation.quorumOf(expected.cardinality());
     }
 
     @Override

@@ -72,7 +72,7 @@ final class BitCounter {
         }
     }
 
-    void joined() {
+    void countJoin() {
         resyncs++;
     }
 
@@ -94,18 +94,18 @@ final class BitCounter {
             return;
         }
         long bits = Long.MAX_VALUE;
-        double papers = Double.POSITIVE_INFINITY;
+        double paperBits = Double.POSITIVE_INFINITY;
         if (catchUp instanceof CatchUp.Replay replay) {
             bits = replay.bits(missed);
-            papers = outlet.theoryBits(missed);
+            paperBits = outlet.theoryBits(missed);
         }
         if (missed > 1 || catchUp instanceof CatchUp.Snapshot) {
-            Payload shown = outlet.stream().keepsBefore() ? outlet.newest() : null;
+            Payload shown = outlet.stream().retainsBefore() ? outlet.newest() : null;
             long state = (long) wire.bits() * outlet.now().length;
             bits = Math.min(bits, state + (shown == null ? 0 : shown.bits()));
-            papers = Math.min(papers, state + (shown == null ? 0 : shown.theoryBits()));
+            paperBits = Math.min(paperBits, state + (shown == null ? 0 : shown.theoryBits()));
         }
         resync += late || again ? catchUp.bits() - bits : 0;
-        theory += papers;
+        theory += paperBits;
     }
 }

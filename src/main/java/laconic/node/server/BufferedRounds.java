@@ -35,7 +35,7 @@ public record BufferedRounds(int size) implements RoundPolicy {
     @Override
     public Verdict verdict(Round round, boolean late) {
         boolean start = round.number() < 0;
-        boolean pending = start ? round.awaits() : round.waiting().intersects(round.reachable());
+        boolean pending = start ? round.expectsAnswers() : round.waiting().intersects(round.reachable());
         if (pending && (start || round.counted() < size)) {
             return Verdict.WAIT;
         }

@@ -28,8 +28,8 @@ public record Participation(Sampling sampling, double quorum, Deadline deadline)
 
         private static final long NEVER = Long.MAX_VALUE;
         private static final long MEASURED = -1;
-        private static final long LEAST = 50_000_000L;
-        private static final long MOST = 60_000_000_000L;
+        private static final long MIN_NANOS = 50_000_000L;
+        private static final long MAX_NANOS = 60_000_000_000L;
 
         public static final Deadline NONE = new Deadline(NEVER);
         public static final Deadline AUTO = new Deadline(MEASURED);
@@ -39,7 +39,7 @@ public record Participation(Sampling sampling, double quorum, Deadline deadline)
             if (nanos != MEASURED) {
                 return nanos;
             }
-            return median == 0 ? NEVER : (long) Math.min(MOST, Math.max(LEAST, 3 * median));
+            return median == 0 ? NEVER : (long) Math.min(MAX_NANOS, Math.max(MIN_NANOS, 3 * median));
         }
     }
 }

@@ -66,7 +66,7 @@ public final class Round {
     }
 
     /** Stops waiting for missing answers. */
-    void drop() {
+    void dropMissing() {
         open.clear();
         waiting.clear();
     }
@@ -77,7 +77,7 @@ public final class Round {
     }
 
     /** Waits for a worker's answer again. {@code counted} says whether its discarded answer had counted. */
-    void renew(int worker, boolean counted) {
+    void awaitAgain(int worker, boolean counted) {
         waiting.set(worker);
         this.counted -= counted ? 1 : 0;
     }
@@ -85,7 +85,7 @@ public final class Round {
     /** Continues after round {@code last}. The answers of the workers in {@code since} are still awaited. */
     void restore(long last, BitSet since) {
         number = last;
-        drop();
+        dropMissing();
         open.or(since);
         waiting.or(since);
     }
@@ -107,22 +107,22 @@ public final class Round {
 
     /** {@link #open} without the workers that have left. */
     BitSet members() {
-        return staying(open);
+        return withoutDeparted(open);
     }
 
     /** Whether an answer may still arrive, now or when a worker becomes reachable again. */
-    boolean awaits() {
-        return !staying(waiting).isEmpty();
+    boolean expectsAnswers() {
+        return !withoutDeparted(waiting).isEmpty();
     }
 
-    private BitSet staying(BitSet workers) {
-        BitSet staying = (BitSet) workers.clone();
-        left.keySet().forEach(staying::clear);
-        return staying;
+    private BitSet withoutDeparted(BitSet workers) {
+        BitSet withoutDeparted = (BitSet) workers.clone();
+        left.keySet().forEach(withoutDeparted::clear);
+        return withoutDeparted;
     }
 
     /** Records that a worker has left the run. It then counts as unreachable. */
-    void leaves(int worker, String why) {
+    void markLeft(int worker, String why) {
         left.put(worker, why);
         reachable.clear(worker);
     }
@@ -141,7 +141,7 @@ public final class Round {
     }
 
     /** The reason of the lowest-numbered worker that has left. */
-    String whyLeft() {
+    String leaveReason() {
         return left.get(left().nextSetBit(0));
     }
 
@@ -156,13 +156,13 @@ public final class Round {
     }
 
     /** Takes back a worker that had left, because it has joined or answered since. */
-    void takesPart(int worker) {
+    void markPresent(int worker) {
         if (left.remove(worker) != null) {
             reachable.set(worker);
         }
     }
 
-    String whyAway(int worker) {
+    String absenceReason(int worker) {
         return hasLeft(worker) ? "it has left: " + left.get(worker) : "it cannot be reached";
     }
 
@@ -172,10 +172,10 @@ public final class Round {
     }
 
     /** The workers that may be asked to evaluate the model. Those that have left qualify only if no other is reachable. */
-    BitSet witnesses() {
-        BitSet there = (BitSet) (reachesAnybody() ? reachable : hosted).clone();
-        there.clear(n);
-        return there;
+    BitSet evaluators() {
+        BitSet candidates = (BitSet) (reachesAnybody() ? reachable : hosted).clone();
+        candidates.clear(n);
+        return candidates;
     }
 
     boolean reachesAnybody() {
@@ -184,10 +184,10 @@ public final class Round {
     }
 
     /** Sets the reachable nodes. Returns those that were unreachable before and have not left. */
-    BitSet reach(BitSet now) {
+    BitSet updateReachable(BitSet now) {
         hosted.clear();
         hosted.or(now);
-        BitSet back = staying(now);
+        BitSet back = withoutDeparted(now);
         BitSet before = (BitSet) reachable.clone();
         reachable.clear();
         reachable.or(back);

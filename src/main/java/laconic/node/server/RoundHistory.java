@@ -9,14 +9,14 @@ import laconic.coding.StateWriter;
 /** The server's statistics of past rounds: when each worker was asked, which workers answered, response times and staleness. */
 final class RoundHistory {
 
-    private static final double MEDIAN_MEMORY = 0.9;
+    private static final double MEDIAN_DECAY = 0.9;
 
     /** For each worker, the number of its newest exchange. {@link #askedAt} has the round in which that exchange began. */
     private final long[] numbers;
 
     private final long[] askedAt;
     private final long[] responseNanos;
-    private long opened;
+    private long openedAt;
     private double medianNanos;
 
     private int[] answered;
@@ -49,7 +49,7 @@ final class RoundHistory {
     }
 
     /** Reads a checkpoint of a format before 3, whose fields depend on the round policy. {@code last} is its last round. */
-    void loadFirst(StateReader in, long last, boolean isAsynchronous) throws DecodeException {
+    void loadLegacy(StateReader in, long last, boolean isAsynchronous) throws DecodeException {
         if (isAsynchronous) {
             stalenessMax = in.size();
             in.numbers(numbers);
@@ -81,11 +81,11 @@ final class RoundHistory {
 
     /** Records when the round's downlinks are sent. */
     void open(long nanos) {
-        opened = nanos;
+        openedAt = nanos;
     }
 
     void answer(int worker, long nanos) {
-        responseNanos[worker] = nanos - opened;
+        responseNanos[worker] = nanos - openedAt;
     }
 
     /** The running median of response times; 0 while unknown. */
@@ -103,7 +103,7 @@ final class RoundHistory {
         long[] times = workers.mapToLong(i -> responseNanos[i]).sorted().toArray();
         if (times.length > 0) {
             double median = times[times.length / 2];
-            medianNanos = medianNanos == 0 ? median : MEDIAN_MEMORY * medianNanos + (1 - MEDIAN_MEMORY) * median;
+            medianNanos = medianNanos == 0 ? median : MEDIAN_DECAY * medianNanos + (1 - MEDIAN_DECAY) * median;
         }
     }
 

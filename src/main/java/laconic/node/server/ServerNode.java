@@ -34,33 +34,33 @@ import laconic.replica.Replica;
 public final class ServerNode implements Node {
 
     private final Plan plan;
-    private final RoundPolicy closing;
+    private final RoundPolicy policy;
     private final ServerStreams ends;
     private final ServerMethod.ServerHalf half;
     private final Uplinks uplinks;
     private final Hub hub;
     private final Round round;
-    private final boolean alone;
+    private final boolean restarted;
 
-    private final RoundHistory exchanges;
+    private final RoundHistory history;
     private final boolean ranged;
 
     private int[] asked = {};
 
     private boolean retryArmed;
     /** The number of closed rounds. */
-    private long done;
+    private long closedRounds;
 
     private boolean restored;
     private boolean starting = true;
 
     /** The newest reason why a worker had no gradient in this round; null if there is none. */
-    private Message.Broken broken;
+    private Message.NodeFailure lastFailure;
 
     /** @param term the server's term, higher than that of any earlier server of this run */
-    public ServerNode(ServerMethod method, Plan plan, RoundPolicy closing, Schedule schedule, int term) {
+    public ServerNode(ServerMethod method, Plan plan, RoundPolicy policy, Schedule schedule, int term) {
         this.plan = plan;
-        this.closing = closing;
+        this.policy = policy;
         ends = new ServerStreams(plan, method.streams());
         half = method.server(ends);
         uplinks = new Uplinks(plan, ends, term);
@@ -68,18 +68,18 @@ public final class ServerNode implements Node {
         ranged = method instanceof RangedMethod;
 
         round = new Round(plan.n(), method.firstRound() - 1);
-        alone = term > 0;
-        exchanges = new RoundHistory(plan.n(), round.number());
-        hub = new Hub(plan, schedule, new SharedModel(method, half, closing, round, uplinks), this::absent);
+        restarted = term > 0;
+        history = new RoundHistory(plan.n(), round.number());
+        hub = new Hub(plan, schedule, new SharedModel(method, half, policy, round, uplinks), this::absent);
     }
 
     /** The workers that do not take part. If the run ends because workers have left, those are not among them. */
     private List<Report.Absent> absent() {
-        return !hub.ends()
+        return !hub.isEnding()
                 ? uplinks.absent()
                 : IntStream.range(0, plan.n())
                         .filter(round::isMissing)
-                        .mapToObj(i -> new Report.Absent(i, uplinks.attendance().since(i)))
+                        .mapToObj(i -> new Report.Absent(i, uplinks.attendance().absentSince(i)))
                         .toList();
     }
 
@@ -95,7 +95,7 @@ public final class ServerNode implements Node {
 
     /** How many rounds have closed. */
     public long rounds() {
-        return done;
+        return closedRounds;
     }
 
     /** The round that is open, or that opens next. */
@@ -123,7 +123,7 @@ public final class ServerNode implements Node {
     /** The state between two rounds. */
     private SavedState state() {
         StateWriter out = new StateWriter().borrowing(ranged).number(round.number());
-        exchanges.save(out);
+        history.save(out);
         hub.save(out);
         uplinks.save(out);
         ends.save(out);
@@ -140,22 +140,22 @@ public final class ServerNode implements Node {
         StateReader in = new StateReader(snapshot);
         long last;
         if (in.isBefore(3)) {
-            last = loadFirst(in);
+            last = loadLegacy(in);
         } else {
             last = in.number();
-            exchanges.load(in);
+            history.load(in);
         }
         hub.load(in, last + 1);
         uplinks.load(in);
         ends.load(in);
         in.end();
         BitSet since = new BitSet();
-        since.set(0, closing.isAsynchronous() ? plan.n() : 0);
+        since.set(0, policy.isAsynchronous() ? plan.n() : 0);
         round.restore(last, since);
         for (SavedState entry : entries) {
             restore(new StateReader(entry));
         }
-        if (alone && hub.losesRounds()) {
+        if (restarted && hub.losesRounds()) {
             uplinks.renewAll();
         }
         restored = true;
@@ -163,17 +163,17 @@ public final class ServerNode implements Node {
 
     @Override
     public void recall(List<Row> rows) {
-        hub.recall(rows);
+        hub.restoreRows(rows);
     }
 
     /**
      * Reads the rounds from a checkpoint of a format before 3, and returns the last round's number. That format does not store when each
      * worker last counted, so all workers count as present until then.
      */
-    private long loadFirst(StateReader in) throws DecodeException {
-        long last = in.number() - (closing.isAsynchronous() ? 1 : 0);
-        exchanges.loadFirst(in, last, closing.isAsynchronous());
-        uplinks.attendance().closes(last, IntStream.range(0, plan.n()).toArray(), new int[0]);
+    private long loadLegacy(StateReader in) throws DecodeException {
+        long last = in.number() - (policy.isAsynchronous() ? 1 : 0);
+        history.loadLegacy(in, last, policy.isAsynchronous());
+        uplinks.attendance().onRoundClosed(last, IntStream.range(0, plan.n()).toArray(), new int[0]);
         return last;
     }
 
@@ -181,8 +181,8 @@ public final class ServerNode implements Node {
     private void restore(StateReader entry) throws DecodeException {
         long expected = entry.number();
         boolean first = entry.isBefore(3);
-        double median = first && closing.isAsynchronous() ? 0 : entry.real();
-        int[] declined = first && closing.isAsynchronous() ? entry.workers(plan.n()) : new int[0];
+        double median = first && policy.isAsynchronous() ? 0 : entry.real();
+        int[] declined = first && policy.isAsynchronous() ? entry.workers(plan.n()) : new int[0];
         int[] lost = first ? new int[0] : entry.workers(plan.n());
         boolean result = !entry.isBefore(4) && entry.flag();
         begin();
@@ -194,11 +194,11 @@ public final class ServerNode implements Node {
             round.answer(i, uplinks.counts(i));
         }
         Arrays.stream(declined).filter(i -> !uplinks.counts(i)).forEach(i -> round.answer(i, false));
-        Responders weighed = count(lost);
+        Responders weighted = count(lost);
         if (!result) {
-            apply(weighed);
+            apply(weighted);
         }
-        exchanges.medianNanos(median);
+        history.medianNanos(median);
         uplinks.loadChanges(entry);
         if (result) {
             ends.loadResult(entry);
@@ -214,10 +214,10 @@ public final class ServerNode implements Node {
     /** The log entry of the round just closed: its uplinks, or their effect on the server's state if that is smaller. */
     private SavedState entry() {
         StateWriter out =
-                new StateWriter().borrowing(ranged).number(round.number()).real(exchanges.medianNanos());
-        boolean result = ends.resultBytes() < uplinks.bytes(exchanges.answered());
+                new StateWriter().borrowing(ranged).number(round.number()).real(history.medianNanos());
+        boolean result = ends.resultBytes() < uplinks.bytes(history.answered());
         out.workers(uplinks.attendance().lost()).flag(result);
-        uplinks.saveRound(exchanges.answered(), !result, out);
+        uplinks.saveRound(history.answered(), !result, out);
         if (result) {
             ends.saveResult(out);
         }
@@ -226,26 +226,26 @@ public final class ServerNode implements Node {
 
     @Override
     public void onStart(Outbox out) {
-        done = Math.max(0, round.number() + 1);
-        if (restored && alone && exchanges.participants() > 0) {
+        closedRounds = Math.max(0, round.number() + 1);
+        if (restored && restarted && history.participants() > 0) {
             reportClosed(out);
         }
-        goOn(out);
+        continueRun(out);
     }
 
     /** Opens the next round, unless the run is over or an evaluation comes first. */
-    private void goOn(Outbox out) {
-        if (!hub.continues(done, counts(out), round.witnesses(), out)) {
+    private void continueRun(Outbox out) {
+        if (!hub.continues(closedRounds, counts(out), round.evaluators(), out)) {
             return;
         }
         if (starting) {
             starting = false;
-            hub.checkpointAtStart(done, this::state, out);
+            hub.checkpointAtStart(closedRounds, this::state, out);
             open(out);
             // Workers that were asked in an earlier round must learn of this server, too.
-            askAll(round.waiting().stream().filter(i -> exchanges.askedAt(i) < round.number()), true, out);
+            askAll(round.waiting().stream().filter(i -> history.askedAt(i) < round.number()), true, out);
         } else {
-            hub.checkpointPeriodically(done, this::state, out);
+            hub.checkpointPeriodically(closedRounds, this::state, out);
             open(out);
         }
     }
@@ -254,14 +254,14 @@ public final class ServerNode implements Node {
     private void begin() {
         round.begin();
 
-        broken = null;
+        lastFailure = null;
         ends.clearCoins();
-        asked = closing.next(round.number(), exchanges.answered(), half);
+        asked = policy.next(round.number(), history.answered(), half);
         half.open(round.number(), asked);
         round.needsEveryone(half.needsEveryone(round.number()));
         for (int i : asked) {
             uplinks.forget(i);
-            exchanges.begin(i, round.number());
+            history.begin(i, round.number());
             round.ask(i);
         }
     }
@@ -273,13 +273,13 @@ public final class ServerNode implements Node {
             diverged(e, out);
             return;
         }
-        exchanges.open(out.nanos());
+        history.open(out.nanos());
         askAll(Arrays.stream(asked).distinct(), false, out);
-        wake(out);
+        startTimer(out);
     }
 
     private void ask(int worker, Outbox out) {
-        uplinks.ask(worker, closing.number(round.number(), exchanges.number(worker)), out);
+        uplinks.ask(worker, policy.number(round.number(), history.number(worker)), out);
     }
 
     /**
@@ -290,13 +290,13 @@ public final class ServerNode implements Node {
      */
     private void askAll(IntStream workers, boolean again, Outbox out) {
         workers.filter(round.reachable()::get)
-                .filter(i -> again || !uplinks.link(i).owes(out.nanos()))
+                .filter(i -> again || !uplinks.link(i).replyOutstanding(out.nanos()))
                 .forEach(i -> ask(i, out));
     }
 
     /** Starts the timer of the round's deadline. Without a deadline, one timer for all rounds triggers retries. */
-    private void wake(Outbox out) {
-        long deadline = closing.deadline(round, exchanges.medianNanos());
+    private void startTimer(Outbox out) {
+        long deadline = policy.deadline(round, history.medianNanos());
         if (deadline != RoundPolicy.NEVER) {
             out.wakeAfter(deadline, new Timer(Timer.Cause.DEADLINE, round.number()));
         } else if (!retryArmed) {
@@ -311,7 +311,7 @@ public final class ServerNode implements Node {
             return;
         }
         if (timer.cause() == Timer.Cause.EVALUATION) {
-            hub.onTimer(timer, round.witnesses(), out);
+            hub.onTimer(timer, round.evaluators(), out);
             return;
         }
         boolean retry = timer.cause() == Timer.Cause.RETRY;
@@ -319,24 +319,24 @@ public final class ServerNode implements Node {
         if (hub.isEvaluating()) {
             return;
         }
-        if (timer.number() != round.number() && !closing.isAsynchronous()) {
-            if (retry && closing.deadline(round, exchanges.medianNanos()) == RoundPolicy.NEVER) {
-                wake(out);
+        if (timer.number() != round.number() && !policy.isAsynchronous()) {
+            if (retry && policy.deadline(round, history.medianNanos()) == RoundPolicy.NEVER) {
+                startTimer(out);
             }
             return;
         }
-        if (!retry && closing.verdict(round, true) == RoundPolicy.Verdict.CLOSE) {
+        if (!retry && policy.verdict(round, true) == RoundPolicy.Verdict.CLOSE) {
             close(out);
             return;
         }
-        askAgain(out);
-        wake(out);
+        retryOverdue(out);
+        startTimer(out);
     }
 
     /** Resends the downlink to workers whose time-out has expired. Their downlink or uplink may be lost. */
-    private void askAgain(Outbox out) {
+    private void retryOverdue(Outbox out) {
         BitSet late = round.waiting().stream()
-                .filter(i -> !uplinks.link(i).owes(out.nanos()))
+                .filter(i -> !uplinks.link(i).replyOutstanding(out.nanos()))
                 .collect(BitSet::new, BitSet::set, BitSet::or);
         if (!late.isEmpty()) {
             String detail = round.counted() + " of " + round.open().cardinality() + " uplinks";
@@ -347,10 +347,10 @@ public final class ServerNode implements Node {
 
     @Override
     public void onPeers(BitSet nowReachable, Outbox out) {
-        BitSet back = round.reach(nowReachable);
+        BitSet back = round.updateReachable(nowReachable);
         back.and(round.waiting());
         endIfOthersLeft(out);
-        hub.onPeers(round.witnesses(), out);
+        hub.onPeers(round.evaluators(), out);
         if (!hub.finished() && asked.length > 0) {
             back.stream().forEach(i -> ask(i, out));
             closeIfOver(out);
@@ -363,25 +363,25 @@ public final class ServerNode implements Node {
             return;
         }
         if (message instanceof Message.Uplink uplink) {
-            answer(from, uplink, out);
+            onUplink(from, uplink, out);
         } else if (message instanceof Message.Updated updated) {
             if (uplinks.link(from).updated(updated) && round.waiting().get(from) && !hub.isEvaluating()) {
                 ask(from, out);
             }
-        } else if (message instanceof Message.Working working) {
-            uplinks.link(from).works(working, out.nanos());
+        } else if (message instanceof Message.Heartbeat working) {
+            uplinks.link(from).onHeartbeat(working, out.nanos());
             hub.onHeartbeat(from, working, out);
-        } else if (message instanceof Message.Broken said) {
-            if (said.outcome() == Report.Outcome.STOPPED) {
-                leaves(from, said.reason(), out);
+        } else if (message instanceof Message.NodeFailure failure) {
+            if (failure.outcome() == Report.Outcome.STOPPED) {
+                onLeave(from, failure.reason(), out);
             } else {
-                broken = said;
+                lastFailure = failure;
             }
         } else if (message instanceof Message.Join join) {
             join(from, join, out);
         } else if (Hub.isAnswer(message)) {
-            if (hub.onAnswer(from, message, round.witnesses(), out)) {
-                goOn(out);
+            if (hub.onAnswer(from, message, round.evaluators(), out)) {
+                continueRun(out);
                 closeIfOver(out);
             }
         } else {
@@ -390,50 +390,50 @@ public final class ServerNode implements Node {
     }
 
     /** Handles a worker's notice that it leaves. If that worker was not asked, the sender has been replaced, and is ignored. */
-    private void leaves(int worker, String why, Outbox out) {
+    private void onLeave(int worker, String why, Outbox out) {
         if (!round.waiting().get(worker) && !hub.isEvaluating()) {
             return;
         }
-        round.leaves(worker, why);
+        round.markLeft(worker, why);
         endIfOthersLeft(out);
-        hub.onPeers(round.witnesses(), out);
+        hub.onPeers(round.evaluators(), out);
         closeIfOver(out);
     }
 
     /** Ends the run when workers have left, and the rest are lost or have only missed rounds to make up for. */
     private void endIfOthersLeft(Outbox out) {
         BitSet left = round.left();
-        if (!hub.ends() && !hub.finished() && uplinks.attendance().onlyStragglers(round.remaining(), left)) {
+        if (!hub.isEnding() && !hub.finished() && uplinks.attendance().hasOnlyStragglers(round.remaining(), left)) {
             String who = round.isDeserted() ? "all" : left.cardinality() + " of " + plan.n();
-            hub.end(who + " workers have" + Report.Finished.LEFT + round.whyLeft());
+            hub.end(who + " workers have" + Report.Finished.LEFT + round.leaveReason());
             if (!hub.isEvaluating()) {
-                goOn(out);
+                continueRun(out);
             }
         }
     }
 
     private void join(int worker, Message.Join join, Outbox out) {
-        round.takesPart(worker);
+        round.markPresent(worker);
         boolean counted = uplinks.counts(worker);
         boolean fresh = uplinks.join(worker, join, round.number(), out);
-        hub.onJoin(worker, round.witnesses(), out);
+        hub.onJoin(worker, round.evaluators(), out);
         if (fresh && round.open().get(worker)) {
-            round.renew(worker, counted);
+            round.awaitAgain(worker, counted);
             ask(worker, out);
         }
     }
 
-    private void answer(int worker, Message.Uplink uplink, Outbox out) {
+    private void onUplink(int worker, Message.Uplink uplink, Outbox out) {
         if (round.hasLeft(worker) && uplink.increments().isEmpty()) {
             return; // The empty uplink only repeats that the worker has left.
         }
-        round.takesPart(worker);
-        long expected = closing.number(round.number(), exchanges.number(worker));
+        round.markPresent(worker);
+        long expected = policy.number(round.number(), history.number(worker));
         boolean waited = round.waiting().get(worker);
-        Uplinks.Verdict verdict = uplinks.take(worker, uplink, expected, waited, round.number(), out);
+        Uplinks.Verdict verdict = uplinks.accept(worker, uplink, expected, waited, round.number(), out);
         if (verdict == Uplinks.Verdict.TAKEN) {
             round.answer(worker, uplinks.counts(worker));
-            exchanges.answer(worker, out.nanos());
+            history.answer(worker, out.nanos());
             closeIfOver(out);
         } else if (verdict == Uplinks.Verdict.LATE
                 && waited
@@ -447,16 +447,16 @@ public final class ServerNode implements Node {
         if (!round.isOpen() || hub.isEvaluating() || hub.finished()) {
             return;
         }
-        switch (closing.verdict(round, false)) {
+        switch (policy.verdict(round, false)) {
             case WAIT -> {}
             case CLOSE -> close(out);
             case HOPELESS -> {
-                String few = "in round " + round.number() + " only " + round.counted() + " of "
+                String prefix = "in round " + round.number() + " only " + round.counted() + " of "
                         + round.open().cardinality() + " workers had a ";
-                if (broken == null) {
-                    hub.finish(Report.Outcome.DIVERGED, few + "finite gradient", out);
+                if (lastFailure == null) {
+                    hub.finish(Report.Outcome.DIVERGED, prefix + "finite gradient", out);
                 } else {
-                    hub.finish(broken.outcome(), few + "gradient: " + broken.reason(), out);
+                    hub.finish(lastFailure.outcome(), prefix + "gradient: " + lastFailure.reason(), out);
                 }
             }
         }
@@ -465,37 +465,37 @@ public final class ServerNode implements Node {
     /** Folds the uplinks that count into the replicas, and returns their weights. {@code away} are the unreachable workers. */
     private Responders count(int[] away) {
         round.close();
-        BitSet came = (BitSet) round.open().clone();
-        came.andNot(round.waiting());
-        int[] answered = came.stream().toArray();
-        int[] workers = Arrays.stream(closing.isAsynchronous() ? answered : asked)
+        BitSet arrived = (BitSet) round.open().clone();
+        arrived.andNot(round.waiting());
+        int[] answered = arrived.stream().toArray();
+        int[] workers = Arrays.stream(policy.isAsynchronous() ? answered : asked)
                 .filter(uplinks::counts)
                 .toArray();
         Attendance attendance = uplinks.attendance();
-        attendance.closes(round.number(), workers, away);
-        Responders weighed = closing.weigh(
-                workers, attendance.members(), i -> uplinks.link(i).responseRate());
+        attendance.onRoundClosed(round.number(), workers, away);
+        Responders weighted =
+                policy.weigh(workers, attendance.members(), i -> uplinks.link(i).responseRate());
         int participants = answered.length;
-        if (!closing.isAsynchronous()) {
+        if (!policy.isAsynchronous()) {
             participants = round.open().cardinality();
             round.open().stream().filter(i -> !attendance.isLost(i)).forEach(i -> uplinks.link(i)
-                    .responded(uplinks.counts(i)));
-            round.drop();
+                    .recordResponse(uplinks.counts(i)));
+            round.dropMissing();
         }
         uplinks.fold(Arrays.stream(workers).distinct().toArray());
-        exchanges.close(round.number(), participants, answered, workers);
-        return weighed;
+        history.close(round.number(), participants, answered, workers);
+        return weighted;
     }
 
     /** Lets the method close the round. */
-    private void apply(Responders weighed) {
-        ends.closes();
-        half.close(round.number(), weighed);
-        uplinks.rest();
+    private void apply(Responders weighted) {
+        ends.beforeClose();
+        half.close(round.number(), weighted);
+        uplinks.releaseBuffers();
     }
 
     private void close(Outbox out) {
-        exchanges.measure(Arrays.stream(asked).filter(i -> !round.waiting().get(i)));
+        history.measure(Arrays.stream(asked).filter(i -> !round.waiting().get(i)));
         try {
             apply(count(IntStream.range(0, plan.n())
                     .filter(i -> !round.reachable().get(i))
@@ -504,15 +504,15 @@ public final class ServerNode implements Node {
             diverged(e, out);
             return;
         }
-        uplinks.attendance().report(round.number(), round::whyAway, out);
-        done = Math.max(0, round.number() + 1);
-        hub.logRound(done, this::entry, this::state, out);
+        uplinks.attendance().report(round.number(), round::absenceReason, out);
+        closedRounds = Math.max(0, round.number() + 1);
+        hub.logRound(closedRounds, this::entry, this::state, out);
         reportClosed(out);
         if (round.number() < 0) {
-            hub.checkpointPeriodically(done, this::state, out);
+            hub.checkpointPeriodically(closedRounds, this::state, out);
             open(out);
         } else {
-            goOn(out);
+            continueRun(out);
         }
     }
 
@@ -520,8 +520,8 @@ public final class ServerNode implements Node {
         Row counts = counts(out);
         out.report(new Report.RoundClosed(
                 round.number(),
-                exchanges.participants(),
-                exchanges.responders(),
+                history.participants(),
+                history.responders(),
                 counts.upBits(),
                 counts.downBits(),
                 counts.gossipBits()));
@@ -529,9 +529,9 @@ public final class ServerNode implements Node {
 
     /** The run's current counters. */
     public Row counts(Outbox out) {
-        int atWork = closing.isAsynchronous() ? round.open().cardinality() : exchanges.participants();
-        int responders = (int) Arrays.stream(exchanges.responders()).distinct().count();
-        return uplinks.counts(atWork, responders, exchanges.stalenessMax(), out);
+        int active = policy.isAsynchronous() ? round.open().cardinality() : history.participants();
+        int responders = (int) Arrays.stream(history.responders()).distinct().count();
+        return uplinks.counts(active, responders, history.stalenessMax(), out);
     }
 
     private void diverged(NonFiniteException e, Outbox out) {

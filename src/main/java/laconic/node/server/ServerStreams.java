@@ -131,7 +131,7 @@ public final class ServerStreams implements ServerMethod.ServerEnds {
     }
 
     /** Records the versions before the method closes a round. */
-    void closes() {
+    void beforeClose() {
         for (int s = 0; s < copies.length; s++) {
             versionsBeforeClose[s] = versions(s);
         }

@@ -15,20 +15,20 @@ import laconic.node.Outbox;
 final class SharedModel implements HubModel {
 
     private final ServerMethod.ServerHalf half;
-    private final RoundPolicy closing;
+    private final RoundPolicy policy;
     private final Round round;
     private final Uplinks uplinks;
     /** False in asynchronous rounds, where workers are in the middle of their steps, and if no stream carries the model. */
-    private final boolean possible;
+    private final boolean canShare;
 
     private final BitSet holders = new BitSet();
 
-    SharedModel(ServerMethod method, ServerMethod.ServerHalf half, RoundPolicy closing, Round round, Uplinks uplinks) {
+    SharedModel(ServerMethod method, ServerMethod.ServerHalf half, RoundPolicy policy, Round round, Uplinks uplinks) {
         this.half = half;
-        this.closing = closing;
+        this.policy = policy;
         this.round = round;
         this.uplinks = uplinks;
-        possible = !method.modelStreams().isEmpty() && !closing.isAsynchronous();
+        canShare = !method.modelStreams().isEmpty() && !policy.isAsynchronous();
     }
 
     @Override
@@ -44,10 +44,10 @@ final class SharedModel implements HubModel {
     @Override
     public void share(boolean last, Outbox out) {
         holders.clear();
-        if (!possible) {
+        if (!canShare) {
             return;
         }
-        int[] workers = round.isOpen() ? round.open().stream().toArray() : closing.next(next(), new int[0], half);
+        int[] workers = round.isOpen() ? round.open().stream().toArray() : policy.next(next(), new int[0], half);
         if (last && Arrays.stream(workers).distinct().count() < round.workers()) {
             return; // All scripts are to end with the same bits, so all get them from the server.
         }
@@ -60,7 +60,7 @@ final class SharedModel implements HubModel {
         holders.stream()
                 .filter(i -> !round.isMissing(i) && !hasAnswered(i))
                 // A single server can send its model with the evaluation request. A hub of slices has no model.
-                .filter(i -> closing.isOfSlice() || !uplinks.link(i).isFresh())
+                .filter(i -> policy.isOfSlice() || !uplinks.link(i).needsWholeState())
                 .forEach(i -> uplinks.update(i, next(), out));
     }
 

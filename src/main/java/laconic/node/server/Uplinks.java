@@ -36,24 +36,24 @@ final class Uplinks {
     private int term;
     private final ServerStreams ends;
     private final WorkerLink[] links;
-    private final BitCounter tally;
+    private final BitCounter bitCounter;
     private final Attendance attendance;
-    private final Message.Uplink[] kept;
+    private final Message.Uplink[] buffered;
     /** The decoded payloads of each worker's buffered uplink, until they are folded. */
     private final List<List<Payload>> payloads = new ArrayList<>();
 
     /** The folded payloads, until the method has read them. */
     private final List<Payload> folded = new ArrayList<>();
 
-    private final BitSet touched = new BitSet();
+    private final BitSet changed = new BitSet();
 
     Uplinks(Plan plan, ServerStreams ends, int term) {
         this.term = term;
         this.ends = ends;
-        tally = new BitCounter(plan.wire());
+        bitCounter = new BitCounter(plan.wire());
         attendance = new Attendance(plan);
         links = new WorkerLink[plan.n()];
-        kept = new Message.Uplink[plan.n()];
+        buffered = new Message.Uplink[plan.n()];
         for (int i = 0; i < links.length; i++) {
             links[i] = new WorkerLink(i, ends, plan.retry());
             payloads.add(List.of());
@@ -63,7 +63,7 @@ final class Uplinks {
     /** Writes the state of all workers to a checkpoint, without the buffered uplinks. */
     void save(StateWriter out) {
         out.count(term);
-        tally.save(out);
+        bitCounter.save(out);
         attendance.save(out);
         for (WorkerLink link : links) {
             link.save(out);
@@ -73,7 +73,7 @@ final class Uplinks {
     /** Reads what {@link #save} wrote. The term becomes the stored term plus one, unless this server's own is higher. */
     void load(StateReader in) throws DecodeException {
         term = Math.max(term, (int) Math.min(Integer.MAX_VALUE, in.size() + 1L));
-        tally.load(in);
+        bitCounter.load(in);
         if (!in.isBefore(3)) {
             attendance.load(in);
         }
@@ -85,7 +85,7 @@ final class Uplinks {
     /** The payload bytes of these workers' uplinks. */
     long bytes(int[] workers) {
         return Arrays.stream(workers)
-                .mapToLong(i -> kept[i].payloadBits() / Byte.SIZE)
+                .mapToLong(i -> buffered[i].payloadBits() / Byte.SIZE)
                 .sum();
     }
 
@@ -97,17 +97,17 @@ final class Uplinks {
     void saveRound(int[] workers, boolean payloads, StateWriter out) {
         out.workers(workers);
         for (int i : workers) {
-            out.number(kept[i].round()).count(kept[i].increments().size());
-            kept[i].increments()
-                    .forEach(each -> (payloads ? each : new Increment(each.round(), new byte[0])).save(out));
+            out.number(buffered[i].round()).count(buffered[i].increments().size());
+            buffered[i].increments().forEach(each -> (payloads ? each : new Increment(each.round(), new byte[0]))
+                    .save(out));
         }
-        tally.save(out);
-        out.count(touched.cardinality());
-        touched.stream().forEach(i -> {
+        bitCounter.save(out);
+        out.count(changed.cardinality());
+        changed.stream().forEach(i -> {
             out.number(i);
             links[i].save(out);
         });
-        touched.clear();
+        changed.clear();
     }
 
     /** Buffers the uplinks of a log entry as if they had arrived. Returns their senders. */
@@ -119,15 +119,15 @@ final class Uplinks {
             for (int left = in.length(2); left > 0; left--) {
                 increments.add(Increment.load(in));
             }
-            kept[i] = new Message.Uplink(0, round, new long[0], increments, 0, 0);
-            payloads.set(i, withPayloads ? links[i].decode(kept[i]) : List.of());
+            buffered[i] = new Message.Uplink(0, round, new long[0], increments, 0, 0);
+            payloads.set(i, withPayloads ? links[i].decode(buffered[i]) : List.of());
         }
         return workers;
     }
 
     /** Reads what {@link #saveRound} wrote after the uplinks. Call it after they have been folded. */
     void loadChanges(StateReader in) throws DecodeException {
-        tally.load(in);
+        bitCounter.load(in);
         for (int left = in.length(2); left > 0; left--) {
             links[in.worker(links.length)].load(in);
         }
@@ -151,41 +151,41 @@ final class Uplinks {
     /** The workers that are absent if the run ends now: those that are lost, and those that are always late. */
     List<Report.Absent> absent() {
         return IntStream.range(0, links.length)
-                .filter(i -> attendance.isLost(i) || links[i].silent())
-                .mapToObj(i -> new Report.Absent(i, attendance.since(i)))
+                .filter(i -> attendance.isLost(i) || links[i].isAlwaysLate())
+                .mapToObj(i -> new Report.Absent(i, attendance.absentSince(i)))
                 .toList();
     }
 
     /** Whether the worker's uplink is buffered and has increments, that is, the worker did not decline. */
     boolean counts(int worker) {
-        return kept[worker] != null && !kept[worker].increments().isEmpty();
+        return buffered[worker] != null && !buffered[worker].increments().isEmpty();
     }
 
     /** Sends a worker the downlink of a round or exchange. */
     void ask(int worker, long round, Outbox out) {
-        touched.set(worker);
+        changed.set(worker);
         out.send(
                 worker,
-                links[worker].downlink(term, round, ends.coins(), tally, attendance.isLost(worker), out.nanos()));
+                links[worker].downlink(term, round, ends.coins(), bitCounter, attendance.isLost(worker), out.nanos()));
     }
 
     /** Sends a worker the increments of a round's downlink, if it lacks them. */
     void update(int worker, long round, Outbox out) {
         Message.Update update = links[worker].update(term, round, out.nanos());
         if (update != null) {
-            tally.resync(links[worker].isFresh() ? update.payloadBits() : 0);
+            bitCounter.resync(links[worker].needsWholeState() ? update.payloadBits() : 0);
             out.send(worker, update);
         }
     }
 
     /** Answers a join. Returns true if the join is new; then the uplink of the worker's previous incarnation is discarded. */
     boolean join(int worker, Message.Join join, long round, Outbox out) {
-        boolean fresh = links[worker].joins(join.nonce(), term);
+        boolean fresh = links[worker].onJoin(join.nonce(), term);
         int incarnation = links[worker].incarnation();
-        touched.set(worker);
+        changed.set(worker);
         out.send(worker, new Message.Welcome(join.nonce(), term, incarnation));
         if (fresh) {
-            tally.joined();
+            bitCounter.countJoin();
             links[worker].lost(payloads.get(worker));
             forget(worker);
             out.report(new Report.Incident(Report.Incident.Kind.JOINED, worker, round, "incarnation " + incarnation));
@@ -200,20 +200,20 @@ final class Uplinks {
      * @param open whether an answer of that round is still wanted
      * @param round the server's round, for incidents
      */
-    Verdict take(int worker, Message.Uplink uplink, long expected, boolean open, long round, Outbox out) {
+    Verdict accept(int worker, Message.Uplink uplink, long expected, boolean open, long round, Outbox out) {
         WorkerLink link = links[worker];
         if (uplink.incarnation() != link.incarnation()) {
             String detail = "uplink of incarnation " + uplink.incarnation();
             out.report(new Report.Incident(Report.Incident.Kind.LATE, worker, round, detail));
             return Verdict.REFUSED;
         }
-        if (!link.fits(uplink)) {
+        if (!link.isValid(uplink)) {
             String detail = "an uplink of another shape";
             out.report(new Report.Incident(Report.Incident.Kind.UNDECODABLE, worker, round, detail));
             return Verdict.REFUSED;
         }
-        touched.set(worker);
-        link.heard(uplink, out.nanos());
+        changed.set(worker);
+        link.onUplink(uplink, out.nanos());
         if (uplink.round() != expected || !open) {
             String detail = "uplink of round " + uplink.round();
             out.report(new Report.Incident(Report.Incident.Kind.LATE, worker, round, detail));
@@ -225,24 +225,24 @@ final class Uplinks {
             out.report(new Report.Incident(Report.Incident.Kind.UNDECODABLE, worker, round, e.getMessage()));
             return Verdict.REFUSED;
         }
-        kept[worker] = uplink;
+        buffered[worker] = uplink;
         return Verdict.TAKEN;
     }
 
     /** Folds the buffered increments into the server's replicas, in parallel if they are long. The next downlinks acknowledge them. */
     void fold(int[] workers) {
         IntStream each = Arrays.stream(workers);
-        (isLong(workers) ? each.parallel() : each).forEach(i -> links[i].fold(kept[i], payloads.get(i)));
+        (isLong(workers) ? each.parallel() : each).forEach(i -> links[i].fold(buffered[i], payloads.get(i)));
         for (int i : workers) {
-            links[i].applied(kept[i].round());
-            tally.up(payloads.get(i));
+            links[i].applied(buffered[i].round());
+            bitCounter.up(payloads.get(i));
             folded.addAll(payloads.get(i));
             payloads.set(i, List.of());
         }
     }
 
     /** Frees buffers after the method has read the folded payloads. */
-    void rest() {
+    void releaseBuffers() {
         folded.forEach(Payload::rest);
         folded.clear();
         ends.release((s, worker) -> links[worker].acknowledged(s));
@@ -254,13 +254,13 @@ final class Uplinks {
     }
 
     void forget(int worker) {
-        kept[worker] = null;
+        buffered[worker] = null;
         payloads.set(worker, List.of());
     }
 
     /** The run's current counters. */
     Row counts(int participants, int responders, int stalenessMax, Outbox out) {
-        long up = tally.up();
+        long up = bitCounter.up();
         long repeated = 0;
         for (WorkerLink link : links) {
             up += link.lostBits() + link.repeatedBits();
@@ -268,13 +268,13 @@ final class Uplinks {
         }
         return new Row()
                 .set(Column.UP_BITS, up)
-                .set(Column.DOWN_BITS, tally.down())
-                .set(Column.RESYNC_BITS, tally.resync() + repeated)
-                .set(Column.THEORY_BITS, tally.theory())
+                .set(Column.DOWN_BITS, bitCounter.down())
+                .set(Column.RESYNC_BITS, bitCounter.resync() + repeated)
+                .set(Column.THEORY_BITS, bitCounter.theory())
                 .set(Column.WIRE_BYTES, out.wireBytes())
                 .set(Column.PARTICIPANTS, participants)
                 .set(Column.RESPONDERS, responders)
-                .set(Column.RESYNCS, tally.resyncs())
+                .set(Column.RESYNCS, bitCounter.resyncs())
                 .set(Column.STALENESS_MAX, stalenessMax);
     }
 }

@@ -18,12 +18,12 @@ import laconic.replica.Stream;
 /** The server's state of one worker: its incarnation, the versions sent and acknowledged, its time-out and its response rate. */
 final class WorkerLink {
 
-    private static final int NONCES_KEPT = 8;
+    private static final int MAX_NONCES = 8;
     private static final int INCARNATIONS_PER_TERM = 1 << 16;
     private static final int TERMS_MAX = (1 << 15) - 1;
     private static final int ROUNDS_REMEMBERED = Long.SIZE;
-    private static final double LEAST_RATE = 0.1;
-    private static final int SILENCE_LEAST = 16;
+    private static final double MIN_RATE = 0.1;
+    private static final int ALWAYS_LATE_MIN_ROUNDS = 16;
 
     private final int worker;
     private final ServerStreams ends;
@@ -32,8 +32,8 @@ final class WorkerLink {
     private final AdaptiveTimeout timeout;
     private final List<Long> nonces = new ArrayList<>();
     private int incarnation;
-    private boolean fresh;
-    private boolean owes;
+    private boolean needsState;
+    private boolean replyOutstanding;
     /** The round of the newest {@link Message.Update}; {@link #updateVersions} has its versions. Neither is checkpointed. */
     private long updateRound = Message.Downlink.NONE;
 
@@ -63,7 +63,7 @@ final class WorkerLink {
     void save(StateWriter out) {
         out.numbers(acknowledged).numbers(sent).count(nonces.size());
         nonces.forEach(out::number);
-        out.count(incarnation).flag(fresh).number(askedRound);
+        out.count(incarnation).flag(needsState).number(askedRound);
         out.number(applied).number(answers).count(asks);
         out.count(lostBits).count(repeatedBits).count(lostBefore).count(repeatedBefore);
         timeout.save(out);
@@ -77,8 +77,8 @@ final class WorkerLink {
             nonces.add(in.number());
         }
         incarnation = in.size();
-        fresh = in.flag();
-        owes = false;
+        needsState = in.flag();
+        replyOutstanding = false;
         askedRound = in.number();
         applied = in.number();
         answers = in.number();
@@ -103,18 +103,18 @@ final class WorkerLink {
      * outage is not random: rounds in which the worker is lost are left out, or it would return with ten times its weight.
      */
     double responseRate() {
-        return Math.max(LEAST_RATE, (Long.bitCount(answers) + 1.0) / (asks + 1));
+        return Math.max(MIN_RATE, (Long.bitCount(answers) + 1.0) / (asks + 1));
     }
 
     /** Records whether the worker counted in a closed round that asked it. */
-    void responded(boolean yes) {
+    void recordResponse(boolean yes) {
         answers = answers << 1 | (yes ? 1 : 0);
         asks = Math.min(ROUNDS_REMEMBERED, asks + 1);
     }
 
     /** Whether the worker is always late: it counted in none of the last 64 rounds that asked it, and at least 16 did ask it. */
-    boolean silent() {
-        return answers == 0 && asks >= SILENCE_LEAST;
+    boolean isAlwaysLate() {
+        return answers == 0 && asks >= ALWAYS_LATE_MIN_ROUNDS;
     }
 
     /** Payload bits of this worker's uplinks that did not count. */
@@ -133,11 +133,11 @@ final class WorkerLink {
     }
 
     /** Handles a join. Returns true if the nonce is new; that starts an incarnation above all that earlier terms may have given. */
-    boolean joins(long nonce, int term) {
+    boolean onJoin(long nonce, int term) {
         if (nonces.contains(nonce)) {
             return false;
         }
-        if (nonces.size() == NONCES_KEPT) {
+        if (nonces.size() == MAX_NONCES) {
             nonces.remove(0);
         }
         nonces.add(nonce);
@@ -148,11 +148,11 @@ final class WorkerLink {
     /** Starts a new incarnation, which must get the whole state: the worker's replicas do not match this server's. */
     void renew(int term) {
         incarnation = Math.max(incarnation, Math.min(term, TERMS_MAX) * INCARNATIONS_PER_TERM) + 1;
-        fresh = true;
+        needsState = true;
         updateRound = Message.Downlink.NONE;
         updated = false;
         updating = false;
-        owes = false;
+        replyOutstanding = false;
         applied = Message.Downlink.NONE;
         lostBefore += lostBits;
         repeatedBefore += repeatedBits;
@@ -167,16 +167,16 @@ final class WorkerLink {
     }
 
     /** Whether the worker needs the whole state. */
-    boolean isFresh() {
-        return fresh;
+    boolean needsWholeState() {
+        return needsState;
     }
 
     /** Records the versions and counters in an uplink of the current incarnation, even a late one. */
-    void heard(Message.Uplink uplink, long now) {
-        fresh = false;
-        if (owes && uplink.round() >= askedRound) {
-            owes = false;
-            timeout.answered(now);
+    void onUplink(Message.Uplink uplink, long now) {
+        needsState = false;
+        if (replyOutstanding && uplink.round() >= askedRound) {
+            replyOutstanding = false;
+            timeout.onReply(now);
         }
         for (int s = 0; s < acknowledged.length; s++) {
             acknowledged[s] = Math.max(acknowledged[s], uplink.versions()[s]);
@@ -186,9 +186,9 @@ final class WorkerLink {
     }
 
     /** Extends the time-out if the heartbeat is for the round that the worker owes. */
-    void works(Message.Working working, long now) {
-        if (owes && working.round() == askedRound) {
-            timeout.works(working.againNanos(), now);
+    void onHeartbeat(Message.Heartbeat working, long now) {
+        if (replyOutstanding && working.round() == askedRound) {
+            timeout.onHeartbeat(working.nextHeartbeatNanos(), now);
         }
     }
 
@@ -197,8 +197,8 @@ final class WorkerLink {
     }
 
     /** Whether a reply is outstanding and not yet overdue, so that the worker may still be computing. */
-    boolean owes(long now) {
-        return (owes || updating) && !timeout.isOver(now);
+    boolean replyOutstanding(long now) {
+        return (replyOutstanding || updating) && !timeout.isExpired(now);
     }
 
     long askedRound() {
@@ -211,7 +211,7 @@ final class WorkerLink {
      * @param lost whether the worker was lost, and has not counted since
      * @param now the host's clock
      */
-    Message.Downlink downlink(int term, long round, int coins, BitCounter tally, boolean lost, long now) {
+    Message.Downlink downlink(int term, long round, int coins, BitCounter bitCounter, boolean lost, long now) {
         List<CatchUp> offers = new ArrayList<>(sent.length);
         long digest = 0;
         long bits = 0;
@@ -219,13 +219,13 @@ final class WorkerLink {
         for (int s = 0; s < sent.length; s++) {
             Replica replica = ends.shared(s, worker);
             CatchUp catchUp;
-            if (fresh) {
+            if (needsState) {
                 catchUp = replica.sharedSnapshot();
-                tally.resync(catchUp.bits());
+                bitCounter.resync(catchUp.bits());
                 sent[s] = replica.version();
             } else if (replica instanceof Outlet outlet) {
                 catchUp = outlet.since(acknowledged[s]);
-                tally.down(catchUp, acknowledged[s], sent[s], late, outlet);
+                bitCounter.down(catchUp, acknowledged[s], sent[s], late, outlet);
                 sent[s] = outlet.version();
                 catchUp = updated && updateVersions[s] > acknowledged[s] ? outlet.since(updateVersions[s]) : catchUp;
             } else {
@@ -235,12 +235,12 @@ final class WorkerLink {
             bits += catchUp.bits();
             digest = Message.Downlink.digest(digest, replica.digest());
         }
-        if (owes) {
-            timeout.askAgain(now);
+        if (replyOutstanding) {
+            timeout.onRetry(now);
         } else {
-            timeout.ask(now, bits);
+            timeout.onRequest(now, bits);
         }
-        owes = true;
+        replyOutstanding = true;
         updating = false;
         askedRound = round;
         return new Message.Downlink(term, incarnation, round, coins, applied, offers, digest);
@@ -251,7 +251,7 @@ final class WorkerLink {
      * count. Returns null if the worker has them, or if they may be in flight.
      */
     Message.Update update(int term, long round, long now) {
-        if (owes(now) || updateRound == round && updated) {
+        if (replyOutstanding(now) || updateRound == round && updated) {
             return null;
         }
         List<CatchUp> offers = new ArrayList<>(sent.length);
@@ -260,7 +260,7 @@ final class WorkerLink {
             Replica replica = ends.shared(s, worker);
             long have = updated ? Math.max(acknowledged[s], updateVersions[s]) : acknowledged[s];
             offers.add(
-                    fresh
+                    needsState
                             ? replica.sharedSnapshot()
                             : replica instanceof Outlet outlet
                                     ? outlet.since(have)
@@ -271,9 +271,9 @@ final class WorkerLink {
         Message.Update update =
                 new Message.Update(new Message.Downlink(term, incarnation, round, 0, applied, offers, digest));
         if (updateRound == round) {
-            timeout.askAgain(now);
+            timeout.onRetry(now);
         } else {
-            timeout.ask(now, update.payloadBits());
+            timeout.onRequest(now, update.payloadBits());
         }
         updateRound = round;
         updated = false;
@@ -286,15 +286,15 @@ final class WorkerLink {
         if (answer.incarnation() != incarnation || answer.round() != updateRound) {
             return false;
         }
-        if (fresh) {
-            fresh = false;
+        if (needsState) {
+            needsState = false;
             System.arraycopy(updateVersions, 0, acknowledged, 0, sent.length);
             System.arraycopy(updateVersions, 0, sent, 0, sent.length);
         }
         boolean waited = updating;
         updated = true;
         updating = false;
-        owes &= !waited;
+        replyOutstanding &= !waited;
         return waited;
     }
 
@@ -308,7 +308,7 @@ final class WorkerLink {
     }
 
     /** Whether an uplink matches the method's streams in shape, and names only versions that exist. */
-    boolean fits(Message.Uplink uplink) {
+    boolean isValid(Message.Uplink uplink) {
         int ups = 0;
         for (Stream stream : ends.streams()) {
             ups += stream.way() == Stream.Way.UP ? 1 : 0;

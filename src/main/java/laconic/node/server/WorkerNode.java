@@ -52,7 +52,7 @@ public final class WorkerNode implements Node {
 
     private Message.Uplink sent;
     /** The message with which the worker left the run; null while it takes part. */
-    private Message.Broken farewell;
+    private Message.NodeFailure leaveNotice;
 
     private int joins;
     private long nonce;
@@ -113,7 +113,7 @@ public final class WorkerNode implements Node {
         term = in.size();
         incarnation = in.size();
         round = in.number();
-        streams.tell(in.size());
+        streams.setCoins(in.size());
         joins = in.size();
         nonce = in.number();
         joining = in.flag();
@@ -178,14 +178,14 @@ public final class WorkerNode implements Node {
     }
 
     /** Whether the step waits for its gradient. */
-    public boolean waits() {
-        return gradients.waits();
+    public boolean isWaiting() {
+        return gradients.isWaiting();
     }
 
     /** Answers with an empty uplink, because this round's gradient will not arrive. */
     public void skip(Outbox out) {
         gradients.settle(false);
-        answer(List.of(), out);
+        sendUplink(List.of(), out);
     }
 
     @Override
@@ -226,10 +226,10 @@ public final class WorkerNode implements Node {
         joining = true;
         joins++;
         nonce = SeededRandomness.mix(SeededRandomness.mix(process) + joins);
-        askToJoin(out);
+        sendJoin(out);
     }
 
-    private void askToJoin(Outbox out) {
+    private void sendJoin(Outbox out) {
         out.send(plan.hub(), new Message.Join(nonce));
         out.wakeAfter(plan.retryNanos(), new Timer(Timer.Cause.RETRY, joins));
     }
@@ -237,16 +237,16 @@ public final class WorkerNode implements Node {
     @Override
     public void onTimer(Timer timer, Outbox out) {
         if (timer.cause() == Timer.Cause.FUTURE_DONE) {
-            if (gradients.arrived(timer)) {
+            if (gradients.isAwaitedTimer(timer)) {
                 step(out);
             }
         } else if (timer.cause() == Timer.Cause.WORKING) {
-            Message.Working working = gradients.due(timer, out);
+            Message.Heartbeat working = gradients.heartbeatFor(timer, out);
             if (working != null) {
                 out.send(plan.hub(), working);
             }
         } else if (joining && timer.number() == joins) {
-            askToJoin(out);
+            sendJoin(out);
         }
     }
 
@@ -255,7 +255,7 @@ public final class WorkerNode implements Node {
         if (message instanceof Message.Downlink downlink) {
             boolean newTerm = downlink.term() > term;
             if (admits(downlink, out)) {
-                take(downlink, newTerm, out);
+                onDownlink(downlink, newTerm, out);
             }
         } else if (message instanceof Message.Update update) {
             if (admits(update.downlink(), out)) {
@@ -311,21 +311,21 @@ public final class WorkerNode implements Node {
     private void endStep(boolean counted) {
         lostBits += sent == null || counted ? 0 : sent.payloadBits();
         sent = null;
-        farewell = null;
+        leaveNotice = null;
         if (method.leavesResidual()) {
-            streams.tellSent(method.modelStreams(), counted, gradients);
+            streams.reportSent(method.modelStreams(), counted, gradients);
         }
         settle(counted);
         gradients.settle(counted);
     }
 
-    private void take(Message.Downlink downlink, boolean newTerm, Outbox out) {
+    private void onDownlink(Message.Downlink downlink, boolean newTerm, Outbox out) {
         if (downlink.round() == round) {
-            if (!gradients.waits()) {
+            if (!gradients.isWaiting()) {
                 // A new server does not know the uplink, so sending it again is no repair.
                 repeatedBits += newTerm ? 0 : sent.payloadBits();
-                if (farewell != null) {
-                    out.send(plan.hub(), farewell);
+                if (leaveNotice != null) {
+                    out.send(plan.hub(), leaveNotice);
                 }
                 out.send(plan.hub(), sent);
             }
@@ -336,13 +336,13 @@ public final class WorkerNode implements Node {
         if (catchUp(downlink, out)) {
             round = downlink.round();
             caughtUp = round;
-            streams.tell(downlink.coins());
+            streams.setCoins(downlink.coins());
             step(out);
         } else if (whole) {
             // The worker has just joined. Joining again would bring the same state.
             round = downlink.round();
             fail("worker " + worker + " cannot take the state that the server sent whole", out);
-            answer(List.of(), out);
+            sendUplink(List.of(), out);
         } else {
             join(out);
         }
@@ -368,23 +368,23 @@ public final class WorkerNode implements Node {
             CatchUp offer = downlink.offers().get(s);
             try {
                 if (!end.accept(offer) || end.version() != offer.version()) {
-                    return differs(
+                    return reportMismatch(
                             Report.Incident.Kind.GAP, downlink, end.stream() + " is at version " + end.version(), out);
                 }
             } catch (DecodeException e) {
-                return differs(Report.Incident.Kind.UNDECODABLE, downlink, e.getMessage(), out);
+                return reportMismatch(Report.Incident.Kind.UNDECODABLE, downlink, e.getMessage(), out);
             }
             digest = Message.Downlink.digest(digest, end.digest());
         }
         if (digest != downlink.digest()) {
-            return differs(Report.Incident.Kind.DIGEST_MISMATCH, downlink, "one of " + method.streams(), out);
+            return reportMismatch(Report.Incident.Kind.DIGEST_MISMATCH, downlink, "one of " + method.streams(), out);
         }
         unverified = false;
         return true;
     }
 
     /** Reports why the replicas differ from the server's, unless a change of server explains it. Returns false. */
-    private boolean differs(Report.Incident.Kind kind, Message.Downlink downlink, String detail, Outbox out) {
+    private boolean reportMismatch(Report.Incident.Kind kind, Message.Downlink downlink, String detail, Outbox out) {
         if (!unverified) {
             out.report(new Report.Incident(kind, worker, downlink.round(), detail));
         }
@@ -395,7 +395,7 @@ public final class WorkerNode implements Node {
     private void step(Outbox out) {
         List<Increment> increments = List.of();
         try {
-            if (!gradients.take(round, oracle -> half.step(round, oracle), out)) {
+            if (!gradients.runStep(round, oracle -> half.step(round, oracle), out)) {
                 settle(false);
                 return;
             }
@@ -408,16 +408,16 @@ public final class WorkerNode implements Node {
             } else if (declined.outcome() == Report.Outcome.FAILED) {
                 fail(e.getMessage(), out);
             } else {
-                farewell = new Message.Broken(declined.outcome(), e.getMessage());
-                out.send(plan.hub(), farewell);
+                leaveNotice = new Message.NodeFailure(declined.outcome(), e.getMessage());
+                out.send(plan.hub(), leaveNotice);
             }
         }
-        answer(increments, out);
+        sendUplink(increments, out);
     }
 
     private void fail(String reason, Outbox out) {
         decline(reason, out);
-        out.send(plan.hub(), new Message.Broken(Report.Outcome.FAILED, reason));
+        out.send(plan.hub(), new Message.NodeFailure(Report.Outcome.FAILED, reason));
     }
 
     private void decline(String reason, Outbox out) {
@@ -430,7 +430,7 @@ public final class WorkerNode implements Node {
      *
      * @param increments empty if the worker has nothing to send in this round
      */
-    private void answer(List<Increment> increments, Outbox out) {
+    private void sendUplink(List<Increment> increments, Outbox out) {
         long[] versions = new long[streams.ends().size()];
         for (int s = 0; s < versions.length; s++) {
             versions[s] = streams.ends().get(s).version();
@@ -438,7 +438,7 @@ public final class WorkerNode implements Node {
         sent = new Message.Uplink(incarnation, round, versions, increments, lostBits, repeatedBits);
         lostBitsReported = lostBits;
         repeatedBitsReported = repeatedBits;
-        if (farewell == null) {
+        if (leaveNotice == null) {
             out.send(plan.hub(), sent);
         }
     }

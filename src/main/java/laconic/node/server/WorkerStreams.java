@@ -51,7 +51,7 @@ public final class WorkerStreams implements ServerMethod.WorkerEnds {
     }
 
     /** @param coins this round's tosses, as {@link ServerStreams#coins} returns them */
-    public void tell(int coins) {
+    public void setCoins(int coins) {
         this.coins = coins;
     }
 
@@ -78,7 +78,7 @@ public final class WorkerStreams implements ServerMethod.WorkerEnds {
     }
 
     /** Reports to the gradient source what the pending uplink carried of each range of the model. */
-    void tellSent(List<Stream> model, boolean counted, StepGradients gradients) {
+    void reportSent(List<Stream> model, boolean counted, StepGradients gradients) {
         int from = 0;
         Iterator<Stream> ranges = model.iterator();
         for (Replica end : ends) {

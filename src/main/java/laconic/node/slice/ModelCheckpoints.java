@@ -57,7 +57,7 @@ final class ModelCheckpoints {
                         in, new WorkerStreams(setup.plans().apply(s), streams, worker)));
             }
             in.end();
-            IntStream.range(0, slices.size()).forEach(s -> slices.get(s).hasCheckpoint(loaded.get(s), round));
+            IntStream.range(0, slices.size()).forEach(s -> slices.get(s).adoptCheckpoint(loaded.get(s), round));
         } catch (WorkerDisk.Failure | DecodeException e) {
             warn("read its checkpoint: " + e.getMessage(), out);
         }

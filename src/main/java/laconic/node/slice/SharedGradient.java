@@ -52,13 +52,13 @@ final class SharedGradient {
     }
 
     /** Whether this round's gradient, or its refusal, is known. */
-    boolean isThere() {
+    boolean isReady() {
         return gradient != null || refusal != null;
     }
 
     /** Whether the gradient has been requested and is still pending. */
-    boolean isLate() {
-        return open && round != NONE && !isThere();
+    boolean isPending() {
+        return open && round != NONE && !isReady();
     }
 
     /** Whether the gradient that a slice waits for will never arrive. {@code newest} is the highest round of any slice. */
@@ -67,7 +67,7 @@ final class SharedGradient {
     }
 
     /** Requests the gradient from the source, or polls for it again. */
-    void take() {
+    void request() {
         try {
             gradient = source.gradient(Ranges.joined(List.of(point)));
         } catch (NonFiniteException | DeclinedException e) {
@@ -82,7 +82,7 @@ final class SharedGradient {
             open = true;
             source.begin(round);
             source.batch(0);
-            take();
+            request();
         }
     }
 

@@ -26,12 +26,12 @@ final class SliceAssigner {
     interface Listener {
 
         /** Stores the hub's state before a new assignment is sent. */
-        void keep(Outbox out);
+        void checkpoint(Outbox out);
 
-        void moves(int slice);
+        void onSliceMoved(int slice);
 
         /** All workers have answered, and every slice has its server. */
-        void settled(Outbox out);
+        void onSettled(Outbox out);
     }
 
     private static final long NONE = Message.Downlink.NONE;
@@ -116,15 +116,15 @@ final class SliceAssigner {
     }
 
     /** Registers a process that replaces a lost one. */
-    void joins(int worker, long process, Outbox out) {
+    void onJoin(int worker, long process, Outbox out) {
         if (process > processes[worker]) {
             processes[worker] = process;
             poll(out);
         }
     }
 
-    /** Called when all slices have paused after this round. Returns whether they must wait for {@link Listener#settled}. */
-    boolean balances(long round, Outbox out) {
+    /** Called when all slices have paused after this round. Returns whether they must wait for {@link Listener#onSettled}. */
+    boolean startRebalancing(long round, Outbox out) {
         known = round;
         balancing = IntStream.range(0, setup.slices().count())
                 .anyMatch(s -> isAway(s) && reachable.get(setup.slices().host(s)));
@@ -151,7 +151,7 @@ final class SliceAssigner {
                 hosts);
         answers.clear();
         polling = true;
-        listener.keep(out);
+        listener.checkpoint(out);
         retry(out);
     }
 
@@ -160,7 +160,7 @@ final class SliceAssigner {
         reachable.stream().filter(i -> polling && !answers.containsKey(i)).forEach(i -> out.send(i, assignment));
     }
 
-    void hears(int worker, SliceMessage.Status status, Outbox out) {
+    void onStatus(int worker, SliceMessage.Status status, Outbox out) {
         if (polling && status.number() == assignment.number() && reachable.get(worker)) {
             answers.put(worker, status);
             if (answers.size() == reachable.cardinality()) {
@@ -196,7 +196,7 @@ final class SliceAssigner {
         }
         balancing = false;
         if (hosts.equals(assignment.hosts())) {
-            listener.settled(out);
+            listener.onSettled(out);
         } else {
             announce(round, hosts, out);
         }
@@ -271,7 +271,7 @@ final class SliceAssigner {
 
     private void move(int slice, int worker, List<SliceMessage.Host> hosts) {
         hosts.set(slice, new SliceMessage.Host(worker, hosts.get(slice).term() + 1));
-        listener.moves(slice);
+        listener.onSliceMoved(slice);
     }
 
     private void warn(long round, String what, Outbox out) {

@@ -32,9 +32,9 @@ final class SliceServer extends ForwardingOutbox {
     private final AdaptiveTimeout timeout;
 
     /** The part that is resent until the hub answers; null if there is none. */
-    private Message.Part told;
+    private Message.Part pendingPart;
 
-    private boolean evaluates;
+    private boolean forEvaluation;
 
     private boolean halted;
     /** The newest round in which a worker has reported a failure instead of a gradient. */
@@ -46,7 +46,7 @@ final class SliceServer extends ForwardingOutbox {
         this.slice = slice;
         this.term = term;
         Plan plan = setup.plans().apply(slice);
-        RoundPolicy closing = new SliceBarrier(new Barrier(setup.participation(), plan.n()), this);
+        RoundPolicy policy = new SliceBarrier(new Barrier(setup.participation(), plan.n()), this);
         Schedule schedule = new Schedule(
                 null,
                 setup.evaluateEvery(),
@@ -55,7 +55,7 @@ final class SliceServer extends ForwardingOutbox {
                 Durable.Policy.NONE,
                 ModelRetention.NOTHING,
                 RemoteEvaluation.withoutFetching(setup.sendsModel()));
-        node = new ServerNode(setup.slices().methods().get(slice), plan, closing, schedule, 0);
+        node = new ServerNode(setup.slices().methods().get(slice), plan, policy, schedule, 0);
         timeout = new AdaptiveTimeout(plan.retry());
     }
 
@@ -83,21 +83,21 @@ final class SliceServer extends ForwardingOutbox {
 
     void onMessage(int from, Message message) {
         if (message instanceof Message.EvaluationResult result) {
-            released(result);
+            onRelease(result);
         } else if (from == setup.plan().hub()) {
             halted = true;
-            told = evaluates ? told : null;
+            pendingPart = forEvaluation ? pendingPart : null;
         } else {
-            failure = message instanceof Message.Broken ? node.nextRound() : failure;
+            failure = message instanceof Message.NodeFailure ? node.nextRound() : failure;
             node.onMessage(from, message, this);
         }
     }
 
     /** Continues after the round that the hub releases. If that is not the pending round, the hub has missed the part, so it is resent. */
-    private void released(Message.EvaluationResult result) {
-        if (told != null && told.round() == result.round()) {
-            told = null;
-            evaluates = false;
+    private void onRelease(Message.EvaluationResult result) {
+        if (pendingPart != null && pendingPart.round() == result.round()) {
+            pendingPart = null;
+            forEvaluation = false;
             halted = false;
             node.onMessage(owner.self(), result, this);
         } else {
@@ -108,7 +108,7 @@ final class SliceServer extends ForwardingOutbox {
     /** Called when a slice has moved, because the hub then collects all parts again. */
     void resume() {
         halted = false;
-        told = evaluates ? told : null;
+        pendingPart = forEvaluation ? pendingPart : null;
         repeat();
     }
 
@@ -120,38 +120,38 @@ final class SliceServer extends ForwardingOutbox {
             node.closeIfOver(this);
         }
         if (halted) {
-            tell(node.rounds());
+            sendPart(node.rounds());
         }
     }
 
     /** Sends the hub this slice's part of the model, or only its digest. */
-    private void tell(long round) {
-        if (told == null || told.round() != round) {
-            told = setup.sendsModel()
+    private void sendPart(long round) {
+        if (pendingPart == null || pendingPart.round() != round) {
+            pendingPart = setup.sendsModel()
                     ? new Message.Part(round, Ranges.of(node.model().clone()), node.counts(this), OptionalLong.empty())
                     : new Message.Part(
                             round,
                             node.ranges(),
                             node.counts(this),
                             OptionalLong.of(node.ranges().digest(setup.slices().bounds()[slice])));
-            timeout.ask(nanos());
+            timeout.onRequest(nanos());
             repeat();
         }
     }
 
     private void repeat() {
-        if (told != null) {
-            super.send(setup.plan().hub(), Slices.addressed(slice, term, told));
+        if (pendingPart != null) {
+            super.send(setup.plan().hub(), Slices.addressed(slice, term, pendingPart));
         }
     }
 
     boolean awaitsHub() {
-        return told != null;
+        return pendingPart != null;
     }
 
     void retry() {
-        if (told != null && timeout.isOver(nanos())) {
-            timeout.askAgain(nanos());
+        if (pendingPart != null && timeout.isExpired(nanos())) {
+            timeout.onRetry(nanos());
             repeat();
         }
     }
@@ -159,8 +159,8 @@ final class SliceServer extends ForwardingOutbox {
     @Override
     public void send(int to, Message message) {
         if (message instanceof Message.EvaluationRequest request) {
-            evaluates = true;
-            tell(request.round());
+            forEvaluation = true;
+            sendPart(request.round());
         } else {
             owner.send(to, slice, message);
         }
@@ -174,15 +174,15 @@ final class SliceServer extends ForwardingOutbox {
     /** Drops reports of rows, rounds and lost workers. The hub reports those, because it sees all slices. */
     @Override
     public void report(Report report) {
-        owner.observer().reports(slice, term, node, report);
+        owner.observer().onReport(slice, term, node, report);
         if (report instanceof Report.Finished end && end.outcome() != Report.Outcome.STOPPED) {
-            owner.ends(new Message.Broken(end.outcome(), end.reason()));
-        } else if (report instanceof Report.Incident incident && isNews(incident.kind())) {
+            owner.reportEnd(new Message.NodeFailure(end.outcome(), end.reason()));
+        } else if (report instanceof Report.Incident incident && shouldForward(incident.kind())) {
             super.report(incident);
         }
     }
 
-    private boolean isNews(Report.Incident.Kind kind) {
+    private boolean shouldForward(Report.Incident.Kind kind) {
         return switch (kind) {
             case WORKER_LOST, WORKER_RETURNED -> false;
             case JOINED -> slice == 0;

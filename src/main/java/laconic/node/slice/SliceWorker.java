@@ -90,7 +90,7 @@ final class SliceWorker extends ForwardingOutbox {
         return empty.ends();
     }
 
-    void hasCheckpoint(List<Replica> loaded, long round) {
+    void adoptCheckpoint(List<Replica> loaded, long round) {
         replicas = loaded;
         replicaRound = round;
     }
@@ -101,20 +101,19 @@ final class SliceWorker extends ForwardingOutbox {
 
     /** Continues a waiting step if the gradient has arrived, or skips the step if the gradient never will. */
     void proceed(SharedGradient gradient) {
-        if (node.waits() && gradient.isThere()) {
+        if (node.isWaiting() && gradient.isReady()) {
             node.onTimer(callback, this);
-        } else if (node.waits() && gradient.isMissed(slice, owner.newestRound())) {
+        } else if (node.isWaiting() && gradient.isMissed(slice, owner.newestRound())) {
             node.skip(this);
         }
     }
 
     @Override
     public void send(int to, Message message) {
-        if (message instanceof Message.Broken why && why.outcome() == Report.Outcome.STOPPED) {
+        if (message instanceof Message.NodeFailure why && why.outcome() == Report.Outcome.STOPPED) {
             left = true;
-            owner.ends(why);
-        } else if (!left
-                || !(message instanceof Message.Uplink)) { // No slice may advance until the hub ends the run.
+            owner.reportEnd(why);
+        } else if (!left || !(message instanceof Message.Uplink)) { // No slice may advance until the hub ends the run.
             owner.toServer(slice, message);
         }
     }
@@ -138,7 +137,7 @@ final class SliceWorker extends ForwardingOutbox {
             String why = "worker " + owner.self() + " has nothing to send: " + ((Report.Incident) report).detail();
             owner.toServer(
                     slice,
-                    new Message.Broken(
+                    new Message.NodeFailure(
                             Report.Outcome.DIVERGED, why)); // A failure's own reason follows, and replaces it.
         }
         if (!declines || slice == 0) {

@@ -38,7 +38,7 @@ public final class SlicedHubNode implements Node {
             List.of(Column.UP_BITS, Column.DOWN_BITS, Column.RESYNC_BITS, Column.THEORY_BITS, Column.RESYNCS);
 
     /** The placeholder result that releases a slice's server. A slice has no loss. */
-    private static final Evaluator.Evaluation SEEN = new Evaluator.Evaluation(0, 0, Double.NaN);
+    private static final Evaluator.Evaluation NO_EVALUATION = new Evaluator.Evaluation(0, 0, Double.NaN);
 
     private static final Timer RETRY = new Timer(Timer.Cause.RETRY, 0);
 
@@ -61,7 +61,7 @@ public final class SlicedHubNode implements Node {
     private boolean holding;
 
     /** Why the run ends; null while it continues. */
-    private Message.Broken ending;
+    private Message.NodeFailure ending;
 
     private boolean restored;
     private boolean armed;
@@ -117,7 +117,7 @@ public final class SlicedHubNode implements Node {
 
     @Override
     public void recall(List<Row> rows) {
-        hub.recall(rows);
+        hub.restoreRows(rows);
     }
 
     @Override
@@ -141,24 +141,24 @@ public final class SlicedHubNode implements Node {
             return;
         }
         if (message instanceof Message.Part || message instanceof SliceMessage.Addressed) {
-            SliceMessage.Addressed addressed = slices.opened(message, from, assigner.assignment());
+            SliceMessage.Addressed addressed = slices.unwrap(message, from, assigner.assignment());
             if (addressed != null) {
                 onSlicePaused(addressed.slice(), (Message.Part) addressed.message(), out);
             }
         } else if (message instanceof SliceMessage.Status status) {
-            assigner.hears(from, status, out);
+            assigner.onStatus(from, status, out);
         } else if (message instanceof Message.Join join) {
-            assigner.joins(from, join.nonce(), out);
+            assigner.onJoin(from, join.nonce(), out);
             hub.onJoin(from, assigner.reachable(), out);
-        } else if (message instanceof Message.Broken broken && broken.outcome() == Report.Outcome.STOPPED) {
-            leaves(from, broken, out);
-        } else if (message instanceof Message.Broken broken) {
+        } else if (message instanceof Message.NodeFailure broken && broken.outcome() == Report.Outcome.STOPPED) {
+            onWorkerLeft(from, broken, out);
+        } else if (message instanceof Message.NodeFailure broken) {
             hub.finish(broken.outcome(), broken.reason(), out);
-        } else if (message instanceof Message.Working working) {
+        } else if (message instanceof Message.Heartbeat working) {
             hub.onHeartbeat(from, working, out);
         } else if (Hub.isAnswer(message)) {
             if (hub.onAnswer(from, message, assigner.reachable(), out)) {
-                look(out);
+                evaluate(out);
             }
         } else {
             throw new IllegalStateException("a hub of slices does not expect " + message);
@@ -167,7 +167,7 @@ public final class SlicedHubNode implements Node {
     }
 
     /** The run ends with the first worker that leaves. */
-    private void leaves(int worker, Message.Broken why, Outbox out) {
+    private void onWorkerLeft(int worker, Message.NodeFailure why, Outbox out) {
         if (ending == null) {
             ending = why;
             hub.end("worker " + worker + " has" + Report.Finished.LEFT + why.reason());
@@ -231,24 +231,25 @@ public final class SlicedHubNode implements Node {
         }
         counts = counts(out);
         if (round > Math.max(0, released)) {
-            int[] there = assigner.reachable().stream().toArray();
-            out.report(new Report.RoundClosed(round - 1, plan.n(), there, counts.upBits(), counts.downBits(), 0));
+            int[] reachableWorkers = assigner.reachable().stream().toArray();
+            out.report(new Report.RoundClosed(
+                    round - 1, plan.n(), reachableWorkers, counts.upBits(), counts.downBits(), 0));
         }
-        look(out);
+        evaluate(out);
     }
 
-    private void look(Outbox out) {
+    private void evaluate(Outbox out) {
         if (hub.continues(paused, counts, assigner.reachable(), out)) {
             released = paused;
             Arrays.fill(parts, null);
-            holding = assigner.balances(paused, out);
+            holding = assigner.startRebalancing(paused, out);
             if (!holding) {
-                goOn(out);
+                checkpointAndRelease(out);
             }
         }
     }
 
-    private void goOn(Outbox out) {
+    private void checkpointAndRelease(Outbox out) {
         holding = false;
         hub.checkpointPeriodically(released, this::state, out);
         hub.checkpointIfStrict(released, this::state, out);
@@ -260,7 +261,7 @@ public final class SlicedHubNode implements Node {
     }
 
     private void release(int slice, long round, Outbox out) {
-        send(slice, new Message.EvaluationResult(round, SEEN, new byte[0]), out);
+        send(slice, new Message.EvaluationResult(round, NO_EVALUATION, new byte[0]), out);
     }
 
     private void send(int slice, Message message, Outbox out) {
@@ -329,21 +330,21 @@ public final class SlicedHubNode implements Node {
     private final class Changes implements SliceAssigner.Listener {
 
         @Override
-        public void keep(Outbox out) {
+        public void checkpoint(Outbox out) {
             hub.checkpointIfStrict(Math.max(0, released), SlicedHubNode.this::state, out);
         }
 
         @Override
-        public void moves(int slice) {
+        public void onSliceMoved(int slice) {
             Vectors.add(sums[slice], sums[slices.count()]);
             Arrays.fill(sums[slice], 0);
             abandon();
         }
 
         @Override
-        public void settled(Outbox out) {
+        public void onSettled(Outbox out) {
             if (holding) {
-                goOn(out);
+                checkpointAndRelease(out);
             }
         }
     }

@@ -36,9 +36,9 @@ public final class SlicedNode implements Node {
     public interface Observer {
 
         /** Called when a server replaces a lost one, before it opens a round. */
-        default void takesOver(int slice, int term, List<Replica> replicas) {}
+        default void onTakeOver(int slice, int term, List<Replica> replicas) {}
 
-        default void reports(int slice, int term, ServerNode server, Report report) {}
+        default void onReport(int slice, int term, ServerNode server, Report report) {}
     }
 
     private static final Timer.Cause[] CAUSES = Timer.Cause.values();
@@ -61,17 +61,17 @@ public final class SlicedNode implements Node {
     /** False while a new process waits for the hub's first assignment. */
     private boolean assigned;
     /** The newest round that other nodes have announced. */
-    private long heard = Message.Downlink.NONE;
+    private long announcedRound = Message.Downlink.NONE;
 
     private long newestAtRetry = Message.Downlink.NONE;
     /** Why this node has left or failed; null while it runs. */
-    private Message.Broken broken;
+    private Message.NodeFailure broken;
 
     private Observer observer = new Observer() {};
     private Outbox out;
     private boolean armed;
     /** Whether the host will wake this node when the gradient's future completes. */
-    private boolean waits;
+    private boolean awaitsGradient;
 
     /**
      * @param self the worker's number
@@ -195,20 +195,22 @@ public final class SlicedNode implements Node {
     public void onMessage(int from, Message message, Outbox host) {
         on(host, () -> {
             if (message instanceof SliceMessage.Assignment next) {
-                take(next);
+                onAssignment(next);
             } else if (message instanceof SliceMessage.Ahead ahead) {
-                heard = ahead.number() == assignment.number() ? Math.max(heard, ahead.round()) : heard;
+                announcedRound = ahead.number() == assignment.number()
+                        ? Math.max(announcedRound, ahead.round())
+                        : announcedRound;
             } else if (assigned) {
                 deliver(from, message);
             }
         });
     }
 
-    private void deliver(int from, Message travelled) {
-        Message bare = travelled instanceof SliceMessage.Addressed it ? it.message() : travelled;
+    private void deliver(int from, Message received) {
+        Message bare = received instanceof SliceMessage.Addressed it ? it.message() : received;
         boolean down =
                 bare instanceof Message.Downlink || bare instanceof Message.Update || bare instanceof Message.Welcome;
-        SliceMessage.Addressed addressed = slices.opened(travelled, down ? from : self, assignment);
+        SliceMessage.Addressed addressed = slices.unwrap(received, down ? from : self, assignment);
         if (addressed != null && down) {
             workers.get(addressed.slice()).onMessage(from, bare);
         } else if (addressed != null && servers.containsKey(addressed.slice())) {
@@ -217,7 +219,7 @@ public final class SlicedNode implements Node {
     }
 
     /** A new process ignores assignments that do not name it, because they may be meant for its predecessor. */
-    private void take(SliceMessage.Assignment next) {
+    private void onAssignment(SliceMessage.Assignment next) {
         if (!assigned && next.processes().get(self) == process) {
             assigned = true;
             assignment = next;
@@ -248,7 +250,7 @@ public final class SlicedNode implements Node {
                 .filter(s -> !host(s).equals(next.hosts().get(s)))
                 .toArray();
         assignment = next;
-        heard = next.round();
+        announcedRound = next.round();
         for (int s : moved) {
             servers.remove(s);
             workers.get(s).changeServer();
@@ -266,14 +268,14 @@ public final class SlicedNode implements Node {
         SliceWorker worker = workers.get(slice);
         SliceServer server = new SliceServer(this, setup, slice, host(slice).term());
         server.node().takeOver(Math.max(assignment.round(), worker.replicaRound()), worker.replicas());
-        observer.takesOver(slice, host(slice).term(), worker.replicas());
+        observer.onTakeOver(slice, host(slice).term(), worker.replicas());
         servers.put(slice, server);
         start(server);
     }
 
     /** The highest round of any slice, as far as this node knows. */
     long newestRound() {
-        long newest = heard;
+        long newest = announcedRound;
         for (SliceWorker each : workers) {
             newest = Math.max(newest, each.node().caughtUp());
         }
@@ -286,35 +288,35 @@ public final class SlicedNode implements Node {
     @Override
     public void onTimer(Timer timer, Outbox host) {
         on(host, () -> {
-            int whose = (int) Math.floorMod(timer.number(), own() + 1L);
-            long asked = Math.floorDiv(timer.number(), own() + 1L);
-            Timer.Cause cause = CAUSES[(int) Math.floorMod(asked, (long) CAUSES.length)];
-            Timer inner = new Timer(cause, Math.floorDiv(asked, (long) CAUSES.length));
-            SliceServer server = servers.get(whose - slices.count());
-            if (whose < slices.count()) {
-                workers.get(whose).node().onTimer(inner, workers.get(whose));
+            int timerOwner = (int) Math.floorMod(timer.number(), ownTimerOwner() + 1L);
+            long encoded = Math.floorDiv(timer.number(), ownTimerOwner() + 1L);
+            Timer.Cause cause = CAUSES[(int) Math.floorMod(encoded, (long) CAUSES.length)];
+            Timer inner = new Timer(cause, Math.floorDiv(encoded, (long) CAUSES.length));
+            SliceServer server = servers.get(timerOwner - slices.count());
+            if (timerOwner < slices.count()) {
+                workers.get(timerOwner).node().onTimer(inner, workers.get(timerOwner));
             } else if (server != null) {
                 server.node().onTimer(inner, server);
-            } else if (whose == own() && cause == Timer.Cause.FUTURE_DONE) {
-                waits = false;
-                if (gradient.isLate()) {
-                    gradient.take();
+            } else if (timerOwner == ownTimerOwner() && cause == Timer.Cause.FUTURE_DONE) {
+                awaitsGradient = false;
+                if (gradient.isPending()) {
+                    gradient.request();
                 }
-            } else if (whose == own()) {
+            } else if (timerOwner == ownTimerOwner()) {
                 retry();
             }
         });
     }
 
     /** The owner number of this node's own timers. Lower numbers belong to the slices' workers, then to their servers. */
-    private int own() {
+    private int ownTimerOwner() {
         return 2 * slices.count();
     }
 
     /** Wraps a timer for the host: the new number encodes the owner, the cause and the original number. */
-    private Timer timer(int whose, Timer timer) {
-        long asked = timer.number() * CAUSES.length + timer.cause().ordinal();
-        return new Timer(Timer.Cause.STEP, asked * (own() + 1L) + whose);
+    private Timer timer(int timerOwner, Timer timer) {
+        long encoded = timer.number() * CAUSES.length + timer.cause().ordinal();
+        return new Timer(Timer.Cause.STEP, encoded * (ownTimerOwner() + 1L) + timerOwner);
     }
 
     void wakeWorker(int slice, long nanos, Timer timer) {
@@ -361,9 +363,9 @@ public final class SlicedNode implements Node {
             workers.forEach(each -> each.proceed(gradient));
             servers.values().forEach(SliceServer::proceed);
         }
-        if (gradient.isLate() && !waits) {
-            waits = true;
-            host.wakeWhenDone(data, timer(own(), new Timer(Timer.Cause.FUTURE_DONE, 0)));
+        if (gradient.isPending() && !awaitsGradient) {
+            awaitsGradient = true;
+            host.wakeWhenDone(data, timer(ownTimerOwner(), new Timer(Timer.Cause.FUTURE_DONE, 0)));
         }
         if (!armed
                 && (!assigned
@@ -371,7 +373,7 @@ public final class SlicedNode implements Node {
                         || mayDrift()
                         || servers.values().stream().anyMatch(SliceServer::awaitsHub))) {
             armed = true;
-            out.wakeAfter(setup.plan().retryNanos(), timer(own(), new Timer(Timer.Cause.RETRY, 0)));
+            out.wakeAfter(setup.plan().retryNanos(), timer(ownTimerOwner(), new Timer(Timer.Cause.RETRY, 0)));
         }
     }
 
@@ -390,7 +392,7 @@ public final class SlicedNode implements Node {
     }
 
     /** Reports that this worker has left or a local server has failed. The message is repeated until the hub ends the run. */
-    void ends(Message.Broken why) {
+    void reportEnd(Message.NodeFailure why) {
         if (broken == null) {
             broken = why;
             out.send(hub, why);

@@ -85,7 +85,7 @@ public record Slices(List<ServerMethod> methods, int[] bounds, int n) {
      * @param host the worker at the server's end of the message
      * @return null unless the message belongs to the slice's present server
      */
-    SliceMessage.Addressed opened(Message message, int host, SliceMessage.Assignment assignment) {
+    SliceMessage.Addressed unwrap(Message message, int host, SliceMessage.Assignment assignment) {
         SliceMessage.Addressed addressed =
                 message instanceof SliceMessage.Addressed it ? it : new SliceMessage.Addressed(at(host), 0, message);
         boolean present = addressed.slice() >= 0

@@ -71,7 +71,7 @@ public final class Calibration implements Compressor.Contractive {
      * @param exchange seconds from the worker's report until the next model arrived
      * @return the text of a {@link Report.Script.Kind#CHOICE} if this round decided the choice; else null
      */
-    public synchronized String measured(int steps, double seconds, double exchange) {
+    public synchronized String recordRound(int steps, double seconds, double exchange) {
         if (phase == Phase.CHOSEN) {
             return null;
         }
@@ -156,9 +156,9 @@ public final class Calibration implements Compressor.Contractive {
     /** Adopts the leader's {@link #bytes}, which are null if it has not replied. */
     public synchronized void follow(byte[] leader) {
         if (leader != null && !hasChosen()) {
-            ByteBuffer said = ByteBuffer.wrap(leader);
-            choice = new AutomaticChoice(said.getInt(), said.getDouble());
-            if (said.get() == 1) {
+            ByteBuffer encoded = ByteBuffer.wrap(leader);
+            choice = new AutomaticChoice(encoded.getInt(), encoded.getDouble());
+            if (encoded.get() == 1) {
                 phase = Phase.CHOSEN;
                 write();
             }
@@ -171,13 +171,13 @@ public final class Calibration implements Compressor.Contractive {
     }
 
     /** Loads the choice that an earlier process stored in this file, and stores a new choice there. */
-    public synchronized void keepIn(Path place) {
+    public synchronized void persistIn(Path path) {
         try {
-            followIfChosen(Files.readAllBytes(place));
+            followIfChosen(Files.readAllBytes(path));
         } catch (IOException e) {
             // No stored choice, so the run measures.
         }
-        file = place;
+        file = path;
     }
 
     private void write() {

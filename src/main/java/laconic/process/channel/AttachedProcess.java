@@ -17,12 +17,12 @@ public record AttachedProcess(Path socket) implements ProcessSource {
     }
 
     @Override
-    public SocketChannel connect(Path own, Watchdog timeout) throws IOException, ProcessGoneException {
-        try (SocketPath way = SocketPath.of(socket)) {
+    public SocketChannel connect(Path privateFolder, Watchdog timeout) throws IOException, ProcessGoneException {
+        try (SocketPath socketPath = SocketPath.of(socket)) {
             for (long left = timeout.limitMillis(); left > 0; left -= PAUSE_MILLIS) {
                 SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX);
                 try {
-                    channel.connect(way.address());
+                    channel.connect(socketPath.address());
                     return channel;
                 } catch (IOException e) {
                     channel.close();
@@ -35,23 +35,23 @@ public record AttachedProcess(Path socket) implements ProcessSource {
     }
 
     @Override
-    public boolean renews() {
+    public boolean canRestart() {
         return false;
     }
 
     @Override
-    public boolean alive() {
+    public boolean isAlive() {
         return true;
     }
 
     /** The process cannot be observed from here, so it always counts as active. */
     @Override
-    public long signs() {
+    public long activityCounter() {
         return System.nanoTime();
     }
 
     @Override
-    public String ending() {
+    public String describeExit() {
         return this + " hung up";
     }
 

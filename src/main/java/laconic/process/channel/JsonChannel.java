@@ -29,7 +29,7 @@ public final class JsonChannel implements Closeable {
     public interface Listener {
 
         /** Returns the reply if the process waits for one, else null. */
-        byte[] hears(Line line, JsonChannel lines) throws IOException, ProcessGoneException;
+        byte[] onProgress(Line line, JsonChannel lines) throws IOException, ProcessGoneException;
     }
 
     public static final byte[] NO_BYTES = {};
@@ -40,27 +40,27 @@ public final class JsonChannel implements Closeable {
             .build();
 
     private final SocketChannel channel;
-    private final ProcessSource origin;
+    private final ProcessSource source;
     private final Watchdog timeout;
     private final Listener listener;
-    private final ByteBuffer arrived = ByteBuffer.allocate(1 << 16).limit(0);
+    private final ByteBuffer receiveBuffer = ByteBuffer.allocate(1 << 16).limit(0);
 
-    public JsonChannel(SocketChannel channel, ProcessSource origin, Watchdog timeout, Listener listener)
+    public JsonChannel(SocketChannel channel, ProcessSource source, Watchdog timeout, Listener listener)
             throws IOException {
         this.channel = channel;
-        this.origin = origin;
+        this.source = source;
         this.timeout = timeout;
         this.listener = listener;
         channel.configureBlocking(false);
     }
 
     /** Blocks until the reply. An error reply throws {@link ProcessException}; the process then exits, unless the error has a code. */
-    public Line ask(Map<String, Object> question, byte[] bytes) throws ProcessGoneException {
+    public Line ask(Map<String, Object> request, byte[] bytes) throws ProcessGoneException {
         try {
-            write(question, bytes);
+            write(request, bytes);
             Line answer = next();
             while (answer.fields.path("progress").isBoolean()) {
-                byte[] reply = listener.hears(answer, this);
+                byte[] reply = listener.onProgress(answer, this);
                 if (reply != null) {
                     write(Map.of(), reply);
                 }
@@ -70,14 +70,14 @@ public final class JsonChannel implements Closeable {
                 int code = answer.fields.path("code").asInt();
                 if (code == 0) {
                     channel.close();
-                    origin.end(false);
+                    source.end(false);
                 }
                 throw new ProcessException(
-                        origin + ": " + answer.fields.get("error").textValue(), origin.output(), code);
+                        source + ": " + answer.fields.get("error").textValue(), source.output(), code);
             }
             return answer;
         } catch (IOException e) { // as when it was killed between two requests
-            throw new ProcessGoneException(origin.ending());
+            throw new ProcessGoneException(source.describeExit());
         }
     }
 
@@ -96,43 +96,43 @@ public final class JsonChannel implements Closeable {
         for (int at = 0; at < bytes.length; ) {
             int count = channel.write(ByteBuffer.wrap(bytes, at, Math.min(WRITE_BYTES, bytes.length - at)));
             if (count == 0) {
-                timeout.await(channel, SelectionKey.OP_WRITE, origin);
+                timeout.await(channel, SelectionKey.OP_WRITE, source);
             }
             at += count;
         }
     }
 
     private Line next() throws IOException, ProcessGoneException {
-        long asked = System.nanoTime();
+        long startNanos = System.nanoTime();
         ByteArrayOutputStream line = new ByteArrayOutputStream();
-        for (byte next = filled().get(); next != '\n'; next = filled().get()) {
+        for (byte next = fillBuffer().get(); next != '\n'; next = fillBuffer().get()) {
             line.write(next);
         }
-        timeout.answered(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - asked));
+        timeout.recordReplyTime(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
         JsonNode fields = JSON.readTree(line.toByteArray());
         byte[] bytes =
                 new byte[fields.path("bytes").isInt() ? fields.get("bytes").intValue() : 0];
         for (int at = 0; at < bytes.length; ) {
-            int count = Math.min(filled().remaining(), bytes.length - at);
-            arrived.get(bytes, at, count);
+            int count = Math.min(fillBuffer().remaining(), bytes.length - at);
+            receiveBuffer.get(bytes, at, count);
             at += count;
         }
         return new Line(fields, bytes);
     }
 
     /** Blocks until the receive buffer has at least one byte, and returns it. */
-    private ByteBuffer filled() throws IOException, ProcessGoneException {
-        while (!arrived.hasRemaining()) {
-            int count = channel.read(arrived.clear());
-            arrived.flip();
+    private ByteBuffer fillBuffer() throws IOException, ProcessGoneException {
+        while (!receiveBuffer.hasRemaining()) {
+            int count = channel.read(receiveBuffer.clear());
+            receiveBuffer.flip();
             if (count < 0) {
-                throw new ProcessGoneException(origin.ending());
+                throw new ProcessGoneException(source.describeExit());
             }
             if (count == 0) {
-                timeout.await(channel, SelectionKey.OP_READ, origin);
+                timeout.await(channel, SelectionKey.OP_READ, source);
             }
         }
-        return arrived;
+        return receiveBuffer;
     }
 
     public boolean isOpen() {

@@ -17,7 +17,7 @@ public final class OutputTail implements Closeable {
     /** One char for each byte, because a UTF-8 character may be split between two reads. */
     private final StringBuilder line = new StringBuilder();
 
-    private boolean returned;
+    private boolean afterCarriageReturn;
 
     /** Starts at the file's current end. The file stays readable after it is deleted. */
     public OutputTail(Path path) throws IOException {
@@ -40,10 +40,10 @@ public final class OutputTail implements Closeable {
             if (next == '\n') {
                 end(lines);
             } else if (next != '\r') {
-                line.setLength(returned ? 0 : line.length());
+                line.setLength(afterCarriageReturn ? 0 : line.length());
                 line.append(next);
             }
-            returned = next == '\r';
+            afterCarriageReturn = next == '\r';
         }
         if (line.length() > READ_BYTES) {
             end(lines);

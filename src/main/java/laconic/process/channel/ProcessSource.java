@@ -12,27 +12,27 @@ public interface ProcessSource {
     Path folder() throws IOException;
 
     /** Opens a channel to a new process. The given folder is empty, and only this user may access it. */
-    SocketChannel connect(Path own, Watchdog timeout) throws IOException, ProcessGoneException;
+    SocketChannel connect(Path privateFolder, Watchdog timeout) throws IOException, ProcessGoneException;
 
     /** Whether this source can start a replacement process itself. */
-    default boolean renews() {
+    default boolean canRestart() {
         return true;
     }
 
-    boolean alive();
+    boolean isAlive();
 
     /** A number that changes while the process is active. */
-    long signs();
+    long activityCounter();
 
     /** How a disconnected process ended, as the start of an error message. */
-    String ending();
+    String describeExit();
 
     /** Whether a signal killed the latest process, so that a restart may succeed. */
-    default boolean killed() {
+    default boolean wasKilled() {
         return false;
     }
 
-    /** The latest process's exit code, valid after {@link #ending}; 0 if unknown. */
+    /** The latest process's exit code, valid after {@link #describeExit}; 0 if unknown. */
     default int exitCode() {
         return 0;
     }

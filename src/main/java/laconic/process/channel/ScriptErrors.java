@@ -10,7 +10,7 @@ public final class ScriptErrors {
     private static final Set<Integer> CRASHES = Set.of(132, 134, 135, 136, 139);
 
     private int count;
-    private boolean exitedEarly;
+    private boolean hasExitedEarly;
     private int firstCode;
     /** The current process's error; null for none. */
     private ProcessException last;
@@ -25,38 +25,38 @@ public final class ScriptErrors {
         }
     }
 
-    public synchronized void answered(ProcessException error) {
+    public synchronized void onErrorReply(ProcessException error) {
         add(error);
         refusal = refusal == null && error.code() == ScriptExit.REFUSED ? error.getMessage() : refusal;
     }
 
     /** Records a failure before the first round as a refusal, since a restart would fail too. */
-    public synchronized void beforeTraining(ProcessException error) {
-        answered(new ProcessException(error.getMessage(), error.output(), ScriptExit.REFUSED));
+    public synchronized void onStartFailure(ProcessException error) {
+        onErrorReply(new ProcessException(error.getMessage(), error.output(), ScriptExit.REFUSED));
     }
 
     /** Records that a process disconnected or timed out during the run. */
-    public synchronized void gone(ProcessSource origin, String why) {
-        int code = origin.exitCode();
-        if (code != 0 && (!origin.killed() || CRASHES.contains(code))) {
-            add(new ProcessException(why, origin.output(), code));
+    public synchronized void onProcessLost(ProcessSource source, String why) {
+        int code = source.exitCode();
+        if (code != 0 && (!source.wasKilled() || CRASHES.contains(code))) {
+            add(new ProcessException(why, source.output(), code));
         }
-        exitedEarly |= code == 0 && origin.renews() && !origin.alive();
+        hasExitedEarly |= code == 0 && source.canRestart() && !source.isAlive();
     }
 
     /** Whether a process exited with 0 during the run, as by {@code os._exit}. The script then counts as finished. */
-    public synchronized boolean exitedEarly() {
-        return exitedEarly;
+    public synchronized boolean hasExitedEarly() {
+        return hasExitedEarly;
     }
 
     /** Records how a process exited after it received the final model. */
-    public synchronized void exited(ProcessSource origin) {
-        String how = origin.ending();
-        if (origin.exitCode() != 0) {
-            List<String> output = origin.output();
+    public synchronized void onExit(ProcessSource source) {
+        String how = source.describeExit();
+        if (source.exitCode() != 0) {
+            List<String> output = source.output();
             String error = output.isEmpty() ? how : how + ": " + output.get(output.size() - 1);
-            last = new ProcessException(error, output, origin.exitCode());
-            noteCode(origin.exitCode());
+            last = new ProcessException(error, output, source.exitCode());
+            noteCode(source.exitCode());
         }
     }
 
@@ -65,7 +65,7 @@ public final class ScriptErrors {
     }
 
     /** Clears the current error, after a new process has completed a round. */
-    public synchronized void recovered() {
+    public synchronized void onRecovery() {
         last = null;
     }
 
@@ -85,7 +85,7 @@ public final class ScriptErrors {
         return refusal;
     }
 
-    public synchronized ScriptExit ending() {
+    public synchronized ScriptExit toExit() {
         return new ScriptExit(firstCode, last == null ? "" : last.getMessage());
     }
 }

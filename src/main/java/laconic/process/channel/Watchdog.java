@@ -11,35 +11,35 @@ import java.util.concurrent.CancellationException;
 
 /**
  * Waits on a script process's socket, and times out if the process hangs. The time-out is ten times the median of recent reply times, but
- * at least a given minimum. A process that uses the CPU without replying gets {@link #WHILE_BUSY} times as long.
+ * at least a given minimum. A process that uses the CPU without replying gets {@link #BUSY_FACTOR} times as long.
  *
  * <p>It counts polls, not elapsed time, so that suspending the machine causes no time-out.
  */
 public final class Watchdog implements Closeable {
 
-    private static final int LOOKS = 8;
-    private static final int WHILE_BUSY = 15;
+    private static final int POLLS = 8;
+    private static final int BUSY_FACTOR = 15;
 
-    private final long leastMillis;
+    private final long minimumMillis;
     private final long[] recentMillis = new long[31];
     private final Selector selector;
-    private int answers;
-    private volatile boolean over;
+    private int replies;
+    private volatile boolean cancelled;
 
     public Watchdog(Duration least) throws IOException {
-        leastMillis = least.toMillis();
+        minimumMillis = least.toMillis();
         selector = Selector.open();
     }
 
     /** Records how long the process took to send a line. */
-    void answered(long millis) {
-        recentMillis[answers++ % recentMillis.length] = millis;
+    void recordReplyTime(long millis) {
+        recentMillis[replies++ % recentMillis.length] = millis;
     }
 
     long limitMillis() {
-        long[] sorted = Arrays.copyOf(recentMillis, Math.min(answers, recentMillis.length));
+        long[] sorted = Arrays.copyOf(recentMillis, Math.min(replies, recentMillis.length));
         Arrays.sort(sorted);
-        return Math.max(leastMillis, sorted.length == 0 ? 0 : 10 * sorted[sorted.length / 2]);
+        return Math.max(minimumMillis, sorted.length == 0 ? 0 : 10 * sorted[sorted.length / 2]);
     }
 
     /**
@@ -47,27 +47,27 @@ public final class Watchdog implements Closeable {
      *
      * @param operation of {@link java.nio.channels.SelectionKey}
      * @throws ProcessGoneException if the process has exited or timed out
-     * @throws CancellationException after {@link #end}
+     * @throws CancellationException after {@link #cancel}
      */
-    public void await(SelectableChannel channel, int operation, ProcessSource origin)
+    public void await(SelectableChannel channel, int operation, ProcessSource source)
             throws IOException, ProcessGoneException {
         watch(channel, operation);
         long limit = limitMillis();
-        long signs = -1;
-        int still = 0;
-        for (int looks = 1; !ready(limit / LOOKS); looks++) {
-            if (!origin.alive() && !ready(0)) {
-                throw new ProcessGoneException(origin.ending());
+        long activity = -1;
+        int idlePolls = 0;
+        for (int polls = 1; !ready(limit / POLLS); polls++) {
+            if (!source.isAlive() && !ready(0)) {
+                throw new ProcessGoneException(source.describeExit());
             }
-            long now = origin.signs();
-            still = now == signs ? still + 1 : 0;
-            signs = now;
-            if (still == LOOKS) {
-                throw new ProcessGoneException(origin + " did nothing for " + seconds(limit));
+            long now = source.activityCounter();
+            idlePolls = now == activity ? idlePolls + 1 : 0;
+            activity = now;
+            if (idlePolls == POLLS) {
+                throw new ProcessGoneException(source + " did nothing for " + seconds(limit));
             }
-            if (looks == LOOKS * WHILE_BUSY) {
+            if (polls == POLLS * BUSY_FACTOR) {
                 throw new ProcessGoneException(
-                        origin + " was busy for " + seconds(limit * WHILE_BUSY) + " and said nothing");
+                        source + " was busy for " + seconds(limit * BUSY_FACTOR) + " and said nothing");
             }
         }
     }
@@ -80,21 +80,21 @@ public final class Watchdog implements Closeable {
     /** Waits at most {@code millis}, and returns whether the channel is ready. */
     public boolean ready(long millis) throws IOException {
         selector.selectedKeys().clear();
-        int ready = over || millis == 0 ? selector.selectNow() : selector.select(millis);
-        if (over) {
+        int ready = cancelled || millis == 0 ? selector.selectNow() : selector.select(millis);
+        if (cancelled) {
             throw new CancellationException();
         }
         return ready > 0;
     }
 
     /** Wakes the waiting thread, so that it checks the process at once. */
-    public void look() {
+    public void wakeUp() {
         selector.wakeup();
     }
 
     /** Cancels the current wait and all later ones. */
-    public void end() {
-        over = true;
+    public void cancel() {
+        cancelled = true;
         selector.wakeup();
     }
 

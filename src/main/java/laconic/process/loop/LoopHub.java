@@ -63,11 +63,11 @@ public final class LoopHub implements Node {
     private final boolean everyModel;
     private long rounds;
     private long modelRound;
-    private long thinRounds;
-    private Report.RoundClosed firstThin;
+    private long lowTurnoutRounds;
+    private Report.RoundClosed firstLowTurnout;
     private Report.Finished end;
     /** Whether the newest evaluation was of a worker's replica. */
-    private boolean held;
+    private boolean evaluatedReplica;
 
     private Outbox host;
 
@@ -101,7 +101,7 @@ public final class LoopHub implements Node {
     public void onStart(Outbox out) {
         calls.onStart(out);
         meter.onStart(out);
-        on(out, () -> hub.onStart(watched));
+        on(out, () -> hub.onStart(observedOutbox));
     }
 
     @Override
@@ -109,7 +109,7 @@ public final class LoopHub implements Node {
         on(out, () -> {
             if (!calls.onMessage(from, message, out) && end == null) {
                 link.note(from, message, false, out.nanos());
-                hub.onMessage(from, message, watched);
+                hub.onMessage(from, message, observedOutbox);
             }
         });
     }
@@ -120,7 +120,7 @@ public final class LoopHub implements Node {
             if (timer.equals(TimeMeter.POLL) && end == null) {
                 meter.onTimer(rounds, out);
             } else if (!calls.onTimer(timer, out) && end == null) {
-                hub.onTimer(timer, watched);
+                hub.onTimer(timer, observedOutbox);
             }
         });
     }
@@ -130,7 +130,7 @@ public final class LoopHub implements Node {
         on(out, () -> {
             calls.onPeers(reachable);
             if (end == null) {
-                hub.onPeers(reachable, watched);
+                hub.onPeers(reachable, observedOutbox);
             }
         });
     }
@@ -141,7 +141,7 @@ public final class LoopHub implements Node {
         calls.flush(out);
     }
 
-    private void hears(Report report) {
+    private void onReport(Report report) {
         if (report instanceof Report.Finished finished) {
             finish(finished);
             return;
@@ -154,8 +154,8 @@ public final class LoopHub implements Node {
             rounds = closed.round() + 1;
             if (closed.missed()
                     && 2 * Arrays.stream(closed.responders()).distinct().count() <= closed.participants()) {
-                thinRounds++;
-                firstThin = firstThin == null ? closed : firstThin;
+                lowTurnoutRounds++;
+                firstLowTurnout = firstLowTurnout == null ? closed : firstLowTurnout;
             }
         }
         host.report(report);
@@ -167,16 +167,16 @@ public final class LoopHub implements Node {
         }
         end = finished;
         meter.report(rounds, host);
-        if (thinRounds > 0) {
+        if (lowTurnoutRounds > 0) {
             warn(
-                    "At most half of the workers trained in " + thinRounds + " of " + rounds
+                    "At most half of the workers trained in " + lowTurnoutRounds + " of " + rounds
                             + " rounds, first in round "
-                            + firstThin.round() + " (only " + Arrays.toString(firstThin.responders())
+                            + firstLowTurnout.round() + " (only " + Arrays.toString(firstLowTurnout.responders())
                             + "), so the model follows their data."
                             + " The others were lost or late, or had ended: by break, or because only they call run.average().");
         }
         if (end.outcome() == Report.Outcome.STOPPED) {
-            endScripts(END + " " + modelRound + " " + held);
+            endScripts(END + " " + modelRound + " " + evaluatedReplica);
         } else if (end.outcome() == Report.Outcome.FAILED) {
             saveNewestModel(0);
         } else {
@@ -218,13 +218,13 @@ public final class LoopHub implements Node {
     }
 
     private void endScripts(String topic) {
-        List<CompletableFuture<byte[]>> endings = IntStream.range(0, plan.n())
+        List<CompletableFuture<byte[]>> exits = IntStream.range(0, plan.n())
                 .mapToObj(worker -> calls.call(worker, topic, JsonChannel.NO_BYTES))
                 .toList();
-        CompletableFuture.allOf(endings.toArray(CompletableFuture[]::new)).thenRun(() -> {
+        CompletableFuture.allOf(exits.toArray(CompletableFuture[]::new)).thenRun(() -> {
             List<String> errors = new ArrayList<>();
             for (int worker = 0; worker < plan.n(); worker++) {
-                conclude(worker, endings.get(worker).join(), errors);
+                conclude(worker, exits.get(worker).join(), errors);
             }
             boolean failed = end.outcome() == Report.Outcome.STOPPED && !errors.isEmpty();
             host.report(failed ? end.failed(errors.get(0)) : end);
@@ -239,12 +239,12 @@ public final class LoopHub implements Node {
             }
             return;
         }
-        ScriptExit ending = ScriptExit.of(answer);
-        if (ending.code() != 0) {
-            host.report(new Report.Script(Report.Script.Kind.EXIT, worker, rounds, ending.code(), ending.error()));
+        ScriptExit exit = ScriptExit.of(answer);
+        if (exit.code() != 0) {
+            host.report(new Report.Script(Report.Script.Kind.EXIT, worker, rounds, exit.code(), exit.error()));
         }
-        if (!ending.error().isEmpty()) {
-            errors.add("worker " + worker + ": " + ending.error());
+        if (!exit.error().isEmpty()) {
+            errors.add("worker " + worker + ": " + exit.error());
         }
     }
 
@@ -275,7 +275,7 @@ public final class LoopHub implements Node {
     }
 
     /** Wraps the host's outbox, to time messages and intercept reports. */
-    private final Outbox watched = new ForwardingOutbox() {
+    private final Outbox observedOutbox = new ForwardingOutbox() {
         @Override
         protected Outbox host() {
             return host;
@@ -284,7 +284,7 @@ public final class LoopHub implements Node {
         @Override
         public void send(int to, Message message) {
             if (message instanceof Message.EvaluationRequest request) {
-                held = request.x().length == 0;
+                evaluatedReplica = request.x().length == 0;
                 meter.poll(); // The replies arrive while the worker evaluates, in time for the row.
             }
             link.note(to, message, true, host.nanos());
@@ -293,7 +293,7 @@ public final class LoopHub implements Node {
 
         @Override
         public void report(Report report) {
-            hears(report);
+            onReport(report);
         }
     };
 }

@@ -36,7 +36,7 @@ public final class LoopNode implements Node {
     private final ModelProcesses processes;
     private final int worker;
     private final Plan plan;
-    private final LoopSettings terms;
+    private final LoopSettings settings;
     private final RemoteCalls calls;
     /** Script tasks that the hub waits for, not yet registered with the host. */
     private final List<CompletableFuture<?>> work = new ArrayList<>();
@@ -48,15 +48,15 @@ public final class LoopNode implements Node {
     private boolean refused;
     private volatile Chunks exported;
     /** Runs after each event. */
-    private Runnable lookForFinalModel = () -> {};
+    private Runnable checkFinalModel = () -> {};
 
-    public LoopNode(Node node, ModelProcesses processes, int worker, Plan plan, LoopSettings terms) {
+    public LoopNode(Node node, ModelProcesses processes, int worker, Plan plan, LoopSettings settings) {
         this.node = node;
         this.processes = processes;
         this.worker = worker;
         this.plan = plan;
-        this.terms = terms;
-        calls = new RemoteCalls(plan, worker, terms.process(), this::answer);
+        this.settings = settings;
+        calls = new RemoteCalls(plan, worker, settings.process(), this::answer);
     }
 
     private CompletableFuture<byte[]> answer(String topic, byte[] argument) {
@@ -67,7 +67,7 @@ public final class LoopNode implements Node {
                         .thenCompose(x -> awaited(
                                 x == null
                                         ? loop.abort("the final model did not arrive")
-                                        : loop.end(x, Long.parseLong(words[1]), terms.keepsEnd())))
+                                        : loop.end(x, Long.parseLong(words[1]), settings.checkpointsAtEnd())))
                         .thenApply(ScriptExit::bytes);
             case LoopHub.ABORT -> awaited(loop.abort("")).thenApply(ScriptExit::bytes);
             case LoopHub.EXPORT ->
@@ -85,11 +85,11 @@ public final class LoopNode implements Node {
     }
 
     /** The final model: this worker's replica if the model file was made from a replica, else the hub's. Null if it does not arrive. */
-    private CompletableFuture<Parameters> finalModel(long rounds, boolean held) {
+    private CompletableFuture<Parameters> finalModel(long rounds, boolean fromReplica) {
         CompletableFuture<Ranges> own = new CompletableFuture<>();
-        lookForFinalModel = () -> {
-            Ranges replica = held && !own.isDone() ? node.heldModel(rounds) : null;
-            if (replica != null || !held || !terms.sliced()) { // Else the slices have yet to send it.
+        checkFinalModel = () -> {
+            Ranges replica = fromReplica && !own.isDone() ? node.heldModel(rounds) : null;
+            if (replica != null || !fromReplica || !settings.sliced()) { // Else the slices have yet to send it.
                 own.complete(replica);
             }
         };
@@ -131,7 +131,7 @@ public final class LoopNode implements Node {
     @Override
     public void onStart(Outbox out) {
         calls.onStart(out);
-        on(out, () -> node.onStart(watched));
+        on(out, () -> node.onStart(observedOutbox));
     }
 
     @Override
@@ -139,7 +139,7 @@ public final class LoopNode implements Node {
         on(out, () -> {
             if (!calls.onMessage(from, message, out)) {
                 link.note(from, message, false, out.nanos());
-                node.onMessage(from, message, watched);
+                node.onMessage(from, message, observedOutbox);
             }
         });
     }
@@ -148,14 +148,14 @@ public final class LoopNode implements Node {
     public void onTimer(Timer timer, Outbox out) {
         on(out, () -> {
             if (!calls.onTimer(timer, out)) {
-                node.onTimer(timer, watched);
+                node.onTimer(timer, observedOutbox);
             }
         });
     }
 
     @Override
     public void onPeers(BitSet reachable, Outbox out) {
-        on(out, () -> node.onPeers(reachable, watched));
+        on(out, () -> node.onPeers(reachable, observedOutbox));
     }
 
     /** Sends reports before handling the event, which may send a message that ends the run. */
@@ -163,7 +163,7 @@ public final class LoopNode implements Node {
         host = out;
         if (loop == null) {
             loop = processes.loop(worker);
-            loop.joins(calls, terms);
+            loop.joinRun(calls, settings);
         }
         report(out);
         String refusal = loop.refusal();
@@ -173,7 +173,7 @@ public final class LoopNode implements Node {
             calls.flush(out);
         }
         event.run();
-        lookForFinalModel.run();
+        checkFinalModel.run();
         work.forEach(each -> out.wakeWhenDone(callback(each), RemoteCalls.FLUSH));
         work.clear();
         report(out);
@@ -211,7 +211,7 @@ public final class LoopNode implements Node {
     }
 
     /** Wraps the host's outbox, to record send times. */
-    private final Outbox watched = new ForwardingOutbox() {
+    private final Outbox observedOutbox = new ForwardingOutbox() {
         @Override
         protected Outbox host() {
             return host;

@@ -11,19 +11,19 @@ import laconic.replica.Local;
  */
 public final class StepState {
 
-    private float[] now;
+    private float[] committed;
     private float[] next;
     private boolean written;
     private boolean known;
 
     public StepState(int length) {
-        now = new float[length];
+        committed = new float[length];
         next = new float[length];
     }
 
     /** Copies the committed value to {@code into}, and returns that array. */
-    public float[] now(float[] into) {
-        System.arraycopy(now, 0, into, 0, now.length);
+    public float[] committed(float[] into) {
+        System.arraycopy(committed, 0, into, 0, committed.length);
         return into;
     }
 
@@ -36,8 +36,8 @@ public final class StepState {
     /** Commits the provisional value if the step counts, else discards it. */
     public void settle(boolean counts) {
         if (counts && written) {
-            float[] held = now;
-            now = next;
+            float[] held = committed;
+            committed = next;
             next = held;
             known = true;
         }
@@ -45,7 +45,7 @@ public final class StepState {
     }
 
     public void save(StateWriter out) {
-        out.flag(known).vector(doubles(now)).flag(written);
+        out.flag(known).vector(doubles(committed)).flag(written);
         if (written) {
             out.vector(doubles(next));
         }
@@ -53,7 +53,7 @@ public final class StepState {
 
     public void load(StateReader in) throws DecodeException {
         known = in.flag();
-        now = read(in);
+        committed = read(in);
         written = in.flag();
         if (written) {
             next = read(in);
@@ -69,7 +69,7 @@ public final class StepState {
     }
 
     private float[] read(StateReader in) throws DecodeException {
-        double[] numbers = new double[now.length];
+        double[] numbers = new double[committed.length];
         in.vector(numbers);
         float[] read = new float[numbers.length];
         for (int j = 0; j < read.length; j++) {

@@ -89,11 +89,11 @@ public final class StoredVector implements Parameters {
     /** A lazy view of this vector plus a float32 z. */
     public Parameters plus(Parameters z) {
         return (from, count, into, at) -> {
-            float[] way = new float[count];
-            z.read(from, count, way, 0);
+            float[] displacement = new float[count];
+            z.read(from, count, displacement, 0);
             read(from, count, into, at);
             for (int j = 0; j < count; j++) {
-                into[at + j] += way[j];
+                into[at + j] += displacement[j];
             }
         };
     }

@@ -60,7 +60,7 @@ public record IncidentMark(double round, double timeS, String kind, int node) {
     }
 
     /** Whether this marks the start of a fault. */
-    public boolean begins() {
+    public boolean isFaultStart() {
         return BEGINNINGS.contains(kind);
     }
 

@@ -42,9 +42,9 @@ public final class ParticipationCsv implements Closeable {
     private final List<Integer> joined = new ArrayList<>();
     private final List<Integer> lost = new ArrayList<>();
 
-    /** @param kept lines, the header first */
-    private ParticipationCsv(Path file, List<String> kept) throws IOException {
-        AtomicFile.write(file, String.join("\n", kept) + "\n");
+    /** @param retained lines, the header first */
+    private ParticipationCsv(Path file, List<String> retained) throws IOException {
+        AtomicFile.write(file, String.join("\n", retained) + "\n");
         channel = FileChannel.open(file, StandardOpenOption.APPEND);
         out = new BufferedWriter(Channels.newWriter(channel, StandardCharsets.UTF_8));
     }
@@ -59,9 +59,9 @@ public final class ParticipationCsv implements Closeable {
      * @throws InvalidRunException if there is no such file, or a line that stays is not a row
      */
     public static ParticipationCsv continueAfter(Path file, long round) throws IOException {
-        List<String> kept = new ArrayList<>(List.of(HEADER));
-        read(file).headMap(round, true).forEach((number, row) -> kept.add(line(number, row)));
-        return new ParticipationCsv(file, kept);
+        List<String> retained = new ArrayList<>(List.of(HEADER));
+        read(file).headMap(round, true).forEach((number, row) -> retained.add(line(number, row)));
+        return new ParticipationCsv(file, retained);
     }
 
     /** Waits until all rows are on the disk. */

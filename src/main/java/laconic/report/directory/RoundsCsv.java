@@ -98,7 +98,7 @@ public final class RoundsCsv implements Closeable {
         if (lines.isEmpty() || !(lines.get(0) + ",").startsWith(HEADER + ",")) {
             throw new InvalidRunException(file + ", line 1: the header differs from \"" + HEADER + "\"");
         }
-        List<String> kept = new ArrayList<>(lines.subList(0, 1));
+        List<String> retained = new ArrayList<>(lines.subList(0, 1));
         long last = -1;
         for (int i = 1; i < lines.size(); i++) {
             String cell = lines.get(i).substring(0, Math.max(0, lines.get(i).indexOf(',')));
@@ -112,9 +112,9 @@ public final class RoundsCsv implements Closeable {
                 throw new InvalidRunException(
                         file + ", line " + (i + 1) + ", column round: \"" + cell + "\" is not a whole number");
             }
-            kept.add(lines.get(i));
+            retained.add(lines.get(i));
         }
-        AtomicFile.write(file, String.join("\n", kept) + "\n");
+        AtomicFile.write(file, String.join("\n", retained) + "\n");
         return new RoundsCsv(file, List.of(lines.get(0).split(",")), last);
     }
 

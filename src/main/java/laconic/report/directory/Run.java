@@ -98,11 +98,11 @@ public record Run(
     }
 
     /** Whether the column holds a finite value anywhere. */
-    public boolean knows(Column column) {
-        return knows(column.key());
+    public boolean hasValues(Column column) {
+        return hasValues(column.key());
     }
 
-    public boolean knows(String key) {
+    public boolean hasValues(String key) {
         return rounds.stream().anyMatch(row -> Double.isFinite(row.get(key)));
     }
 

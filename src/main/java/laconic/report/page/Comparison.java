@@ -94,7 +94,7 @@ public final class Comparison {
                 + Tables.targets(runs, labels)
                 + runTable(runs, labels)
                 + "<section><h2>At a glance</h2>\n"
-                + Page.charts(RunReport.convergence(runs), RunReport.glance(runs))
+                + Page.charts(RunReport.convergence(runs), RunReport.overviewAxes(runs))
                 + "</section>\n<section><h2>Traffic and participation</h2>\n"
                 + Page.charts(operations(runs), List.of(Column.ROUND.key()))
                 + "</section>\n"
@@ -110,7 +110,7 @@ public final class Comparison {
         for (String target : Tables.TARGETS) {
             targets.put("gap <= " + target, run -> reached(run, Double.parseDouble(target), Tables.timed(runs)));
         }
-        boolean gaps = runs.stream().anyMatch(run -> run.knows(Column.GAP));
+        boolean gaps = runs.stream().anyMatch(run -> run.hasValues(Column.GAP));
         // A terminal may support only ASCII.
         String remark = gaps ? remark(runs) : "";
         return (aligned(rows(runs, labels, fields(runs)))
@@ -149,9 +149,9 @@ public final class Comparison {
     static List<String> names(List<Run> runs) {
         List<String> names = runs.stream().map(Run::name).toList();
         List<String> methods = runs.stream().map(Run::method).toList();
-        boolean methodsSay = names.stream().distinct().count() == 1
+        boolean methodsDistinguish = names.stream().distinct().count() == 1
                 && methods.stream().distinct().count() > 1;
-        return RunDifferences.added(runs, methodsSay ? methods : distinguished(names, methods::get));
+        return RunDifferences.added(runs, methodsDistinguish ? methods : distinguished(names, methods::get));
     }
 
     /** Names that tell the runs apart, by the seed or a number where nothing else does. */

@@ -26,10 +26,10 @@ public final class Downsampling {
         List<List<double[]>> watched = runs.stream().map(Downsampling::watched).toList();
         for (int buckets = BUCKETS_MAX; ; buckets /= 2) {
             int count = buckets;
-            List<int[]> kept =
-                    watched.stream().map(columns -> kept(columns, count)).toList();
-            if (buckets < 16 || kept.stream().mapToInt(rows -> rows.length).sum() <= rowsMax) {
-                return kept;
+            List<int[]> selected =
+                    watched.stream().map(columns -> selected(columns, count)).toList();
+            if (buckets < 16 || selected.stream().mapToInt(rows -> rows.length).sum() <= rowsMax) {
+                return selected;
             }
         }
     }
@@ -43,19 +43,19 @@ public final class Downsampling {
                 .toList();
     }
 
-    private static int[] kept(List<double[]> watched, int buckets) {
+    private static int[] selected(List<double[]> watched, int buckets) {
         int n = watched.get(0).length;
         BitSet starts = starts(n, buckets);
-        BitSet kept = new BitSet(n);
+        BitSet selected = new BitSet(n);
         for (int from = starts.nextSetBit(0), to; from < n; from = to) {
             to = starts.nextSetBit(from + 1);
-            kept.set(from);
-            kept.set(to - 1);
+            selected.set(from);
+            selected.set(to - 1);
             for (double[] column : watched) {
-                keepExtremes(column, from, to, kept);
+                keepExtremes(column, from, to, selected);
             }
         }
-        return kept.stream().toArray();
+        return selected.stream().toArray();
     }
 
     /** Where the buckets of n rows begin; n itself follows the last. */
@@ -76,7 +76,7 @@ public final class Downsampling {
         return places.stream().toArray();
     }
 
-    private static void keepExtremes(double[] values, int from, int to, BitSet kept) {
+    private static void keepExtremes(double[] values, int from, int to, BitSet selected) {
         int least = -1;
         int greatest = -1;
         for (int i = from; i < to; i++) {
@@ -86,8 +86,8 @@ public final class Downsampling {
             }
         }
         if (least >= 0) {
-            kept.set(least);
-            kept.set(greatest);
+            selected.set(least);
+            selected.set(greatest);
         }
     }
 }

@@ -119,7 +119,7 @@ public final class Page {
     /** Quantities to plot, that at least one of the runs has. */
     public static List<String> yAxes(List<Run> runs) {
         return Stream.concat(Y_AXES.stream().map(Column::key), further(runs))
-                .filter(key -> runs.stream().anyMatch(run -> run.knows(key)))
+                .filter(key -> runs.stream().anyMatch(run -> run.hasValues(key)))
                 .toList();
     }
 
@@ -143,7 +143,7 @@ public final class Page {
     }
 
     private static String data(List<Run> runs, List<String> labels, List<Plot> plots, String first) throws IOException {
-        List<int[]> kept = Downsampling.rows(runs, ROWS_MAX);
+        List<int[]> selected = Downsampling.rows(runs, ROWS_MAX);
         StringWriter text = new StringWriter();
         try (JsonGenerator json = SummaryJson.JSON.getFactory().createGenerator(text)) {
             json.writeStartObject();
@@ -180,7 +180,7 @@ public final class Page {
             json.writePOJO(yAxes(runs));
             json.writeArrayFieldStart("runs");
             for (int i = 0; i < runs.size(); i++) {
-                writeRun(json, runs.get(i), labels.get(i), kept.get(i));
+                writeRun(json, runs.get(i), labels.get(i), selected.get(i));
             }
             json.writeEndArray();
             json.writeArrayFieldStart("groups");
@@ -265,7 +265,7 @@ public final class Page {
         json.writeObjectFieldStart("columns");
         for (String key : Stream.concat(Column.ALL.stream().map(Column::key), run.further().stream())
                 .toList()) {
-            if (run.knows(key)) {
+            if (run.hasValues(key)) {
                 json.writeArrayFieldStart(key);
                 for (int row : rows) {
                     writeNumber(json, run.rounds().get(row).get(key));

@@ -32,7 +32,7 @@ final class RunDifferences {
 
     /** The names, with settings appended where one name stands for different experiments. */
     static List<String> added(List<Run> runs, List<String> names) {
-        List<String> told = new ArrayList<>(names);
+        List<String> distinguished = new ArrayList<>(names);
         for (String name : Set.copyOf(names)) {
             List<Integer> same = IntStream.range(0, names.size())
                     .filter(i -> names.get(i).equals(name))
@@ -40,38 +40,38 @@ final class RunDifferences {
                     .toList();
             List<Map<String, String>> settings =
                     same.stream().map(i -> settings(runs.get(i))).toList();
-            for (String key : telling(settings)) {
+            for (String key : distinguishingKeys(settings)) {
                 for (int k = 0; k < same.size(); k++) {
-                    told.set(
+                    distinguished.set(
                             same.get(k),
-                            told.get(same.get(k)) + ", "
+                            distinguished.get(same.get(k)) + ", "
                                     + SECTION.matcher(key).replaceFirst("") + " "
                                     + settings.get(k).getOrDefault(key, "unset"));
                 }
             }
         }
-        return told;
+        return distinguished;
     }
 
     /** An experiment's text without the values that notes mark as computed. */
-    static String said(String experiment) {
+    static String withoutComputed(String experiment) {
         return NOTED.matcher(experiment).replaceAll("");
     }
 
     private static Map<String, String> settings(Run run) {
-        Map<String, String> settings = new TreeMap<>(Experiment.values(said(run.experiment())));
+        Map<String, String> settings = new TreeMap<>(Experiment.values(withoutComputed(run.experiment())));
         settings.keySet().removeAll(PASSED_OVER);
         settings.values().removeIf(value -> COMPUTED.matcher(value).matches());
         return settings;
     }
 
     /** Greedily picks the settings that distinguish the most remaining runs. */
-    private static List<String> telling(List<Map<String, String>> settings) {
+    private static List<String> distinguishingKeys(List<Map<String, String>> settings) {
         Set<String> keys = settings.stream()
                 .flatMap(each -> each.keySet().stream())
                 .collect(Collectors.toCollection(TreeSet::new));
         List<String> chosen = new ArrayList<>();
-        long told = 1;
+        long distinguished = 1;
         while (true) {
             Function<String, Long> kinds = key -> settings.stream()
                     .map(each -> each.get(key) + chosen.stream().map(each::get).toList())
@@ -79,10 +79,10 @@ final class RunDifferences {
                     .count();
             String best =
                     keys.stream().min(Comparator.comparing(kinds).reversed()).orElse(null);
-            if (best == null || kinds.apply(best) == told) {
+            if (best == null || kinds.apply(best) == distinguished) {
                 return chosen;
             }
-            told = kinds.apply(best);
+            distinguished = kinds.apply(best);
             chosen.add(best);
         }
     }

@@ -40,7 +40,7 @@ public final class RunReport {
                         ? ""
                         : Tables.targets(runs, List.of(run.name()))
                                 + "<section><h2>At a glance</h2>\n"
-                                + Page.charts(convergence(runs), glance(runs))
+                                + Page.charts(convergence(runs), overviewAxes(runs))
                                 + "</section>\n")
                 + "<section><h2>Traffic and participation</h2>\n"
                 + Page.charts(operations(run), List.of(Column.ROUND.key()))
@@ -60,7 +60,7 @@ public final class RunReport {
     }
 
     /** Rounds, bits and time, as far as they are known. */
-    static List<String> glance(List<Run> runs) {
+    static List<String> overviewAxes(List<Run> runs) {
         return Page.xAxes(runs).stream()
                 .filter(List.of(Column.ROUND.key(), Run.TOTAL_BITS, Column.TIME_S.key())::contains)
                 .toList();
@@ -89,7 +89,7 @@ public final class RunReport {
     }
 
     private static String header(Run run, LoopReport loops) {
-        String accuracy = run.knows(Column.ACCURACY)
+        String accuracy = run.hasValues(Column.ACCURACY)
                 ? Tables.tile("Accuracy", NumberText.number(100 * run.last(Column.ACCURACY), 4) + " %")
                 : "";
         Optional<String> stopReason =
@@ -122,7 +122,7 @@ public final class RunReport {
     }
 
     private static String result(Run run, boolean withoutLoops) {
-        boolean peers = run.knows(Column.CONSENSUS_DISTANCE);
+        boolean peers = run.hasValues(Column.CONSENSUS_DISTANCE);
         String of = peers ? " of the peers' mean model" : "";
         String own = "";
         if (peers) {

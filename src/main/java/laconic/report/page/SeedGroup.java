@@ -54,7 +54,7 @@ public record SeedGroup(String label, List<Integer> members, CurveStyle style) {
 
     /** Everything but the seed and what was computed from it: digests, and numbers of more digits than a person writes. */
     private static String identity(Run run) {
-        String text = RunDifferences.said(run.experiment())
+        String text = RunDifferences.withoutComputed(run.experiment())
                 .replaceAll("#.*|//.*", "")
                 .replaceAll("(?m)^\\s*seed\\s*=.*$", "")
                 .replaceAll("\"[0-9a-f]{16}\"|-?[0-9]\\.?[0-9.eE+-]{8,}", "?");

@@ -66,7 +66,7 @@ public final class Tables {
 
     /** For each run and target gap: the rounds, bits and time to reach it. The minimum is highlighted. */
     static String targets(List<Run> runs, List<String> labels) {
-        if (runs.stream().noneMatch(run -> run.knows(Column.GAP))) {
+        if (runs.stream().noneMatch(run -> run.hasValues(Column.GAP))) {
             return "";
         }
         boolean timed = timed(runs);
@@ -120,19 +120,20 @@ public final class Tables {
                 .formatted(escape(group.label()), count));
         for (String target : TARGETS) {
             double gap = Double.parseDouble(target);
-            List<Run> there = group.members().stream()
+            List<Run> converged = group.members().stream()
                     .map(runs::get)
                     .filter(run -> run.firstRowWithGap(gap).isPresent())
                     .toList();
-            if (there.size() < count) {
+            if (converged.size() < count) {
                 html.append("<td colspan=\"%d\">%s</td>"
-                        .formatted(timed ? 3 : 2, there.isEmpty() ? "–" : there.size() + " of " + count));
+                        .formatted(timed ? 3 : 2, converged.isEmpty() ? "–" : converged.size() + " of " + count));
                 continue;
             }
-            html.append(estimate(there, run -> run.column(Column.ROUND)[row(run, gap)], v -> NumberText.number(v, 4)));
-            html.append(estimate(there, run -> run.totalBits(row(run, gap)), v -> NumberText.quantity(v, "bit")));
+            html.append(
+                    estimate(converged, run -> run.column(Column.ROUND)[row(run, gap)], v -> NumberText.number(v, 4)));
+            html.append(estimate(converged, run -> run.totalBits(row(run, gap)), v -> NumberText.quantity(v, "bit")));
             if (timed) {
-                html.append(estimate(there, run -> run.column(Column.TIME_S)[row(run, gap)], NumberText::duration));
+                html.append(estimate(converged, run -> run.column(Column.TIME_S)[row(run, gap)], NumberText::duration));
             }
         }
         return html.append("</tr>\n").toString();

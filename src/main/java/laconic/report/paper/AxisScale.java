@@ -123,8 +123,8 @@ public record AxisScale(Plot.Axis axis, double low, double high, boolean zero) {
 
     String label() {
         String unit = unit().prefix + axis.unit();
-        boolean said =
+        boolean omitUnit =
                 unit.isEmpty() || axis.label().endsWith(unit) || axis.label().endsWith(unit + "s");
-        return axis.label() + (said ? "" : " (" + unit + ")");
+        return axis.label() + (omitUnit ? "" : " (" + unit + ")");
     }
 }

@@ -35,7 +35,7 @@ public record FigureFile(
     private static final double LENGTHS_MAX = 10;
 
     /** Whether the file's extension is a supported format. */
-    public static boolean knows(Path file) {
+    public static boolean supports(Path file) {
         return Stream.of(".svg", ".pdf", ".csv", ".tex").anyMatch(file.toString()::endsWith);
     }
 
@@ -79,13 +79,13 @@ public record FigureFile(
         return ends.getMax() > LENGTHS_MAX * ends.getMin();
     }
 
-    private static String key(String asked, List<String> there) {
+    private static String key(String asked, List<String> available) {
         String key = asked.replace('-', '_');
-        return there.stream()
+        return available.stream()
                 .filter(each -> each.equals(key) || (each + "s").equals(key))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException(asked + " is not known of these runs; known are "
-                        + there.stream().map(each -> each.replace('_', '-')).collect(Collectors.joining(", "))));
+                        + available.stream().map(each -> each.replace('_', '-')).collect(Collectors.joining(", "))));
     }
 
     private static Plot.Curve curve(String label, Run run, String x, String y) {

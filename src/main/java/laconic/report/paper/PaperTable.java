@@ -29,7 +29,7 @@ public final class PaperTable {
     public static String of(List<Run> runs, Legend legend) {
         List<SeedGroup> groups = legend.of(runs);
         double target = target(runs);
-        boolean gaps = runs.stream().anyMatch(run -> run.knows(Column.GAP));
+        boolean gaps = runs.stream().anyMatch(run -> run.hasValues(Column.GAP));
         boolean timed = Tables.timed(runs);
         boolean missed = runs.stream().anyMatch(run -> row(run, target) < 0);
         double bits = runs.stream()
@@ -56,19 +56,19 @@ public final class PaperTable {
                 .append(" \\\\\n\\midrule\n");
         for (SeedGroup group : groups) {
             List<Run> own = group.members().stream().map(runs::get).toList();
-            long there = own.stream().filter(run -> row(run, target) >= 0).count();
+            long reached = own.stream().filter(run -> row(run, target) >= 0).count();
             text.append(Latex.escape(group.label()));
-            if (there == own.size()) {
+            if (reached == own.size()) {
                 text.append(cell(own, Column.ROUND, run -> run.column(Column.ROUND)[row(run, target)]))
                         .append(cell(own, Column.UP_BITS, run -> run.totalBits(row(run, target)) / factor))
                         .append(
                                 timed
                                         ? cell(own, Column.TIME_S, run -> run.column(Column.TIME_S)[row(run, target)])
                                         : "");
-            } else if (there == 0) {
+            } else if (reached == 0) {
                 text.append(" & --".repeat(costs));
             } else {
-                text.append(" & \\multicolumn{" + costs + "}{@{\\quad}c}{" + there + " of " + own.size() + " seeds}");
+                text.append(" & \\multicolumn{" + costs + "}{@{\\quad}c}{" + reached + " of " + own.size() + " seeds}");
             }
             text.append(
                             ends

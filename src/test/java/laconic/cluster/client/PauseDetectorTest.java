@@ -11,7 +11,7 @@ class PauseDetectorTest {
     private final PauseDetector standstill = new PauseDetector(-7 * SECOND);
 
     private long at(long second) {
-        return standstill.look(second * SECOND);
+        return standstill.check(second * SECOND);
     }
 
     @Test

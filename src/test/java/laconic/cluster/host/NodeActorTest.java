@@ -56,7 +56,7 @@ class NodeActorTest {
             told.getRef().tell(message);
             if (message instanceof Message.Grant grant) {
                 out.wakeAfter(Duration.ofSeconds(grant.tick()).toNanos(), new Timer(Timer.Cause.RETRY, grant.tick()));
-            } else if (message instanceof Message.Broken broken) {
+            } else if (message instanceof Message.NodeFailure broken) {
                 throw new IllegalStateException(broken.reason());
             } else {
                 out.send(from, message);
@@ -143,8 +143,8 @@ class NodeActorTest {
     @Test
     void whatANodeThrowsIsToldAndStopsTheActor() {
         ActorRef<Commands.Node> actor = started(0);
-        actor.tell(new NodeActor.Deliver(1, new Message.Broken(Report.Outcome.FAILED, "no more")));
-        told.expectMessage(new Message.Broken(Report.Outcome.FAILED, "no more"));
+        actor.tell(new NodeActor.Deliver(1, new Message.NodeFailure(Report.Outcome.FAILED, "no more")));
+        told.expectMessage(new Message.NodeFailure(Report.Outcome.FAILED, "no more"));
         told.expectMessage("no more");
         told.expectTerminated(actor);
     }

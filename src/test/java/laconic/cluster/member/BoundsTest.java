@@ -22,7 +22,7 @@ import laconic.cluster.host.Router;
 import laconic.cluster.protocol.Commands;
 import laconic.cluster.protocol.Control;
 import laconic.cluster.protocol.Services;
-import laconic.cluster.rules.Claims;
+import laconic.cluster.rules.MemberReservations;
 import laconic.cluster.tls.RateLimiter;
 import laconic.cluster.web.LivePage;
 import laconic.cluster.wire.AkkaSettings;
@@ -74,11 +74,11 @@ class BoundsTest {
         RateLimiter pace = new RateLimiter(3, 2);
         long now = 7_000_000_000L;
         for (boolean admitted : new boolean[] {true, true, true, false, false}) {
-            assertThat(pace.admits(now)).isEqualTo(admitted);
+            assertThat(pace.tryAcquire(now)).isEqualTo(admitted);
         }
-        assertThat(pace.admits(now + 500_000_000L)).isTrue();
-        assertThat(pace.admits(now + 600_000_000L)).isFalse();
-        assertThat(pace.admits(now + 100_000_000_000L)).isTrue();
+        assertThat(pace.tryAcquire(now + 500_000_000L)).isTrue();
+        assertThat(pace.tryAcquire(now + 600_000_000L)).isFalse();
+        assertThat(pace.tryAcquire(now + 100_000_000_000L)).isTrue();
     }
 
     @Test
@@ -90,7 +90,7 @@ class BoundsTest {
                 metrics,
                 metrics.runs(),
                 new LivePage("server", "test"),
-                new Claims<>(),
+                new MemberReservations<>(),
                 Duration.ofSeconds(60),
                 FrameVersions.OURS,
                 null)));
@@ -173,7 +173,7 @@ class BoundsTest {
                     codec.encode(1, new Message.Join(7)).toBytes()));
         }
         hub.tell(new TransportMessage.Frame(
-                codec.encode(1, new Message.Working(0, 1)).toBytes()));
+                codec.encode(1, new Message.Heartbeat(0, 1)).toBytes()));
         int joins = 0;
         while (delivered.receiveMessage(Duration.ofMinutes(1)) instanceof Message.Join) {
             joins++;

@@ -68,7 +68,7 @@ class PersistentRunTest {
             first.persist(new Durable(true, round, first.hub().save()), 0, 0);
         }
         first.report(model(12)); // of a round that is lost with the server
-        first.close(PersistentRun.Rest.STATE);
+        first.close(PersistentRun.Retention.STATE);
 
         PersistentRun second = made(PersistentRun.open(SESSION, states));
 
@@ -76,7 +76,7 @@ class PersistentRunTest {
         assertThat(models(second, 4)).containsExactly(model(8), model(9));
         assertThat(states.resolve("0000000000000007").toFile().list((folder, name) -> name.startsWith("model")))
                 .containsExactlyInAnyOrder("model-2", "model-4", "model-8", "model-9");
-        second.close(PersistentRun.Rest.NOTHING);
+        second.close(PersistentRun.Retention.NOTHING);
         assertThat(states).isEmptyDirectory();
     }
 }

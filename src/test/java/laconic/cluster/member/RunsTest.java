@@ -88,7 +88,7 @@ class RunsTest {
 
     private long submit(String hostPort, String text, int on, boolean tied) throws Exception {
         try (ClusterSubmission run = ClusterSubmission.submit(hostPort, Members.PLAIN, on, text, tied, notices::add)) {
-            assertThat(run.kept()).isEqualTo(!tied);
+            assertThat(run.isPersistent()).isEqualTo(!tied);
             return run.session();
         }
     }

@@ -153,7 +153,7 @@ class ServerReturnTest {
         AtomicBoolean killed = new AtomicBoolean();
         try (ClusterSubmission run =
                 ClusterSubmission.submit(members.seed(), Members.PLAIN, 2, text, false, notices::add)) {
-            assertThat(run.kept()).isTrue();
+            assertThat(run.isPersistent()).isTrue();
             assertThat(run.round()).isEqualTo(-1);
             session[0] = run.session();
             assertThatThrownBy(() -> run.follow(report -> {

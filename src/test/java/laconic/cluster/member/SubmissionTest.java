@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import laconic.cluster.host.Programs;
 import laconic.cluster.protocol.Commands;
 import laconic.cluster.protocol.Control;
-import laconic.cluster.rules.Claims;
+import laconic.cluster.rules.MemberReservations;
 import laconic.cluster.web.LivePage;
 import laconic.cluster.wire.AkkaSettings;
 import laconic.frame.FrameVersions;
@@ -48,7 +48,7 @@ class SubmissionTest {
                 metrics,
                 metrics.runs(),
                 new LivePage("server", "test"),
-                new Claims<>(),
+                new MemberReservations<>(),
                 LIMIT,
                 FrameVersions.OURS,
                 null)));

@@ -179,24 +179,24 @@ class TlsTest {
     @Test
     void mistakesHaveNames() throws Exception {
         InetSocketAddress at = new InetSocketAddress("127.0.0.1", server.port());
-        assertThat(PortProbe.mistake(at, other)).isNull();
-        assertThat(PortProbe.mistake(at, null)).contains(" ends connections without TLS");
-        assertThat(PortProbe.mistake(at, foreign)).contains("of an authority that ca.crt does not hold");
-        assertThat(PortProbe.mistake(at, expired)).contains("it refuses this process's certificate");
-        assertThat(PortProbe.mistake(new InetSocketAddress("localhost", server.port()), other))
+        assertThat(PortProbe.misconfiguration(at, other)).isNull();
+        assertThat(PortProbe.misconfiguration(at, null)).contains(" ends connections without TLS");
+        assertThat(PortProbe.misconfiguration(at, foreign)).contains("of an authority that ca.crt does not hold");
+        assertThat(PortProbe.misconfiguration(at, expired)).contains("it refuses this process's certificate");
+        assertThat(PortProbe.misconfiguration(new InetSocketAddress("localhost", server.port()), other))
                 .isNull();
         try (ServerSocket peer = TlsCredentials.read(wrongHost)
                 .context()
                 .getServerSocketFactory()
                 .createServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
             CompletableFuture.runAsync(() -> answerOnce(peer));
-            assertThat(PortProbe.mistake(new InetSocketAddress("127.0.0.1", peer.getLocalPort()), other))
+            assertThat(PortProbe.misconfiguration(new InetSocketAddress("127.0.0.1", peer.getLocalPort()), other))
                     .contains("the other's certificate does not name 127.0.0.1");
         }
         Members plain = new Members(TlsTest::assemble);
         try {
             plain.server();
-            assertThat(PortProbe.mistake(new InetSocketAddress("127.0.0.1", plain.seedPort(0)), other))
+            assertThat(PortProbe.misconfiguration(new InetSocketAddress("127.0.0.1", plain.seedPort(0)), other))
                     .contains("it does not speak TLS");
         } finally {
             plain.stop();

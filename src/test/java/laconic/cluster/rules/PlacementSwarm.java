@@ -198,7 +198,7 @@ public final class PlacementSwarm {
             at(now + random.nextLong(5 * SECOND), () -> {
                 Nodes nodes = new Nodes(host.process());
                 host.slots().forEach(slot -> nodes.own.put(slot, name + "/" + host.process() + "/" + slot));
-                hosting.made(SESSION, host.process(), nodes);
+                hosting.onCreated(SESSION, host.process(), nodes);
             });
         }
 
@@ -345,7 +345,7 @@ public final class PlacementSwarm {
         }
 
         @Override
-        public void ask(Member member, Placement.Question question) {
+        public void ask(Member member, Placement.Request question) {
             if (question instanceof Placement.Host host) {
                 member.hear(it -> it.host(SESSION, host.process(), true, this, () -> member.make(this, host)));
             } else if (question instanceof Placement.Begin begin) {

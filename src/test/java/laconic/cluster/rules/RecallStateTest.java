@@ -22,13 +22,13 @@ class RecallStateTest {
 
         Roster<String> roster = new Roster<>(String::compareTo);
         roster.update("worker", Set.of("a", "b", "c"), Set.of("a", "b", "c"));
-        roster.take(6, recalling.tasks());
+        roster.adopt(6, recalling.tasks());
         assertThat(roster.hosts()).containsExactly("a", "b");
-        assertThat(roster.settledHosts()).containsExactly("a", "b");
-        assertThat(roster.complete()).isFalse();
-        assertThat(roster.settledSlots().stream()).containsExactly(0, 1, 3, 4);
-        assertThat(roster.adoptions()).containsExactly(new Roster.Task<>("c", List.of(2)));
-        roster.settle("c");
-        assertThat(roster.settledSlots().stream()).containsExactly(0, 1, 2, 3, 4);
+        assertThat(roster.confirmedHosts()).containsExactly("a", "b");
+        assertThat(roster.isComplete()).isFalse();
+        assertThat(roster.confirmedSlots().stream()).containsExactly(0, 1, 3, 4);
+        assertThat(roster.assignUnhosted()).containsExactly(new Roster.Task<>("c", List.of(2)));
+        roster.confirm("c");
+        assertThat(roster.confirmedSlots().stream()).containsExactly(0, 1, 2, 3, 4);
     }
 }

@@ -40,42 +40,42 @@ class RosterTest {
         present("a", "b", "c");
         assertThat(roster.place(2, 2)).containsExactly(task("a", 0), task("b", 1));
         assertThat(roster.hosts()).containsExactly("a", "b");
-        assertThat(roster.settle("c")).isFalse();
+        assertThat(roster.confirm("c")).isFalse();
     }
 
     @Test
     void settlesWhenEveryMemberHas() {
         present("a", "b");
         roster.place(4, 4);
-        assertThat(roster.settle("b")).isTrue();
-        assertThat(roster.settle("b")).isFalse();
-        assertThat(roster.complete()).isFalse();
-        assertThat(roster.settle("a")).isTrue();
-        assertThat(roster.complete()).isTrue();
+        assertThat(roster.confirm("b")).isTrue();
+        assertThat(roster.confirm("b")).isFalse();
+        assertThat(roster.isComplete()).isFalse();
+        assertThat(roster.confirm("a")).isTrue();
+        assertThat(roster.isComplete()).isTrue();
     }
 
     @Test
     void lostMembersSlotsWaitForANewMember() {
         present("a", "b", "c");
         roster.place(6, 6);
-        Set.of("a", "b", "c").forEach(roster::settle);
-        assertThat(roster.adoptions()).isEmpty();
+        Set.of("a", "b", "c").forEach(roster::confirm);
+        assertThat(roster.assignUnhosted()).isEmpty();
 
         roster.update("worker", Set.of("a", "b", "c"), Set.of("a", "c"));
         assertThat(roster.lost()).as("an unreachable member is not lost").isEmpty();
-        assertThat(roster.settledSlots()).isEqualTo(slots(0, 1, 2, 3, 4, 5));
+        assertThat(roster.confirmedSlots()).isEqualTo(slots(0, 1, 2, 3, 4, 5));
 
         present("a", "c");
         assertThat(roster.lost()).containsExactly(task("b", 2, 3));
         assertThat(roster.lost()).isEmpty();
-        assertThat(roster.adoptions()).isEmpty();
+        assertThat(roster.assignUnhosted()).isEmpty();
 
         present("a", "c", "b2");
-        assertThat(roster.adoptions()).containsExactly(task("b2", 2, 3));
-        assertThat(roster.settledSlots()).isEqualTo(slots(0, 1, 4, 5));
-        roster.settle("b2");
-        assertThat(roster.settledSlots()).isEqualTo(slots(0, 1, 2, 3, 4, 5));
-        assertThat(roster.adoptions()).isEmpty();
+        assertThat(roster.assignUnhosted()).containsExactly(task("b2", 2, 3));
+        assertThat(roster.confirmedSlots()).isEqualTo(slots(0, 1, 4, 5));
+        roster.confirm("b2");
+        assertThat(roster.confirmedSlots()).isEqualTo(slots(0, 1, 2, 3, 4, 5));
+        assertThat(roster.assignUnhosted()).isEmpty();
     }
 
     @Test
@@ -85,10 +85,10 @@ class RosterTest {
         present("a");
         roster.lost();
         present("a", "c");
-        assertThat(roster.adoptions()).containsExactly(task("c", 2, 3));
+        assertThat(roster.assignUnhosted()).containsExactly(task("c", 2, 3));
         roster.decline("c");
-        assertThat(roster.adoptions()).isEmpty();
+        assertThat(roster.assignUnhosted()).isEmpty();
         present("a", "c", "d");
-        assertThat(roster.adoptions()).containsExactly(task("d", 2, 3));
+        assertThat(roster.assignUnhosted()).containsExactly(task("d", 2, 3));
     }
 }

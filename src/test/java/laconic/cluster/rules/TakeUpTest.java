@@ -99,7 +99,7 @@ class TakeUpTest implements Placement.Effects<String, String> {
     }
 
     @Override
-    public void ask(String member, Placement.Question question) {
+    public void ask(String member, Placement.Request question) {
         done.add(member + ": " + question.getClass().getSimpleName());
     }
 

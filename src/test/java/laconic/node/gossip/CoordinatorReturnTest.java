@@ -65,7 +65,7 @@ class CoordinatorReturnTest {
 
     private CoordinatorNode successor() throws DecodeException {
         int last = out.kept.size() - 1;
-        while (!out.kept.get(last).whole()) {
+        while (!out.kept.get(last).isCheckpoint()) {
             last--;
         }
         CoordinatorNode successor = coordinator();

@@ -41,7 +41,7 @@ class PeerReturnTest {
     }
 
     private static Message held(long version, long digest, double... state) {
-        return new Message.Recollection(2, version, digest, state);
+        return new Message.RecallReply(2, version, digest, state);
     }
 
     @Test
@@ -68,7 +68,7 @@ class PeerReturnTest {
         peer.onMessage(1, held(4, 99), out);
         peer.onMessage(2, held(4, Vectors.digest(HELD)), out);
         peer.onMessage(1, held(4, 99, HELD), out);
-        assertThat(out.sent.getLast().message()).isInstanceOf(Message.Broken.class);
+        assertThat(out.sent.getLast().message()).isInstanceOf(Message.NodeFailure.class);
         assertThat(out.lastIncident().kind()).isEqualTo(Report.Incident.Kind.DIGEST_MISMATCH);
     }
 
@@ -78,7 +78,7 @@ class PeerReturnTest {
         peer.onMessage(1, held(0, 0), out);
         peer.onMessage(2, held(4, 99), out);
         peer.onMessage(2, held(4, 99, HELD), out);
-        assertThat(out.sent.getLast().message()).isInstanceOf(Message.Broken.class);
+        assertThat(out.sent.getLast().message()).isInstanceOf(Message.NodeFailure.class);
     }
 
     @Test

@@ -79,7 +79,7 @@ class WaitingPeerTest {
         reason = "its process has died three times";
         granted(Epoch.first(2));
         assertThat(out.sent.getLast().message())
-                .isEqualTo(new Message.Broken(Report.Outcome.FAILED, "peer 0, step 0: " + reason));
+                .isEqualTo(new Message.NodeFailure(Report.Outcome.FAILED, "peer 0, step 0: " + reason));
         assertThat(out.lastIncident().kind()).isEqualTo(Report.Incident.Kind.DECLINED);
     }
 }

@@ -231,8 +231,8 @@ class ServerProtocolTest {
         Message.Downlink first = hall.out.next(Message.Downlink.class);
         hall.out.next(Message.Downlink.class);
         hall.out.now = Hall.RETRY / 2;
-        hall.server.onMessage(0, new Message.Working(first.round(), Hall.RETRY), hall.out);
-        hall.server.onMessage(1, new Message.Working(first.round() - 1, Hall.RETRY), hall.out);
+        hall.server.onMessage(0, new Message.Heartbeat(first.round(), Hall.RETRY), hall.out);
+        hall.server.onMessage(1, new Message.Heartbeat(first.round() - 1, Hall.RETRY), hall.out);
         hall.out.now = 2 * Hall.RETRY;
         hall.server.onTimer(hall.out.timers.get(0), hall.out);
         assertThat(hall.out.sent).extracting(Recorder.Sent::to).containsExactly(1);

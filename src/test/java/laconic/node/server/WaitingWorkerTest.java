@@ -94,9 +94,9 @@ class WaitingWorkerTest {
         hears(first);
         Timer timer = out.timers.get(0);
         worker.onTimer(timer, out);
-        assertThat(out.next(Message.Working.class)).isEqualTo(new Message.Working(0, Hall.RETRY));
+        assertThat(out.next(Message.Heartbeat.class)).isEqualTo(new Message.Heartbeat(0, Hall.RETRY));
         worker.onTimer(timer, out);
-        assertThat(out.next(Message.Working.class)).isEqualTo(new Message.Working(0, 2 * Hall.RETRY));
+        assertThat(out.next(Message.Heartbeat.class)).isEqualTo(new Message.Heartbeat(0, 2 * Hall.RETRY));
         assertThat(out.delays).containsExactly(Hall.RETRY / 2, Hall.RETRY, 2 * Hall.RETRY);
 
         hears(later(4));
@@ -133,7 +133,7 @@ class WaitingWorkerTest {
     void declinesARoundAndSaysWhy() {
         gradients.reason = "its process has died three times";
         hears(first);
-        assertThat(out.next(Message.Broken.class).reason()).isEqualTo("its process has died three times");
+        assertThat(out.next(Message.NodeFailure.class).reason()).isEqualTo("its process has died three times");
         Message.Uplink declined = out.next(Message.Uplink.class);
         assertThat(declined.increments()).isEmpty();
         assertThat(out.lastIncident().kind()).isEqualTo(Kind.DECLINED);
@@ -151,13 +151,13 @@ class WaitingWorkerTest {
     void leavesAndSaysWhy() {
         gradients.reason = "its loop has come to its end";
         gradients.outcome = Report.Outcome.STOPPED;
-        Message.Broken left = new Message.Broken(Report.Outcome.STOPPED, gradients.reason);
+        Message.NodeFailure left = new Message.NodeFailure(Report.Outcome.STOPPED, gradients.reason);
         hears(first);
-        assertThat(out.next(Message.Broken.class)).isEqualTo(left);
+        assertThat(out.next(Message.NodeFailure.class)).isEqualTo(left);
         assertThat(out.sent).isEmpty();
         assertThat(out.reports).isEmpty();
         hears(first);
-        assertThat(out.next(Message.Broken.class)).isEqualTo(left);
+        assertThat(out.next(Message.NodeFailure.class)).isEqualTo(left);
         assertThat(out.next(Message.Uplink.class).increments()).isEmpty();
     }
 

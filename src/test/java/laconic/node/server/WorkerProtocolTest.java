@@ -102,7 +102,7 @@ class WorkerProtocolTest {
         worker.onMessage(1, offer(whole, whole.offers().get(0), 4711), out);
 
         assertThat(worker.joining()).isFalse();
-        hall.server.onMessage(0, out.next(Message.Broken.class), hall.out);
+        hall.server.onMessage(0, out.next(Message.NodeFailure.class), hall.out);
         hall.server.onMessage(0, out.next(Message.Uplink.class), hall.out);
         Report.Finished end = hall.out.of(Report.Finished.class).get(0);
         assertThat(end.outcome()).isEqualTo(Report.Outcome.FAILED);

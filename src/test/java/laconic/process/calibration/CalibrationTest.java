@@ -43,7 +43,7 @@ class CalibrationTest {
         for (int round = 0; text == null && round < 30; round++) {
             double ratio = leader.choice().ratio();
             largest = Math.max(largest, ratio);
-            text = leader.measured(
+            text = leader.recordRound(
                     1, round == 0 ? 5 : 0.1, (round < 4 ? 0.3 : 0.08) + perBit * AutomaticChoice.bits(ratio));
             follower.follow(leader.bytes());
         }

@@ -25,13 +25,13 @@ class WatchdogTest {
         }
 
         @Override
-        public long signs() {
+        public long activityCounter() {
             signs = Math.min(signs + 1, signsMax);
             return signs;
         }
 
         @Override
-        public boolean alive() {
+        public boolean isAlive() {
             return true;
         }
 
@@ -46,7 +46,7 @@ class WatchdogTest {
         }
 
         @Override
-        public String ending() {
+        public String describeExit() {
             throw new AssertionError();
         }
 
@@ -88,11 +88,11 @@ class WatchdogTest {
         try (Watchdog timeout = new Watchdog(Duration.ofSeconds(10))) {
             assertThat(timeout.limitMillis()).isEqualTo(10_000);
             for (int k = 0; k < 100; k++) {
-                timeout.answered(500);
+                timeout.recordReplyTime(500);
             }
             assertThat(timeout.limitMillis()).isEqualTo(10_000);
             for (int k = 0; k < 16; k++) {
-                timeout.answered(3_000);
+                timeout.recordReplyTime(3_000);
             }
             assertThat(timeout.limitMillis()).isEqualTo(30_000);
         }

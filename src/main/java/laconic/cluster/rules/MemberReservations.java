@@ -7,29 +7,29 @@ import java.util.stream.Collectors;
 
 /**
  * Reserves cluster members for a server's runs, so that each member works for one run at a time. A caller that decides by {@link #free}
- * must hold this object's monitor until {@link #take}.
+ * must hold this object's monitor until {@link #reserve}.
  *
  * @param <M> a member
  */
-public final class Claims<M> {
+public final class MemberReservations<M> {
 
-    private final Map<Long, Set<M>> taken = new HashMap<>();
+    private final Map<Long, Set<M>> reserved = new HashMap<>();
 
     /** The given members that no other run has reserved. */
     public synchronized Set<M> free(long session, Set<M> members) {
         return members.stream()
-                .filter(member -> taken.entrySet().stream()
+                .filter(member -> reserved.entrySet().stream()
                         .noneMatch(each ->
                                 each.getKey() != session && each.getValue().contains(member)))
                 .collect(Collectors.toSet());
     }
 
     /** Reserves exactly these members for a run. An empty set ends the reservation. */
-    public synchronized void take(long session, Set<M> members) {
+    public synchronized void reserve(long session, Set<M> members) {
         if (members.isEmpty()) {
-            taken.remove(session);
+            reserved.remove(session);
         } else {
-            taken.put(session, members);
+            reserved.put(session, members);
         }
     }
 }
