@@ -55,7 +55,7 @@ import laconic.objective.Samples;
 import laconic.objective.SoftmaxRegression;
 import laconic.objective.TestLoss;
 
-/** The catalogue's problems over samples: which are read or generated, cut into training and test, and split. */
+/** Builds the linear, softmax and network problems: reads or generates samples, holds out a test set, and splits the rest among workers. */
 final class SampleProblems {
 
     private static final String LABELS = "labels";

@@ -13,7 +13,7 @@ import laconic.data.DataException;
 import laconic.objective.Layer;
 
 /**
- * What the run directory around a start model says of the data that it was trained on.
+ * Describes the data that an initial model was trained on, to match its features and classes with those of a new run.
  *
  * @param features the names of its inputs; empty where the data had none
  * @param classes empty for a regression

@@ -4,19 +4,16 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import laconic.coding.Chunks;
 import laconic.coding.DecodeException;
-import laconic.coding.SavedState;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 import laconic.math.Vectors;
 
 /**
- * The part of a hub (server or coordinator) that watches the run: it takes rows, reports them and decides when to stop. Where the
- * schedule has no evaluator a node measures the model, and the run waits for its answer.
+ * Runs the evaluations of a server or coordinator, reports their rows, and finishes the run when its {@link StopCheck} says so. Without a local
+ * evaluator it sends an evaluation request to a node, and the run waits for the result.
  */
 public final class Hub {
 
@@ -24,38 +21,38 @@ public final class Hub {
     private final Schedule schedule;
     private final HubModel model;
     private final Supplier<List<Report.Absent>> absent;
+    private final StopCheck stopCheck;
+    private final Checkpointer checkpointer;
     private long evaluated = -1;
-    /** The round of the newest model file with whose very bits all scripts can end. */
+    /** The round of the newest model file that all scripts can end with, bit for bit. */
     private long fetched = -1;
 
-    /** Whether the run was known to end when the inquiry began. */
+    /** Whether the run was known to end when the evaluation was requested. */
     private boolean isFinal;
-    /** What had crossed the network by then. */
+    /** The network's byte count at that time. */
     private long wireBytes;
 
-    /** In the round that was looked at last; NaN where it is not known. */
+    /** Of the last evaluation; NaN if unknown. */
     private double gap = Double.NaN;
 
-    private BestRow stopping;
-    private BestRow retaining;
-    private List<Row> earlierRows = List.of();
-    private long kept;
-    private long stateBytes;
-    private long logBytes;
-    /** Why the run goes on no more; null while it does. */
+    /** Null until the run is to end. */
     private String endReason;
 
     private boolean finished;
     private PendingEvaluation evaluation;
 
-    /** @param absent who has not counted to this moment, for the run's end */
+    /** @param absent the workers that are absent now, for the final report */
     public Hub(Plan plan, Schedule schedule, HubModel model, Supplier<List<Report.Absent>> absent) {
         this.plan = plan;
         this.schedule = schedule;
         this.model = model;
         this.absent = absent;
-        stopping = BestRow.by(schedule.stop().measure());
-        retaining = BestRow.by(schedule.retention().best());
+        stopCheck = new StopCheck(schedule);
+        checkpointer = new Checkpointer(schedule.durability());
+    }
+
+    public Checkpointer checkpointer() {
+        return checkpointer;
     }
 
     public void save(StateWriter out) {
@@ -64,104 +61,35 @@ public final class Hub {
 
     public void load(StateReader in, long rounds) throws DecodeException {
         evaluated = in.number();
-        kept = rounds;
+        checkpointer.onRestored(rounds);
     }
 
-    /** Takes what hubs of this run have reported before this one; rows of rounds that were lost do not count. */
+    /** Takes the rows that earlier hubs of this run have reported. */
     public void restoreRows(List<Row> rows) {
-        earlierRows = rows;
-    }
-
-    private void count(Row row) {
-        stopping = stopping.after(row);
-        retaining = retaining.after(row);
-    }
-
-    private void recallUntil(long rounds) {
-        earlierRows.stream().filter(row -> row.round() <= rounds).forEach(this::count);
-        earlierRows = List.of();
-    }
-
-    /** Keeps the state with which a server begins: nobody hears of its term before that is durable. */
-    public void checkpointAtStart(long rounds, Supplier<SavedState> state, Outbox out) {
-        if (schedule.durability().keeps()) {
-            keep(rounds, state.get(), out);
-        }
-    }
-
-    private void keep(long rounds, SavedState state, Outbox out) {
-        kept = rounds;
-        stateBytes = state.length();
-        logBytes = 0;
-        out.persist(new Durable(true, rounds, state));
-    }
-
-    /** Keeps a round that closed, before anybody hears of it: an entry of the log, or the state where the log has grown to it. */
-    public void logRound(long rounds, Supplier<SavedState> entry, Supplier<SavedState> state, Outbox out) {
-        if (!keepsLog()) {
-            return;
-        }
-        SavedState saved = entry.get();
-        logBytes += saved.length();
-        if (logBytes < stateBytes) {
-            out.persist(new Durable(false, rounds, saved));
-        } else {
-            keep(rounds, state.get(), out);
-        }
-    }
-
-    /** Keeps the state after {@code rounds} rounds that were looked at, now and then. */
-    public void checkpointPeriodically(long rounds, Supplier<SavedState> state, Outbox out) {
-        if (isCheckpointDue(rounds)) {
-            keep(rounds, state.get(), out);
-        }
-    }
-
-    /** Whether {@link #checkpointPeriodically} would keep it. */
-    public boolean isCheckpointDue(long rounds) {
-        Durable.Policy policy = schedule.durability();
-        return losesRounds()
-                && (rounds - kept >= policy.every()
-                        || rounds > kept && policy.now().getAsBoolean());
-    }
-
-    /** Keeps the state after {@code rounds} ticks, before any peer hears what follows. */
-    public void checkpointIfStrict(long rounds, Supplier<SavedState> state, Outbox out) {
-        if (keepsLog()) {
-            keep(rounds, state.get(), out);
-        }
-    }
-
-    private boolean keepsLog() {
-        return schedule.durability().mode() == Durable.Mode.STRICT;
-    }
-
-    /** Whether rounds are lost with a server: those after the last state that was kept. */
-    public boolean losesRounds() {
-        return schedule.durability().mode() == Durable.Mode.RELAXED;
+        stopCheck.restore(rows);
     }
 
     public boolean finished() {
         return finished;
     }
 
-    /** Whether a node looks at the model. Unless that began by {@link #evaluateConcurrently}, nothing else may go on. */
+    /** Whether a request is open. Training must then pause, unless {@link #evaluateConcurrently} sent the request. */
     public boolean isEvaluating() {
         return evaluation != null;
     }
 
-    /** The next round count at which the run pauses to be looked at. */
+    /** The next round count at which the run pauses for an evaluation. */
     public long nextEvaluation(long rounds) {
         long every = schedule.evaluateEvery();
         return Math.min((rounds / every + 1) * every, schedule.stop().rounds());
     }
 
     /**
-     * Looks at a run whose nodes do not stand at the moment: reports a row, or nothing where a criterion seems met, so that they
-     * have to be looked at when they do. A loss that nodes measure is not known yet: {@link #evaluateConcurrently} asks for it.
+     * Evaluates the model while the nodes keep training. If a criterion seems met it reports no row: the caller pauses the nodes and evaluates
+     * again. A loss that only nodes can compute needs {@link #evaluateConcurrently}.
      */
     public boolean seemsMet(long rounds, Row counts, Outbox out) {
-        recallUntil(rounds);
+        stopCheck.continueAt(rounds);
         double[] x = model.ranges().whole();
         if (!Vectors.finite(x)) {
             return true;
@@ -179,16 +107,12 @@ public final class Hub {
     }
 
     private boolean seemsMet(Evaluator.Evaluation at, Row row, Outbox out) {
-        BestRow earlier = stopping;
-        stopping = stopping.after(row);
-        boolean met = at.hasDiverged() || met(row.round(), row.gap(), row, out) != null;
-        stopping = earlier; // A row counts when it is reported.
-        return met;
+        return at.hasDiverged() || endReason != null || stopCheck.wouldStop(row, out.nanos());
     }
 
     /**
-     * Has a node look at the model while the others go on, if it is nodes that measure it and none is at it. The question's number is
-     * below 0, so that no late answer is taken for one about the same round when all stand.
+     * Requests an evaluation while the nodes keep training, unless one is open or the hub evaluates itself. The request's number is negative,
+     * so a late result cannot be mistaken for that of a paused run in the same round.
      */
     public void evaluateConcurrently(long rounds, Row counts, BitSet available, Outbox out) {
         if (schedule.evaluator() == null && evaluation == null) {
@@ -210,38 +134,32 @@ public final class Hub {
         }
     }
 
-    /** The run goes on no more: {@link #continues} ends it, after a last look at the model if somebody can take it. */
+    /** Makes {@link #continues} end the run, after a last evaluation if a node can compute it. */
     public void end(String why) {
         endReason = why;
     }
 
-    /** The model has changed under it: forgets the evaluation that is under way, and that the run was to end. */
+    /** For a model that was rolled back: drops the open evaluation and the reason to end. */
     public void abandon() {
         evaluation = null;
         endReason = null;
     }
 
-    /** Whether {@link #end} was said. */
     public boolean isEnding() {
         return endReason != null;
     }
 
     private String met(long rounds, double gap, Row counts, Outbox out) {
-        if (endReason != null) {
-            return endReason;
-        }
-        String met = schedule.stop()
-                .metCriterion(rounds, gap, counts.upBits(), counts.downBits(), counts.gossipBits(), out.nanos());
-        return met == null ? schedule.stop().metCriterion(stopping) : met;
+        return endReason != null ? endReason : stopCheck.met(rounds, gap, counts, out.nanos());
     }
 
     /**
-     * Looks at the run after {@code rounds} rounds; true if it goes on.
+     * Evaluates if that is due after {@code rounds} rounds. Returns false if the run has finished or waits for an evaluation.
      *
-     * @param available the nodes that can be asked what the model is like; while one of them is, see {@link #isEvaluating}, the run does not go on
+     * @param available the nodes that can evaluate
      */
     public boolean continues(long rounds, Row counts, BitSet available, Outbox out) {
-        recallUntil(rounds);
+        stopCheck.continueAt(rounds);
         gap = evaluated == rounds ? gap : Double.NaN;
         if (endReason == null && schedule.remote().cancelled().getAsBoolean()) {
             endReason = Report.Finished.CANCELLED;
@@ -272,9 +190,9 @@ public final class Hub {
     }
 
     /**
-     * A node has answered a look, or cannot.
+     * Takes an evaluation's result, failure or file chunk.
      *
-     * @return whether to ask again what {@link #continues} says; of a look beside the run, whether a criterion {@link #seemsMet}
+     * @return whether to call {@link #continues} again; for a concurrent evaluation, whether a criterion {@link #seemsMet}
      */
     public boolean onAnswer(int node, Message answer, BitSet available, Outbox out) {
         if (answer instanceof Message.EvaluationFailure failure
@@ -319,7 +237,7 @@ public final class Hub {
                         met
                                 || row.round() == evaluated
                                 || schedule.retention().isPeriodic(row.round())
-                                || retaining.after(row).isNewest();
+                                || stopCheck.isBest(row);
                     case ALL -> true;
                 };
         if (wanted) {
@@ -345,14 +263,13 @@ public final class Hub {
         return isUsable(result.at(), row, out) && result.round() >= 0;
     }
 
-    /** A node is at work on something that takes long: on a look, if it was asked for one. */
-    public void onHeartbeat(int node, Message.Heartbeat working, Outbox out) {
-        if (evaluation != null && evaluation.matches(working.round())) {
-            evaluation.onHeartbeat(node, working.nextHeartbeatNanos(), out);
+    public void onHeartbeat(int node, Message.Heartbeat heartbeat, Outbox out) {
+        if (evaluation != null && evaluation.matches(heartbeat.round())) {
+            evaluation.onHeartbeat(node, heartbeat.nextHeartbeatNanos(), out);
         }
     }
 
-    /** Other nodes are there than before: who was to look at the model may be gone. */
+    /** Asks another node if the evaluating one is no longer available. */
     public void onPeers(BitSet available, Outbox out) {
         if (evaluation == null || evaluation.asked() >= 0 && available.get(evaluation.asked())) {
             return;
@@ -364,14 +281,14 @@ public final class Hub {
         }
     }
 
-    /** A new process stands for a node, and has not heard what the one before was asked. */
+    /** Repeats the request if the evaluating node has restarted. */
     public void onJoin(int node, BitSet available, Outbox out) {
         if (evaluation != null && evaluation.asked() == node) {
             evaluation.ask(available, out);
         }
     }
 
-    /** Nobody has said for long what the model is like. */
+    /** Retries an evaluation that has timed out. */
     public void onTimer(Timer timer, BitSet available, Outbox out) {
         if (evaluation != null && evaluation.matches(timer.number())) {
             share(out);
@@ -379,7 +296,7 @@ public final class Hub {
         }
     }
 
-    /** True, unless the loss is lost or the experiment looks for a column that rows do not have: then the run ends. */
+    /** Finishes the run, and returns false, if it has diverged or evaluations lack a metric that it needs. */
     private boolean isUsable(Evaluator.Evaluation at, Row row, Outbox out) {
         if (at.hasDiverged()) {
             String when = row.round() == 0
@@ -387,17 +304,8 @@ public final class Hub {
                     : " after round " + row.round();
             return finish(Report.Outcome.DIVERGED, "the loss is " + row.loss() + when, out);
         }
-        for (BestRow each : List.of(stopping, retaining)) {
-            if (each.isMetricMissing()) {
-                Stream<String> known = Stream.of(Column.LOSS, Column.ACCURACY)
-                        .filter(column -> !Double.isNaN(row.get(column)))
-                        .map(Column::key);
-                String why = "the experiment names the column " + each.measure().column() + "; evaluations have "
-                        + Stream.concat(known, row.further().keySet().stream()).collect(Collectors.joining(", "));
-                return finish(Report.Outcome.FAILED, why, out);
-            }
-        }
-        return true;
+        String missing = stopCheck.missingMetric(row);
+        return missing == null || finish(Report.Outcome.FAILED, missing, out);
     }
 
     private static Row stamped(long rounds, Row counts, Outbox out) {
@@ -421,8 +329,8 @@ public final class Hub {
     private void report(Row row, double[] x, Outbox out) {
         evaluated = row.round();
         gap = row.gap();
-        count(row);
-        if (x != null && (schedule.retention().isPeriodic(evaluated) || retaining.isNewest())) {
+        stopCheck.count(row);
+        if (x != null && (schedule.retention().isPeriodic(evaluated) || stopCheck.isBest(row))) {
             out.report(Report.ModelFile.of(evaluated, x));
         }
         out.report(new Report.Evaluated(row));

@@ -1,10 +1,8 @@
 package laconic.trial;
 
 import java.nio.file.Path;
-import java.util.Collections;
 import java.util.List;
 import java.util.OptionalDouble;
-import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -17,59 +15,32 @@ import laconic.experiment.Experiment;
 import laconic.experiment.ExperimentKeys;
 import laconic.experiment.Extensions;
 import laconic.experiment.KeepConfig;
-import laconic.experiment.LocalConfig;
 import laconic.experiment.MethodKeys;
 import laconic.experiment.MethodMaker;
-import laconic.experiment.ProcessProblem;
 import laconic.experiment.SampleKeys;
 import laconic.experiment.Settings;
 import laconic.experiment.StepConfig;
 import laconic.math.Randomness;
-import laconic.math.SeededRandomness;
-import laconic.math.Vectors;
 import laconic.method.GossipMethod;
 import laconic.method.Method;
 import laconic.method.ServerMethod;
-import laconic.node.AsyncEvaluator;
-import laconic.node.CountingHub;
 import laconic.node.Durable;
-import laconic.node.Epoch;
-import laconic.node.EvaluatingNode;
-import laconic.node.Evaluator;
 import laconic.node.Gradients;
 import laconic.node.ModelRetention;
 import laconic.node.Node;
 import laconic.node.NodeFactory;
 import laconic.node.Plan;
-import laconic.node.RemoteEvaluation;
 import laconic.node.Report;
 import laconic.node.RetryBounds;
-import laconic.node.Schedule;
-import laconic.node.gossip.AsynchronousCoordinatorNode;
-import laconic.node.gossip.AsynchronousPeerNode;
-import laconic.node.gossip.CoordinatorNode;
-import laconic.node.gossip.PeerNode;
-import laconic.node.server.Barrier;
-import laconic.node.server.BufferedRounds;
-import laconic.node.server.RoundPolicy;
 import laconic.node.server.Sampling;
-import laconic.node.server.ServerNode;
-import laconic.node.server.WorkerNode;
 import laconic.node.slice.SliceSetup;
-import laconic.node.slice.SlicedHubNode;
-import laconic.node.slice.SlicedNode;
 import laconic.node.slice.Slices;
 import laconic.objective.Layer;
 import laconic.objective.Problem;
-import laconic.process.LoopSettings;
 import laconic.process.MachineResources;
 import laconic.process.ScriptModel;
 import laconic.process.Scripts;
-import laconic.process.loop.LoopHub;
-import laconic.process.loop.LoopNode;
-import laconic.store.OpenFile;
 import laconic.topology.Mixing;
-import laconic.topology.MixingMatrix;
 
 /**
  * An experiment that is ready to run: the problem with its data, the method, and a factory of the run's nodes. Every {@code theory} of
@@ -161,14 +132,14 @@ public final class Trial implements NodeFactory {
         return withSnapshots(() -> false);
     }
 
-    /** @param now whether the next round is to be kept in any case */
+    /** @param now whether the next round gets a checkpoint in any case */
     public Trial withSnapshots(BooleanSupplier now) {
-        Durable.Policy said = experiment.durability(Durable.Mode.RELAXED);
+        Durable.Policy configured = experiment.durability(Durable.Mode.RELAXED);
         return with(
                 retry,
-                said.mode() == Durable.Mode.STRICT
+                configured.mode() == Durable.Mode.STRICT
                         ? new Durable.Policy(Durable.Mode.RELAXED, 1, now)
-                        : new Durable.Policy(said.mode(), said.every(), now));
+                        : new Durable.Policy(configured.mode(), configured.every(), now));
     }
 
     /**
@@ -176,13 +147,15 @@ public final class Trial implements NodeFactory {
      * and they cannot return to an earlier one.
      */
     public Trial withLog() {
-        Durable.Policy said = experiment.durability(Durable.Mode.STRICT);
+        Durable.Policy configured = experiment.durability(Durable.Mode.STRICT);
         return with(
                 retry,
-                experiment.gossips() || slices != null ? new Durable.Policy(Durable.Mode.STRICT, said.every()) : said);
+                experiment.gossips() || slices != null
+                        ? new Durable.Policy(Durable.Mode.STRICT, configured.every())
+                        : configured);
     }
 
-    /** The same trial whose workers keep what their next processes need. */
+    /** The same trial whose workers store their state for a restart. */
     public Trial storing(WorkerStorage where) {
         return with(retry, durability, where);
     }
@@ -209,7 +182,7 @@ public final class Trial implements NodeFactory {
                 where);
     }
 
-    /** Whether the state at the run's end is to be kept, if the host can do so. */
+    /** Whether the final state is retained, if the host has a disk. */
     public boolean keepsEnd() {
         return KeepConfig.retainsFinalState(experiment.settings().get(ExperimentKeys.KEEP), (n() + 1L) * dimension());
     }
@@ -358,22 +331,13 @@ public final class Trial implements NodeFactory {
     }
 
     /** Whether a script's model has all its nodes in this JVM. */
-    private boolean isAlone() {
+    boolean isAlone() {
         return script != null && script.isAlone();
     }
 
     /** The settings that all nodes of a run share. */
     public Plan plan() {
-        return plan(randomness);
-    }
-
-    private Plan plan(Randomness choices) {
-        return new Plan(
-                n(),
-                choices,
-                experiment.wire(),
-                retry,
-                experiment.participation().lost());
+        return nodes().plan();
     }
 
     /** The mean number of local steps in a round. */
@@ -391,144 +355,25 @@ public final class Trial implements NodeFactory {
 
     /** A node's gradients, multiplied by its weight in f. */
     public Gradients data(int number) {
-        return weighed(number, own(number));
+        return nodes().gradients(number);
     }
 
-    private Gradients weighed(int number, Gradients own) {
-        double weight = problem.weight(number);
-        return weight == 1 ? own : new WeightedGradients(weight, own);
-    }
-
-    private Gradients own(int number) {
-        if (script != null) {
-            return script.worker(number);
-        }
-        int batch = SampleKeys.batch(experiment.problem().settings());
-        LocalData data = new LocalData(problem.local(number).fresh(), batch, randomness, number);
-        int steps = experiment.localSteps();
-        return steps == 0
-                ? data
-                : new LocalSteps(
-                        data,
-                        steps,
-                        experiment.settings().get(ExperimentKeys.LOCAL).get(LocalConfig.STEP),
-                        experiment.localDelay());
+    private NodeBuilder nodes() {
+        return new NodeBuilder(this, problem, script, randomness, retry, storage, cancelled::get);
     }
 
     @Override
     public Node start(int number, long process, boolean returning, UnaryOperator<Gradients> watch) {
-        Node node = node(number, process, returning, watch);
-        if (number == n()) {
-            Node hub = experiment.hasLoop()
-                    ? new LoopHub(node, plan(), process, isAlone() || experiment.sendsModel())
-                    : node;
-            return isAlone() || experiment.sendsModel() ? hub : new CountingHub(hub);
-        }
-        if (!experiment.hasLoop()) {
-            return node;
-        }
-        int firstRound = method instanceof ServerMethod server ? server.firstRound() : 0;
-        boolean sampled = experiment.participation().fraction() < 1;
-        return new LoopNode(
-                node,
-                script.processes(),
-                number,
-                plan(),
-                new LoopSettings(
-                        process,
-                        returning,
-                        sampled,
-                        firstRound,
-                        durability.keeps() && keepsEnd(),
-                        slices != null,
-                        storage.folder().get()));
-    }
-
-    private Node node(int number, long process, boolean returning, UnaryOperator<Gradients> watch) {
-        if (number < n()) {
-            Gradients own = own(number);
-            Gradients data = watch.apply(weighed(number, own));
-            Node node = slices != null
-                    ? new SlicedNode(
-                            sliceSetup(),
-                            number,
-                            data,
-                            process,
-                            returning,
-                            storage.disks().apply(number))
-                    : method instanceof ServerMethod server
-                            ? new WorkerNode(server, plan(), number, data, process, returning)
-                            : peer((GossipMethod) method, number, process, returning, data);
-            return own instanceof AsyncEvaluator evaluator ? new EvaluatingNode(node, evaluator, plan()) : node;
-        }
-        Plan plan = plan();
-        if (slices != null) {
-            SliceSetup setup = sliceSetup();
-            return new SlicedHubNode(setup, schedule(), setup.sendsModel() ? problem.start() : new double[0]);
-        }
-        if (method instanceof ServerMethod server) {
-            return server(server, plan, returning ? Math.toIntExact(process) : 0);
-        }
-        GossipMethod gossip = (GossipMethod) method;
-        double[][] starts = problem.starts();
-        return experiment.asynchronous()
-                ? new AsynchronousCoordinatorNode(plan, schedule(), gossip, (MixingMatrix) mixing, starts)
-                : new CoordinatorNode(plan, schedule(), gossip, mixing, experiment.divided(), starts);
+        return nodes().start(number, process, returning, watch);
     }
 
     /** A process of a peer that runs {@code method}: the trial's own method, or a wrapper around it. */
     public Node peer(GossipMethod method, int number, long process, boolean returning, Gradients data) {
-        long which = returning ? process : Epoch.FIRST;
-        return experiment.asynchronous()
-                ? new AsynchronousPeerNode(
-                        method, plan(), (MixingMatrix) mixing, experiment.lagMax(), number, data, which)
-                : new PeerNode(method, plan(), mixing, number, data, which);
+        return nodes().peer(method, number, process, returning, data);
     }
 
-    /** What the nodes of a run in slices agree on. */
     public SliceSetup sliceSetup() {
-        boolean held = experiment.participation().fraction() == 1
-                && !slices.methods().get(0).modelStreams().isEmpty();
-        return new SliceSetup(
-                slices,
-                plan(),
-                slice -> plan(new SeededRandomness(SeededRandomness.mix(experiment.seed()) + slice, n())),
-                experiment.participation().of(n(), randomness),
-                experiment.evaluateEvery(),
-                experiment.stop().rounds(),
-                experiment.durability(Durable.Mode.RELAXED).every(),
-                experiment.sendsModel() || !held);
-    }
-
-    private Node server(ServerMethod method, Plan plan, int term) {
-        int buffer = experiment.buffer();
-        RoundPolicy closing = buffer == 0
-                ? new Barrier(experiment.participation().of(n(), randomness), n())
-                : new BufferedRounds(buffer);
-        return new ServerNode(method, plan, closing, schedule(), term);
-    }
-
-    private Schedule schedule() {
-        return new Schedule(
-                evaluator(),
-                experiment.evaluateEvery(),
-                optimum(),
-                experiment.stop(),
-                durability,
-                experiment.keep(),
-                remote());
-    }
-
-    private RemoteEvaluation remote() {
-        return experiment.sendsModel()
-                ? RemoteEvaluation.SENDING
-                : new RemoteEvaluation(
-                        false,
-                        isAlone() ? RemoteEvaluation.Files.ALL : RemoteEvaluation.Files.KEPT,
-                        experiment.gossips()
-                                && dimension() <= RangeRules.LARGE, // The report compares it with the peers' distance.
-                        OpenFile::temporary,
-                        cancelled::get);
+        return nodes().sliceSetup();
     }
 
     @Override
@@ -539,22 +384,6 @@ public final class Trial implements NodeFactory {
     @Override
     public boolean cancelSoon() {
         return !experiment.sendsModel() && !cancelled.getAndSet(true);
-    }
-
-    /** Null where the nodes measure their model themselves. */
-    private Evaluator evaluator() {
-        if (problem.type().equals(ProcessProblem.NAME)) {
-            return null;
-        }
-        Problem own = problem.copy();
-        return x -> {
-            double[] gradient = new double[own.dimension()];
-            double loss = own.valueAndGradient(x, gradient);
-            double accuracy = own.accuracy().map(test -> test.of(x)).orElse(Double.NaN);
-            SortedMap<String, Double> further =
-                    own.accuracy().map(test -> test.further(x)).orElse(Collections.emptySortedMap());
-            return new Evaluator.Evaluation(loss, Vectors.squaredNorm(gradient), accuracy, further);
-        };
     }
 
     /** Whether the scripts run on this machine. */

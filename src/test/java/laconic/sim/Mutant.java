@@ -134,7 +134,10 @@ enum Mutant {
             "stalenessMax = Math.max(stalenessMax, (int) (round - askedAt[i]));",
             ""),
     DIGEST_IGNORED("node/server/WorkerNode.java", "digest != downlink.digest()", "false"),
-    ROUND_NOT_LOGGED("node/server/ServerNode.java", "hub.logRound(closedRounds, this::entry, this::state, out);", ""),
+    ROUND_NOT_LOGGED(
+            "node/server/ServerNode.java",
+            "hub.checkpointer().logRound(closedRounds, this::entry, this::state, out);",
+            ""),
     EPOCH_NOT_RAISED(
             "node/server/Uplinks.java",
             "Math.max(term, (int) Math.min(Integer.MAX_VALUE, in.size() + 1L))",
@@ -235,7 +238,8 @@ enum Mutant {
             "return false;"),
     HALF_FORGOTTEN_WHEN_GIVEN("node/gossip/AsynchronousEdge.java", "        previousHalf = sentHalf;\n", ""),
     OPEN_HALF_NOT_REPEATED("node/gossip/AsynchronousPeerNode.java", "                    resend(edge, out);\n", ""),
-    FLOW_TAKEN_WHILE_A_STEP_WAITS("node/gossip/AsynchronousPeerNode.java", " || steps.isWaiting() || !edge", " || !edge"),
+    FLOW_TAKEN_WHILE_A_STEP_WAITS(
+            "node/gossip/AsynchronousPeerNode.java", " || steps.isWaiting() || !edge", " || !edge"),
     LAG_NOT_BOUNDED("node/gossip/AsynchronousPeerNode.java", "edge.lag(tick) >= lagMax", "false"),
     EARLIER_ASK_TAKEN("node/gossip/AsynchronousPeerNode.java", "ask.number() > requestNumber", "true"),
     ENDED_WITH_AN_EXCHANGE_OPEN(
@@ -257,7 +261,9 @@ enum Mutant {
             "node/gossip/AsynchronousEdge.java", "epoch = since;\n        sentHalf = null;", "epoch = since;"),
     INCREMENTS_FOR_WHO_HAS_LOST_ALL("node/gossip/AsynchronousEdge.java", "        sentVersion = NOTHING;\n", ""),
     LOST_NEIGHBOUR_WAITED_FOR(
-            "node/gossip/AsynchronousEdge.java", "return suspended ? 0 : tick - lastExchangeTick;", "return tick - lastExchangeTick;"),
+            "node/gossip/AsynchronousEdge.java",
+            "return suspended ? 0 : tick - lastExchangeTick;",
+            "return tick - lastExchangeTick;"),
     LOST_NEIGHBOUR_NOT_ASKED_AGAIN(
             "node/gossip/AsynchronousPeerNode.java",
             "                resend(edge, out);\n                armRetry(out);\n",
@@ -274,7 +280,9 @@ enum Mutant {
             "number == process(member)) {\n            lost",
             "false) {\n            lost"),
     ONLY_THE_RETURNING_PEER_TOLD(
-            "cluster/rules/Placement.java", "terms.gossip ? roster.confirmedHosts()", "false ? roster.confirmedHosts()"),
+            "cluster/rules/Placement.java",
+            "terms.gossip ? roster.confirmedHosts()",
+            "false ? roster.confirmedHosts()"),
     PROCESSES_OF_TWO_SERVERS_NUMBERED_ALIKE("cluster/rules/Placement.java", "(long) terms.term << Integer.SIZE", "0"),
     HOSTED_ONCE_AND_NEVER_SAID_AGAIN(
             "cluster/rules/Hosting.java",

@@ -84,7 +84,7 @@ public final class AsynchronousCoordinatorNode extends Coordinator {
         evaluatedRound = in.count();
         requestNumber = in.count() + REQUESTS_MAX;
         Epoch stored = Epoch.load(in, plan.n());
-        epoch = hub.losesRounds() ? stored.withFirstProcesses() : stored;
+        epoch = hub.checkpointer().losesRounds() ? stored.withFirstProcesses() : stored;
         in.numbers(began);
         load(in, evaluatedRound);
         in.end();
@@ -99,10 +99,11 @@ public final class AsynchronousCoordinatorNode extends Coordinator {
             hub.evaluateConcurrently(0, counts, evaluators(), out);
         }
         if (restored || hub.isEvaluating() || hub.continues(0, counts, evaluators(), out)) {
-            hub.checkpointIfStrict(
-                    evaluatedRound,
-                    this::state,
-                    out); // A successor must not reuse request numbers that peers have received.
+            hub.checkpointer()
+                    .ifStrict(
+                            evaluatedRound,
+                            this::state,
+                            out); // A successor must not reuse request numbers that peers have received.
             grantAll(out);
             out.wakeAfter(plan.retryNanos(), new Timer(Timer.Cause.RETRY, 0));
         }
@@ -183,8 +184,8 @@ public final class AsynchronousCoordinatorNode extends Coordinator {
         out.report(new Report.RoundClosed(
                 evaluatedRound - 1, plan.n(), live().stream().toArray(), 0, 0, gossipBits()));
         boolean met = hub.seemsMet(evaluatedRound, counts, out);
-        hub.checkpointIfStrict(evaluatedRound, this::state, out);
-        if (met || hub.isCheckpointDue(evaluatedRound) && lost.isEmpty()) {
+        hub.checkpointer().ifStrict(evaluatedRound, this::state, out);
+        if (met || hub.checkpointer().isDue(evaluatedRound) && lost.isEmpty()) {
             pauseAll(out);
         } else {
             hub.evaluateConcurrently(evaluatedRound, counts, evaluators(), out);
@@ -211,7 +212,7 @@ public final class AsynchronousCoordinatorNode extends Coordinator {
         }
         if (hub.continues(evaluatedRound, counts(out), evaluators(), out)) {
             if (lost.isEmpty()) {
-                hub.checkpointPeriodically(evaluatedRound, this::state, out);
+                hub.checkpointer().ifDue(evaluatedRound, this::state, out);
             }
             pausing = false;
             grantAll(out);
@@ -240,7 +241,7 @@ public final class AsynchronousCoordinatorNode extends Coordinator {
             }
         }
         hub.onPeers(evaluators(), out);
-        hub.checkpointIfStrict(evaluatedRound, this::state, out);
+        hub.checkpointer().ifStrict(evaluatedRound, this::state, out);
         grantAll(out);
         if (pausing) {
             settle(out);

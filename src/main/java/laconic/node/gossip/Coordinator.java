@@ -130,7 +130,7 @@ abstract class Coordinator implements Node {
     final void load(StateReader in, long rounds) throws DecodeException {
         long[] known = new long[plan.n()];
         in.numbers(known);
-        if (!hub.losesRounds()) { // With a log only the coordinator was lost, not the peers.
+        if (!hub.checkpointer().losesRounds()) { // With a log only the coordinator was lost, not the peers.
             System.arraycopy(known, 0, newest, 0, known.length);
         }
         for (int i = 0; i < formerCounts.length; i++) {

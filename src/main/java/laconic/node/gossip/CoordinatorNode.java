@@ -88,7 +88,7 @@ public final class CoordinatorNode extends Coordinator {
         granted = in.count();
         restoredPaused = in.flag();
         Epoch stored = Epoch.load(in, plan.n());
-        epoch = hub.losesRounds() ? stored.withFirstProcesses() : stored;
+        epoch = hub.checkpointer().losesRounds() ? stored.withFirstProcesses() : stored;
         weights = epoch.mixing(mixing);
         load(in, granted);
         in.end();
@@ -112,10 +112,10 @@ public final class CoordinatorNode extends Coordinator {
         last = present;
         if (hub.continues(granted, counts(present, out), evaluators(), out)) {
             if (present.cardinality() == plan.n()) {
-                hub.checkpointPeriodically(granted, () -> state(true), out); // An absent peer's state cannot be saved.
+                hub.checkpointer().ifDue(granted, () -> state(true), out); // An absent peer's state cannot be saved.
             }
             renewEpoch(out);
-            hub.checkpointIfStrict(granted, () -> state(true), out);
+            hub.checkpointer().ifStrict(granted, () -> state(true), out);
             nextGrant(out);
         }
     }
@@ -224,7 +224,7 @@ public final class CoordinatorNode extends Coordinator {
         if (live().isEmpty()) {
             renewEpoch(out);
             if (!live().isEmpty()) {
-                hub.checkpointIfStrict(granted, () -> state(false), out);
+                hub.checkpointer().ifStrict(granted, () -> state(false), out);
                 begin(out);
             }
         } else {

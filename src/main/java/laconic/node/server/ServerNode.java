@@ -155,7 +155,7 @@ public final class ServerNode implements Node {
         for (SavedState entry : entries) {
             restore(new StateReader(entry));
         }
-        if (restarted && hub.losesRounds()) {
+        if (restarted && hub.checkpointer().losesRounds()) {
             uplinks.renewAll();
         }
         restored = true;
@@ -240,12 +240,12 @@ public final class ServerNode implements Node {
         }
         if (starting) {
             starting = false;
-            hub.checkpointAtStart(closedRounds, this::state, out);
+            hub.checkpointer().atStart(closedRounds, this::state, out);
             open(out);
             // Workers that were asked in an earlier round must learn of this server, too.
             askAll(round.waiting().stream().filter(i -> history.askedAt(i) < round.number()), true, out);
         } else {
-            hub.checkpointPeriodically(closedRounds, this::state, out);
+            hub.checkpointer().ifDue(closedRounds, this::state, out);
             open(out);
         }
     }
@@ -506,10 +506,10 @@ public final class ServerNode implements Node {
         }
         uplinks.attendance().report(round.number(), round::absenceReason, out);
         closedRounds = Math.max(0, round.number() + 1);
-        hub.logRound(closedRounds, this::entry, this::state, out);
+        hub.checkpointer().logRound(closedRounds, this::entry, this::state, out);
         reportClosed(out);
         if (round.number() < 0) {
-            hub.checkpointPeriodically(closedRounds, this::state, out);
+            hub.checkpointer().ifDue(closedRounds, this::state, out);
             open(out);
         } else {
             continueRun(out);

@@ -251,8 +251,8 @@ public final class SlicedHubNode implements Node {
 
     private void checkpointAndRelease(Outbox out) {
         holding = false;
-        hub.checkpointPeriodically(released, this::state, out);
-        hub.checkpointIfStrict(released, this::state, out);
+        hub.checkpointer().ifDue(released, this::state, out);
+        hub.checkpointer().ifStrict(released, this::state, out);
         releaseAll(out);
     }
 
@@ -331,7 +331,7 @@ public final class SlicedHubNode implements Node {
 
         @Override
         public void checkpoint(Outbox out) {
-            hub.checkpointIfStrict(Math.max(0, released), SlicedHubNode.this::state, out);
+            hub.checkpointer().ifStrict(Math.max(0, released), SlicedHubNode.this::state, out);
         }
 
         @Override
