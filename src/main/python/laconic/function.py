@@ -93,7 +93,7 @@ class Function:
         return [x if self._named else x["x"], *(array[rows] for array in self._data[part])]
 
     def steps(self, first: int, batches: Iterable[np.ndarray]) -> float:
-        raise NotImplementedError("Laconic was told so when it began")
+        raise NotImplementedError("the reply to begin says so")
 
     def measure(self, part: str, batches: Iterable[np.ndarray]) -> Iterator[tuple[int, Mapping[str, float]]]:
         for rows in batches:

@@ -89,7 +89,7 @@ public sealed interface ScriptRequest {
 
         @Override
         public String toString() {
-            return "a look at the model with the " + part.name().toLowerCase(Locale.ROOT) + " data";
+            return "an evaluation on the " + part.name().toLowerCase(Locale.ROOT) + " data";
         }
     }
 

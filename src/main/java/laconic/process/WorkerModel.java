@@ -385,7 +385,7 @@ public final class WorkerModel implements Gradients, AsyncEvaluator {
     }
 
     @Override
-    public Pending at(Message.EvaluationRequest look, Ranges held) {
-        return evaluator.at(worker, look, held, state.committed(new float[model.state()]));
+    public Pending at(Message.EvaluationRequest request, Ranges held) {
+        return evaluator.at(worker, request, held, state.committed(new float[model.state()]));
     }
 }

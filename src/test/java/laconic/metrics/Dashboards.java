@@ -274,10 +274,16 @@ final class Dashboards {
                         "sum by (direction) (rate(laconic_frames_sent_bytes_total" + RATE + "))")
                 .series(
                         "Sent by members",
-                        "Serialized messages between nodes, through Akka and over direct connections.",
+                        "Serialized messages between nodes.",
                         "Bps",
-                        "{{instance}} {{transport}}",
-                        "sum by (instance, transport) (rate(laconic_transport_sent_bytes_total" + RATE + "))")
+                        "{{instance}}",
+                        "sum by (instance) (rate(laconic_wire_sent_bytes_total" + RATE + "))")
+                .series(
+                        "Sent by transport",
+                        "Through Akka, and over direct connections.",
+                        "Bps",
+                        "{{transport}}",
+                        "sum by (transport) (rate(laconic_transport_sent_bytes_total" + RATE + "))")
                 .series(
                         "Received by members",
                         "Serialized messages between nodes.",

@@ -163,7 +163,7 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
                     end(ClusterException.NOT_FINISHED, "node " + it.node() + " failed: " + it.reason());
                     return Behaviors.stopped();
                 })
-                .onMessage(Event.class, this::told)
+                .onMessage(Event.class, this::onEvent)
                 .onSignal(PostStop.class, stop -> release())
                 .build();
     }
@@ -182,8 +182,8 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
         placement.members(of.kind, of.all, plan.host().claims().free(plan.run().session(), of.up));
     }
 
-    private Behavior<Commands.Deployment> told(Event told) {
-        if (told == Event.OVER) {
+    private Behavior<Commands.Deployment> onEvent(Event event) {
+        if (event == Event.OVER) {
             over = true;
             return Behaviors.stopped();
         }
@@ -287,11 +287,11 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
             return;
         }
         String run = sharesPage ? LivePage.json(plan.live()) : "null";
-        String told = run.length() <= Control.EXPERIMENT_MAX ? run : "null";
+        String status = run.length() <= Control.EXPERIMENT_MAX ? run : "null";
         placement
                 .hosts()
                 .forEach((member, process) -> member.tell(new Control.RunStatus(
-                        plan.run().session(), process, told, getContext().getSelf())));
+                        plan.run().session(), process, status, getContext().getSelf())));
     }
 
     private Behavior<Commands.Deployment> release() {

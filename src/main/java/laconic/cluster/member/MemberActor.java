@@ -200,7 +200,7 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
         } else {
             FrameVersions supported = held.wire == 0 ? wires : new FrameVersions(held.wire, held.wire);
             recall.stage().tell(new Control.Held(self, held.process, held.nodes, supported));
-            LOG.info("the server is back; slots {} continue", held.slots());
+            LOG.info("the server is back; nodes {} continue", held.slots());
         }
         return this;
     }
@@ -273,7 +273,7 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
     private Behavior<Commands.Member> host(Prepared prepared) {
         Control.Host host = prepared.host;
         if (prepared.reason != null) {
-            LOG.warn("declined to host slots {}: {}", host.slots(), prepared.reason);
+            LOG.warn("declined to host nodes {}: {}", host.slots(), prepared.reason);
             hosting.onCreationFailed(host.session(), host.process(), prepared.reason);
             return this;
         }
@@ -357,7 +357,7 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
     public void stop(Hosted hosted) {
         hosted.nodes.values().forEach(getContext()::stop);
         close(hosted);
-        LOG.info("released slots {}", hosted.slots());
+        LOG.info("released nodes {}", hosted.slots());
     }
 
     @Override
@@ -373,7 +373,7 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
     @Override
     public void hold(long session, ActorRef<Commands.Deployment> deployment, Hosted hosted) {
         hosted.program.processes().releaseResources();
-        LOG.info("the server is unreachable; slots {} are kept for {} s", hosted.slots(), serverTimeout.toSeconds());
+        LOG.info("the server is unreachable; nodes {} are kept for {} s", hosted.slots(), serverTimeout.toSeconds());
         getContext().scheduleOnce(serverTimeout, getContext().getSelf(), new Forget(session, deployment));
     }
 

@@ -131,7 +131,7 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
             }
         } catch (Exception e) {
             refusal = "the server declined: " + messageOf(e);
-            LOG.warn("run {} cannot be taken up: {}{}", name, messageOf(e), remedy());
+            LOG.warn("run {} cannot be resumed: {}{}", name, messageOf(e), remedy());
         }
     }
 
@@ -303,7 +303,7 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
                                 host,
                                 live,
                                 self)),
-                        "stage");
+                        "deployment");
         getContext().watchWith(deployment, Event.CLEARED);
         return this;
     }

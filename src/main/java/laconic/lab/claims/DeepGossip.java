@@ -77,7 +77,7 @@ final class DeepGossip {
     }
 
     /**
-     * What came of a scenario, a course for each seed.
+     * A scenario's results: one run history for each seed.
      *
      * @param early exact gossip after as many bits as CHOCO's
      */
