@@ -103,7 +103,7 @@ class StateFiles:
         self._next = time.monotonic() + EVERY_SECONDS
 
     def newest(self, round: int) -> SavedState | None:
-        """The last state up to a round. Later ones are of rounds that were lost with a checkpoint."""
+        """The last state up to a round, else the periodic one. Deletes those beside checkpoints of later, lost rounds."""
         if not self._path:
             return None
         beside = self._beside_checkpoints()

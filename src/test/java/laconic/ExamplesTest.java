@@ -102,6 +102,18 @@ class ExamplesTest {
                                 + " path here; LACONIC_CLASSPATH must name its jar");
     }
 
+    @Test
+    void aMethodOfOnesOwnSaysWhetherItCanBeSliced() throws IOException, InterruptedException {
+        String file = PROJECT.resolve("method.conf").toString();
+        String out = classes.resolve("sliced").toString();
+
+        JsonNode sliced = new ObjectMapper()
+                .readTree(java("laconic.app.Main", "simulate", file, "--json", "--out", out, "--set", "slices=2"));
+
+        assertThat(sliced.get("gap").asDouble()).isLessThan(1e-10);
+        assertThat(Path.of(out, "experiment.conf")).content().contains("slices = 2");
+    }
+
     /** With a trigger of 0 it sends in every round, as EF21 does. With a huge one only the first gradients travel. */
     @Test
     void aLazyWorkerSendsNothing() throws IOException, InterruptedException {

@@ -90,7 +90,8 @@ public final class McmEf21 implements Extension {
      * @param memory H, which the server writes and all workers read
      * @param g g_i, which worker i writes and the server reads
      */
-    private record Rounds(Optimiser optimiser, Stream memory, Stream g) implements ServerMethod.Asynchronous {
+    private record Rounds(Optimiser optimiser, Stream memory, Stream g)
+            implements ServerMethod.Asynchronous, ServerMethod.Coordinatewise {
 
         @Override
         public List<Stream> streams() {
