@@ -5,12 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/**
- * A program that ran to its end.
- *
- * @param code its exit code
- * @param said what it wrote to standard output
- */
+/** Runs a child process to its end and holds its exit code and standard output. */
 public record Child(int code, String said) {
 
     /** Runs it. A test that is given up, because it hangs, takes its child along: nothing here waits without a way out. */

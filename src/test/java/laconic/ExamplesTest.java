@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.w3c.dom.Document;
 import org.w3c.dom.Element;
 
-/** The project in docs/examples/own-parts compiles against this one without a warning, and does what it says. */
+/** Tests that the example project docs/examples/own-parts compiles without warnings and runs as documented. */
 class ExamplesTest {
 
     private static final Path PROJECT = Path.of("docs", "examples", "own-parts");

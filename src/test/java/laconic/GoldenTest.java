@@ -8,8 +8,8 @@ import laconic.golden.GoldenRun;
 import org.junit.jupiter.api.Test;
 
 /**
- * The published trajectories, replayed through the production nodes:
- * {@code mvn -q test -Dtest=GoldenTest -Dgolden.dir=DIR}, by default with the project's own copies.
+ * Replays the reference trajectories of golden files through the production nodes. {@code mvn -q test -Dtest=GoldenTest -Dgolden.dir=DIR}
+ * reads another directory than the project's own.
  */
 class GoldenTest {
 

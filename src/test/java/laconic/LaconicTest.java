@@ -13,6 +13,7 @@ import laconic.node.Report;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests the Java API that runs an experiment: equal results on every host, the run directory and refused requests. */
 class LaconicTest {
 
     @TempDir

@@ -9,10 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** Ports of the loopback for servers whose address others know before they start. Everybody else takes port 0. */
+/** Allocates loopback ports for test servers whose address must be known before they start. Other servers use port 0. */
 public final class Ports {
 
-    /** Below what systems hand out by themselves, so that nobody gets one of ours between our look and its use. */
+    /** Below the ephemeral range, so that the system assigns none of these between the check and its use. */
     private static final int FROM = 10_000;
 
     private static final int TO = 20_000;

@@ -15,7 +15,7 @@ import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
-/** Java programs outside this project, as their users compile them. */
+/** Compiles Java programs against this project, as its users would. */
 public final class Sources {
 
     private Sources() {}

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A run whose nodes are gone for good says so wherever its result is read; others say nothing of the kind. */
+/** Tests that summary, report and log warn of permanently lost nodes, and that other runs have no such warning. */
 class AbsentNodesTest {
 
     private static final String SERVER = "method={ type = diana, up { type = qsgd, levels = 4 } }";

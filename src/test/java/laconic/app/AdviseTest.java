@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The words of {@code advise}; its numbers are {@link laconic.app.advise.ForecastTest}'s. */
+/** Tests the output of {@code laconic advise}. {@link laconic.app.advise.ForecastTest} tests its numbers. */
 class AdviseTest {
 
     private static final String PROBLEM = "problem={ type = quadratic, dimension = 30, strong-convexity = 0.1 }";

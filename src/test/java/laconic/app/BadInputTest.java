@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every mistake is one sentence that names file, line, key and value, and exit code 2 before any work. */
+/** Tests that invalid input gives exit code 2 before any work, and one sentence with file, line, key and value. */
 class BadInputTest {
 
     @TempDir

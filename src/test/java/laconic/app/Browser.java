@@ -27,11 +27,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
-/** A headless Chromium with one page, steered through its DevTools protocol. Tests skip where there is none on the PATH. */
+/** Controls one page of a headless Chromium through the DevTools protocol. Tests skip where there is none on the PATH. */
 final class Browser implements AutoCloseable {
 
     private static final ObjectMapper JSON = new ObjectMapper();
-    /** Not waited for: what is looked for is there as soon as the machine lets it. */
+    /** Only an upper bound: polling ends as soon as the condition holds. */
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     private final Process process;

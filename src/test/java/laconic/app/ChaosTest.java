@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/** A cluster of real processes under faults for {@code -Dlaconic.chaos=SECONDS}; the Maven profile chaos says 600. */
+/** Injects faults into a cluster of real processes for {@code -Dlaconic.chaos=SECONDS}. The Maven profile chaos sets 600. */
 @EnabledIfSystemProperty(named = "laconic.chaos", matches = "\\d+")
 class ChaosTest {
 

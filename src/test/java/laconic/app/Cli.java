@@ -4,13 +4,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import picocli.CommandLine.Model.CommandSpec;
 
-/**
- * One command run in this JVM.
- *
- * @param code the exit code
- * @param out what it said on standard output
- * @param err and on standard error
- */
+/** Runs one {@code laconic} command in this JVM and holds its exit code, standard output and standard error. */
 public record Cli(int code, String out, String err) {
 
     /** All commands with their options. */

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** docs/command-line.md shows every command and option; {@code -Dlaconic.docs=write} renews its tables. */
+/** Checks that docs/command-line.md lists every command and option. {@code -Dlaconic.docs=write} regenerates its tables. */
 class CommandLinePageTest {
 
     private static final Path PAGE = Path.of("docs", "command-line.md");

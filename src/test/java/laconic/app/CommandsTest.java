@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The commands in one process, from the words on the command line to the files in the run directory. */
+/** Tests the commands end to end in one process, from the arguments to the files in the run directory. */
 class CommandsTest {
 
     private static final ObjectMapper JSON = new ObjectMapper();

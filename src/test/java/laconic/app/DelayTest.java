@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** {@code local.delay} and the residual in the model, on built-in problems. */
+/** Tests delayed merging ({@code local.delay}) and keeping the compression residual in the model, on built-in problems. */
 class DelayTest {
 
     private static final String PROBLEM = """

@@ -12,7 +12,7 @@ import laconic.process.PythonScripts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What docs/examples/gossip is to show, up to a larger loss. */
+/** Tests the example docs/examples/gossip, in which peers do not wait for slow devices. It stops at a larger loss. */
 @Tag("long")
 class DevicesTest {
 

@@ -20,7 +20,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
-/** The links of every page lead somewhere, and its shell commands are valid; {@link PageCommandsTest} runs them. */
+/** Checks the links and shell commands of every documentation page. {@link PageCommandsTest} runs the commands. */
 class DocumentationTest {
 
     private static final Pattern IN_PROJECT = Pattern.compile("@?((docs|cluster-config|dashboards|src)/.*)");

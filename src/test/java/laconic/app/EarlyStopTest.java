@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code stop { metric, patience }} in whole runs. */
+/** Tests early stopping, {@code stop { metric, patience }}, in whole runs. */
 class EarlyStopTest {
 
     private static final String TEXT = """
@@ -69,7 +69,7 @@ class EarlyStopTest {
         assertThat(directory.resolve("run/report.html")).content().contains("patience (accuracy was best after round");
     }
 
-    /** The server comes back with its disk, and has to know what its patience had come to. */
+    /** The server restarts from its disk and must recover the count of evaluations without improvement. */
     @ParameterizedTest
     @ValueSource(strings = {"relaxed", "strict"})
     void countsOnAfterTheServersCrash(String durability) throws IOException {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What stays of a run that ends because a node has left, while the others are in the middle of a round. */
+/** Tests that a run can be resumed after it ended because one node left while the others were in mid-round. */
 class EndStateTest {
 
     private static final String TEXT = """
@@ -49,7 +49,7 @@ class EndStateTest {
         return (Report.Finished) reports.get(reports.size() - 1);
     }
 
-    /** It goes on from the last moment at which all stood. */
+    /** The run resumes from the last point at which all nodes paused. */
     @ParameterizedTest
     @Timeout(value = 40, unit = TimeUnit.SECONDS)
     @CsvSource({"deep-squeeze, seed=1", "ef21, slices=2"})

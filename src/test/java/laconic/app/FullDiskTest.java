@@ -18,7 +18,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A run whose server cannot write any more. */
+/** Tests that a run whose server cannot write to disk ends with that reason and can be resumed. */
 class FullDiskTest {
 
     /** Its state and its messages are so large that the server soon writes the state to a new file. */

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** docs/examples/gpt2.py trains a GPT-2 of 12 million parameters on two workers, and {@code from_pretrained} loads the result. */
+/** Tests that docs/examples/gpt2.py trains a 12-million-parameter GPT-2 on two workers, and that {@code from_pretrained} loads it. */
 @Tag("long")
 class Gpt2ExampleTest {
 

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs that wait for somebody who never comes back: in virtual time they end, and say why. */
+/** Tests that a simulated run that waits for a permanently lost node ends and reports why. */
 class HopelessRunTest {
 
     private static final String FAULT = "faults={ crash = [{ node = worker-1, at = 50ms }] }";

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Every method of the catalogue ends with the same bits in the simulator, on actors and in a plain loop. */
+/** Tests that every method gives a bit-identical model in the simulator, on actors and in a plain loop. */
 class HostsTest {
 
     private static final String TEXT = """
@@ -53,7 +53,7 @@ class HostsTest {
         assertThat(onActors(trial.n(), trial)).isEqualTo(digest);
     }
 
-    /** The same bits where every gradient is asked for in vain first, some more than once. */
+    /** The same bits when every gradient needs one or more unsuccessful polls. */
     @ParameterizedTest
     @MethodSource("methods")
     void endWithTheSameBitsWhereGradientsComeLater(String method) throws InterruptedException {

@@ -15,7 +15,7 @@ import laconic.Child;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What other programs take from the command line: JSON lines, model files, event files, completions. */
+/** Tests the commands' machine-readable output: JSON lines, model files, event files and shell completions. */
 class InterchangeTest {
 
     private static final ObjectMapper JSON = new ObjectMapper();

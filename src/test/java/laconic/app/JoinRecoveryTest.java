@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members of {@code laconic join} are killed and stopped, and the same command goes on. */
+/** Tests that repeating {@code laconic join} resumes a run after its members were killed or stopped. */
 @Tag("long")
 class JoinRecoveryTest {
 

@@ -21,7 +21,7 @@ import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
 
-/** The same line in three processes trains what one process trains. */
+/** Tests that the same {@code laconic join} command in three processes trains the model that one process trains. */
 class JoinTest {
 
     private static final String LOOP = """

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The files that {@code keep} asks for: each is the model with which a run of so many rounds ends. */
+/** Tests the model files that the key {@code keep} selects: each equals the final model of a run that stops at its round. */
 class KeptModelsTest {
 
     private static final String TEXT = """

@@ -35,7 +35,7 @@ import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
 
-/** The files of cluster-config/kubernetes against the schemas of Kubernetes' own client, in which nothing may be unknown. */
+/** Validates the manifests in cluster-config/kubernetes against the schemas of the Kubernetes client. Unknown fields fail. */
 class KubernetesFilesTest {
 
     private static final Path FILES = Path.of("cluster-config", "kubernetes");

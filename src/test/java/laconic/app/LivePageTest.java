@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The page of a server and of a worker in a real browser, while a run of peers goes on; pictures go to target/pictures. */
+/** Tests the live status pages of a server and a worker in a real browser during a gossip run. Screenshots go to target/pictures. */
 class LivePageTest {
 
     private static final Path PICTURES = Path.of("target", "pictures");
@@ -69,7 +69,7 @@ class LivePageTest {
             browser.until(round + " > " + before);
             assertThat(colours(browser, "live-wide")).hasSizeGreaterThan(20);
 
-            // The worker shows what the server told it, on a telephone at night.
+            // The worker shows the server's status, here at a phone's width in dark mode.
             browser.look(390, true);
             browser.open(worker);
             browser.until("+document.querySelector('#chart svg').dataset.points > 5");

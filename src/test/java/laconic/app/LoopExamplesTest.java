@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The scripts of docs/examples/loop do what docs/recipes.md says, and the page shows lines of the examples. */
+/** Tests that the scripts in docs/examples/loop behave as docs/recipes.md describes, and that the page quotes them correctly. */
 class LoopExamplesTest {
 
     private static final Path SCRIPTS = Path.of("docs", "examples", "loop");

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Scripts whose training loop is their own. */
+/** Tests whole runs of Python scripts that have their own training loop. */
 class LoopRunTest {
 
     private static final String MODEL = """
@@ -110,7 +110,7 @@ class LoopRunTest {
         }
     }
 
-    /** It has nothing to go on with, and what was recorded stays. */
+    /** There is no state to resume from, and the recorded rows stay. */
     @Test
     void aLoopThatIsOverGetsNoMoreRounds() throws IOException {
         assertThat(run(LOOP, TEXT).code()).isZero();
@@ -206,7 +206,7 @@ class LoopRunTest {
         }
     }
 
-    /** A loop that is over ends the run where it stands, in every slice. */
+    /** A finished loop ends the run at its current round, in every slice. */
     @Test
     @Tag("long")
     void slicesEndWithTheLoop() throws Exception {

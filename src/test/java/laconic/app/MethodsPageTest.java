@@ -20,7 +20,7 @@ import laconic.method.ServerMethod;
 import laconic.trial.Trial;
 import org.junit.jupiter.api.Test;
 
-/** The table of docs/methods.md has a row for every method, with the catalogue's source and what the method can be combined with. */
+/** Checks the table in docs/methods.md against the catalogue: every method, its source and what it can be combined with. */
 class MethodsPageTest {
 
     private static final String SMALL = "workers = 2, optimum = none, stop.rounds = 1\n"

@@ -17,7 +17,7 @@ import laconic.trial.Trial;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the reader of a result would otherwise take for something else. */
+/** Tests the warnings about results that could be misread, such as a fault scheduled after the end or peers without consensus. */
 class OddRunsTest {
 
     private static final String SPLIT =

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Training loops that go on during their exchanges, and those whose model has the residual. */
+/** Tests training loops that overlap computation with communication, and loops that keep the compression residual in the model. */
 @Tag("long")
 class OverlapRunTest {
 

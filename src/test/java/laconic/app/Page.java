@@ -8,7 +8,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The README or a page below docs/, with the commands and files that it shows. */
+/** Parses the README or a page in docs/ into the commands and files that it shows. */
 record Page(Path path) {
 
     private static final Pattern COMMANDS = Pattern.compile("(?ms)^ *```sh\n(.*?)^ *```");

@@ -22,8 +22,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Every command of every page ends with exit code 0, as a reader types it, in a network of its own without a way out. What is left out
- * or shorter stands in {@code src/test/resources/pages/changes.sed}.
+ * Runs every command of the documentation as a reader would, in an isolated network, and expects exit code 0. Omitted and shortened
+ * commands are listed in {@code src/test/resources/pages/changes.sed}.
  */
 @Tag("long")
 class PageCommandsTest {
@@ -33,7 +33,7 @@ class PageCommandsTest {
     private static final Pattern OF_PYTORCH = Pattern.compile("\\b(train|served|devices)\\.");
     private static final Pattern LONG = Pattern.compile("^laconic ((run|join) .*\\btrain\\.|reproduce )");
 
-    /** What stands between two texts of a page. */
+    /** The commands between two passages of a page. */
     private record Block(Page page, String commands) {
 
         @Override

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Figures for papers, as files and as the programs draw them that people put them into. */
+/** Tests the exported figures for papers: the files, and how other programs render them. */
 class PicturesTest {
 
     private static final int WIDTH = 960;

@@ -40,13 +40,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A real Prometheus that scrapes a real cluster of a server and two members, while a run with a server, a training loop and
- * peers go on: every expression of every panel and alert has data. Skipped where there is no {@code prometheus} on the PATH
- * and no system property of that name.
+ * Tests that every dashboard and alert expression has data when a real Prometheus scrapes a real cluster. A server and two members run a
+ * server method, a training loop and gossip. Skipped without {@code prometheus} on the PATH or as a system property.
  */
 class PrometheusTest {
 
-    /** Not waited for: what is looked for is there as soon as the machine lets it. */
+    /** Only an upper bound: polling ends as soon as the condition holds. */
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     /** What a comparison of an alert is about, however it comes out: {@code a > b} becomes {@code a > bool b}. */
@@ -195,7 +194,7 @@ class PrometheusTest {
         return JSON.readTree(response.body());
     }
 
-    /** All expressions, by where they stand, but for those about certificates, which nobody has here, and what excludes data. */
+    /** All expressions by location, except those about certificates, which this cluster lacks, and those that exclude data. */
     private static Map<String, String> expressions() throws Exception {
         Map<String, String> expressions = new TreeMap<>();
         try (Stream<Path> files = Files.list(Path.of("dashboards"))) {

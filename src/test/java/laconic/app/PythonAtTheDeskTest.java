@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The example of docs/python.md runs as it stands there. */
+/** Tests that the example in docs/python.md runs unchanged. */
 class PythonAtTheDeskTest {
 
     @TempDir

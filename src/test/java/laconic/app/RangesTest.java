@@ -31,7 +31,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A model in ranges computes what a whole one does, on every host and under faults. {@code -Dseeds=} runs more. */
+/**
+ * Tests that processing a model in coordinate ranges gives the whole model's result, on every host and under faults. {@code -Dseeds=} runs
+ * more.
+ */
 class RangesTest {
 
     private static final int SEEDS = Integer.getInteger("seeds", 12);

@@ -15,7 +15,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The scripts of docs/recipes.md, and both trainers with faults. {@link LoopExamplesTest} has LoRA and the loop without a loader. */
+/**
+ * Tests the scripts of docs/recipes.md, and both trainer integrations under faults. {@link LoopExamplesTest} has LoRA and the loop without
+ * a loader.
+ */
 @Tag("long")
 class RecipesTest {
 

@@ -14,7 +14,7 @@ import laconic.experiment.Experiment;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A line through points of a table: what it is known by in the run directory, and how far it is from held-out points. */
+/** Tests linear regression on a table: the coefficients' names in the run directory and the loss on held-out rows. */
 class RegressionTest {
 
     @TempDir

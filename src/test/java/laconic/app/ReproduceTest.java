@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code laconic reproduce}. */
+/** Tests {@code laconic reproduce}, which checks the claims of papers by experiment. */
 class ReproduceTest {
 
     @TempDir

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code laconic resume} on the directory of a run that stopped dead. */
+/** Tests {@code laconic resume} on the directory of a killed run. */
 class ResumeCommandTest {
 
     private static final String TEXT = """
@@ -55,7 +55,7 @@ class ResumeCommandTest {
         return killed(checkpoint -> --left[0] == 0);
     }
 
-    /** The same, when a cut after some rounds is on the disk, however long that takes. */
+    /** Kills the run once a snapshot of round 10 or later is on disk. */
     private Path killedAfterACut() throws Exception {
         Files.writeString(file, TEXT.replace("rounds = 300", "rounds = 100000000"));
         return killed(checkpoint ->

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code laconic resume --set stop.rounds=…} on a run that has ended. */
+/** Tests extending a finished run with {@code laconic resume --set stop.rounds=…}. */
 class ResumeOverridesTest {
 
     private static final String TEXT = """

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A run that goes on from any of its cuts ends as the run that was never interrupted: rows, counts, model. */
+/** Tests that a run resumed from any snapshot ends with the rows, counts and model of the uninterrupted run. */
 class ResumeTest {
 
     @TempDir
@@ -96,7 +96,7 @@ class ResumeTest {
         return Trial.of(Experiment.parse(TEXT, "resume", Path.of(""), overrides));
     }
 
-    /** Slices stand still when the hub keeps its state. */
+    /** Slices pause while the hub takes a checkpoint. */
     @ParameterizedTest
     @ValueSource(strings = {"ef21", "double-squeeze"})
     void goesOnInSlices(String method) throws DecodeException {
@@ -124,7 +124,7 @@ class ResumeTest {
         assertThat(cuts.get(cuts.size() - 1).round()).isGreaterThan(method.equals("diana") ? 20 : 3);
     }
 
-    /** The hub of slices dies alone; they go on with its successor, wherever they stood. */
+    /** Only the slices' hub crashes. They continue with its successor from wherever they were. */
     @ParameterizedTest
     @ValueSource(longs = {5, 30, 61, 87})
     void hubOfSlicesReturns(long milliseconds) {
@@ -169,7 +169,7 @@ class ResumeTest {
         assertThat(pieces.get(pieces.size() - 1)).isEqualTo(whole.get(whole.size() - 1));
     }
 
-    /** Peers that have died and returned: cuts are of later epochs, in which an edge or two has just begun anew. */
+    /** After peers have restarted, snapshots are of later epochs, in which some edges have just been reset. */
     @ParameterizedTest
     @ValueSource(strings = {"choco-sgd", "d-psgd", "dcd-psgd", "ecd-psgd"})
     void goesOnInALaterEpoch(String method) throws DecodeException {
@@ -200,7 +200,7 @@ class ResumeTest {
         assertThat(later).isGreaterThan(1);
     }
 
-    /** A neighbour that has asked again may have got increments of ticks that are still to come when all stand. */
+    /** A neighbour that retried may hold increments of ticks after the one at which all pause. */
     @ParameterizedTest
     @CsvSource({
         "choco-sgd, one-peer-exponential",
@@ -238,7 +238,7 @@ class ResumeTest {
                         trial.n(), List.of(), seed, trial.withCheckpoints().retryingAfter(50_000_000L), reports::add);
     }
 
-    /** With a log the coordinator dies alone; the peers, one of which is in its second process, go on with its successor. */
+    /** With a log, only the coordinator crashes. The peers, one of them restarted, continue with its successor. */
     @Test
     void coordinatorReturnsInALaterEpoch() {
         List<String> overrides = new ArrayList<>(Catalogue.exampleOverrides("choco-sgd"));
@@ -280,7 +280,7 @@ class ResumeTest {
         goesOnAfterAStopAtAnyMoment("mcm");
     }
 
-    /** Actors that stop at any report go on from what is on the disk then, as often as it takes. */
+    /** Actors that stop at any report resume from the disk, as often as needed. */
     @Tag("long")
     @ParameterizedTest
     @MethodSource("all")

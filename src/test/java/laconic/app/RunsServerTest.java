@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A program that speaks HTTP only submits a run, forgets it, and fetches its directory later. */
+/** Tests the HTTP API for runs: a client submits a run, disconnects and later fetches the run directory. */
 class RunsServerTest {
 
     private static final String EXPERIMENT = """

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What authors of scripts do wrong: one sentence on the terminal says what it is. */
+/** Tests that each common mistake in a user's script is reported in one sentence on the terminal. */
 class ScriptMistakesTest {
 
     /** Line 10 is the mistake, made from the first step on or before. */

@@ -33,10 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * The model of a user's script ends with the same bits wherever it is trained and whatever is killed meanwhile, and no process of the
- * script outlives the run.
- */
+/** Tests that a user's script trains a bit-identical model on every host and despite kills, and leaves no process behind. */
 class ScriptRunTest {
 
     /** Least squares. In the midst of the run it kills the JVM that asks it, once, where a file {@code kill} says so. */
@@ -111,7 +108,7 @@ class ScriptRunTest {
                 .asText();
     }
 
-    /** One process answers all of these: a run in virtual time, one on actors, and one from a cut in its middle. */
+    /** One process serves a simulated run, a run on actors, and a run resumed from a snapshot. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -129,7 +126,7 @@ class ScriptRunTest {
         check("slices=3", "method={ type = ef21, step = 0.1, up { type = top-k, ratio = 0.5 } }");
     }
 
-    /** The optimiser's moments are a worker's state: they go on from where they were. */
+    /** The optimiser's moments are part of a worker's state and are restored. */
     @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"method={ type = sgd, step = 1 }", "participation.fraction=0.5"})
@@ -166,7 +163,7 @@ class ScriptRunTest {
         return finished.reason() + " " + Long.toHexString(Vectors.digest(finished.model()));
     }
 
-    /** Peers go on at their own pace while one of them looks at the model: in virtual time, from a cut in its middle, and on actors. */
+    /** Peers keep training while one evaluates the model: simulated, resumed from a snapshot, and on actors. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -291,7 +288,7 @@ class ScriptRunTest {
         assertThat(digest(run)).isEqualTo(simulated());
     }
 
-    /** The server and the client run no script, so they have to hear from a member what the model is. */
+    /** The server and the client run no script, so a member must describe the model to them. */
     @Tag("long")
     @Test
     void aClusterEndsWithTheSameBits() throws Exception {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The scenarios that come with the program: each says what to expect, injects something, and violates nothing. */
+/** Tests that each bundled fault scenario states what to expect, injects a fault and violates no invariant. */
 class ShippedFaultsTest {
 
     static Stream<Path> scenarios() throws IOException {

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A server in slices computes what one server does, on every host and under faults. {@code -Dseeds=} runs more. */
+/** Tests that a server sharded into slices computes what one server does, on every host and under faults. {@code -Dseeds=} runs more. */
 class SlicesTest {
 
     private static final int SEEDS = Integer.getInteger("seeds", 5);
@@ -284,7 +284,7 @@ class SlicesTest {
         assertThat(end.absent()).containsExactly(new Report.Absent(3, 3));
     }
 
-    /** No worker can go on. */
+    /** No worker can continue. */
     @Test
     void gradientThatIsNotFiniteEndsTheRun() {
         Trial trial = trial("slices=4", "method.step=1e200", "evaluate.every=40");

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who got which rows: written into the run directory, and read back. */
+/** Tests writing the assignment of data rows to workers into the run directory, and reading it back. */
 class SplitFileTest {
 
     @TempDir

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code problem.start} and {@code problem.weights} in whole runs. */
+/** Tests the initial model ({@code problem.start}) and the workers' weights ({@code problem.weights}) in whole runs. */
 class StartAndWeightsTest {
 
     private static final String TEXT = """

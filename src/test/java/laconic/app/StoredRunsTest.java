@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs that earlier releases kept go on, and end with the model of a run that nobody interrupted. */
+/** Tests that runs stored by earlier releases resume and end with the model of an uninterrupted run. */
 class StoredRunsTest {
 
     private static final Path RELEASED = Path.of("src/test/resources/released");

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code laconic sweep}, from the words on the command line to its directory. */
+/** Tests {@code laconic sweep} end to end, from the arguments to the output directory. */
 class SweepTest {
 
     private static final String COUNTEREXAMPLE =
@@ -292,8 +292,8 @@ class SweepTest {
     }
 
     /**
-     * A sweep whose process is told to end leaves its table and page, and goes on to the same result. Its second run waits for
-     * data from a pipe, so that it cannot have ended.
+     * A terminated sweep leaves its table and page, and resumes to the same result. Its second run blocks on a pipe, so it cannot have
+     * ended.
      */
     @Test
     void leavesWhatItHasAndGoesOn() throws IOException, InterruptedException {

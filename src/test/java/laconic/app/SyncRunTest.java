@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Scripts with laconic.sync through the whole program. The tests of the Python package have more shapes of scripts. */
+/** Tests scripts that call laconic.sync end to end. The Python package's tests cover more kinds of scripts. */
 @Tag("long")
 class SyncRunTest {
 
@@ -154,7 +154,7 @@ class SyncRunTest {
         assertAreTheRunsModel("final-0.pt", "final-1.pt");
     }
 
-    /** The members start no script only to look at it, and the second copies the start of the first. */
+    /** Members start no script just to inspect it, and the second copies the first one's initial model. */
     @Test
     void aClusterTrainsTheSameBitsAndCollectsTheOutput() throws Exception {
         Path script = script("", "", "");

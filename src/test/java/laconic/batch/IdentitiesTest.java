@@ -14,8 +14,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Methods that are another one in a special case reach the same model, up to the order of additions. Each case runs
- * both through the real nodes on heterogeneous quadratics, with the same random choices where they have any.
+ * Tests that a method that reduces to another in a special case reaches the same model, up to the order of additions. Each case runs both
+ * through the real nodes on heterogeneous quadratics, with the same random choices where they have any.
  */
 class IdentitiesTest {
 
@@ -97,7 +97,7 @@ class IdentitiesTest {
                 Arguments.of("rand-mcm, groups = 4" + UP + TOP_DOWN, "mcm" + UP + TOP_DOWN),
                 Arguments.of("artemis, correction = pp1" + UP + RATE + EXACT_DOWN, diana),
                 Arguments.of("m3, beta = 1, up-sync-probability = 1" + UP + perm, "marina-p" + perm),
-                // Top-k of a multiple is the multiple, so the step may stand inside (EF) or outside (DoubleSqueeze).
+                // Top-k commutes with scaling, so the step may be inside (EF) or outside (DoubleSqueeze).
                 Arguments.of(
                         "double-squeeze, up { type = top-k, k = 2 }" + EXACT_DOWN,
                         "ef-sgd, up { type = top-k, k = 2 }"));

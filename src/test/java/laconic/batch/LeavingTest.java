@@ -20,10 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * A worker that is lost from the start and leaves the mean might as well not be there: without compression every method
- * is gradient descent on the data of the others, up to the order of additions.
- */
+/** Tests that without compression a worker that is lost from the start and excluded from the mean has no effect on any method. */
 class LeavingTest {
 
     private static final int ROWS_EACH = 4;
@@ -103,7 +100,6 @@ class LeavingTest {
         }
     }
 
-    /** Its full rounds could not close. */
     @Test
     void aMethodThatNeedsEveryoneIsRefused() {
         assertThatThrownBy(() -> without("pp-marina, sync-probability = 0.5" + EXACT_UP))

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+/** Tests the short labels that distinguish the configurations of a batch of runs. */
 class RunLabelsTest {
 
     private static List<String> names(String... methods) {
@@ -13,7 +14,6 @@ class RunLabelsTest {
                 List.of(methods).stream().map(each -> Map.of("method", each)).toList());
     }
 
-    /** As much as tells configurations apart, and no more. */
     @Test
     void typesComeFirst() {
         assertThat(names("{ type = gd }", "{ type = ef21, up { type = top-k, k = 5 } }"))

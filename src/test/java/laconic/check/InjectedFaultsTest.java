@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Faults in front of actors: whoever then took part, the run computes the plain method on that participation. */
+/** Tests that a run on actors with injected faults equals the reference algorithm on the recorded participation. */
 class InjectedFaultsTest {
 
     private static final String EXPERIMENT = """
@@ -46,7 +46,7 @@ class InjectedFaultsTest {
         assertThat(kinds).contains(Kind.UNDECODABLE).doesNotContain(Kind.DIGEST_MISMATCH, Kind.GAP);
     }
 
-    /** A round closes with one answer of five, so that the run goes on whoever is away. */
+    /** A round closes with one answer of five, so that the run continues whoever is absent. */
     @Test
     void processesDieAndComeBackCutOffAndStandStill() throws Exception {
         run("""

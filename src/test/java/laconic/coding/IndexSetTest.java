@@ -7,7 +7,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** The index-set code against its input, by hand for a small set, and against the shape of its choices. */
+/** Tests the encoding of sets of indices: round trips, a small set by hand, and the encoder's choices. */
 class IndexSetTest {
 
     private static byte[] encoded(int[] index, int m) {

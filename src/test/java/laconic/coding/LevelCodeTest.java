@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** The level code against its input and against the order-0 entropy. */
+/** Tests the encoding of quantisation levels: round trips, and the length against the order-0 entropy. */
 class LevelCodeTest {
 
     private static int[] decoded(byte[] bytes, int m) throws DecodeException {

@@ -16,8 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Every stated ω, α, β, γ, δ against the mean over many draws, on vectors that are hard for one or another compressor.
- * {@code -Dlaconic.draws=100000} takes the full number.
+ * Checks every compressor's stated ω, α, β, γ, δ against the mean over many draws on hard vectors. {@code -Dlaconic.draws=100000} takes the
+ * full number.
  */
 class ConstantsTest {
 

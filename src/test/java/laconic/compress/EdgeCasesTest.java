@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Vectors at the edges: zero, one coordinate, ties, denormals, overflow, infinities and NaN. */
+/** Tests every compressor on edge cases: zero, one coordinate, ties, denormals, overflow, infinities and NaN. */
 class EdgeCasesTest {
 
     private static final Draw DRAW = new SeededRandomness(3, 4).draw(Purpose.UP, 1, 0);

@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 import laconic.math.Draw;
 
-/** A draw whose answers a test gives. */
+/** A source of a compressor's random choices whose values the test supplies. */
 record FormulaDraw(double[] uniforms, int[] subset, int[] permutation) implements Draw {
 
     static FormulaDraw uniforms(double... uniforms) {

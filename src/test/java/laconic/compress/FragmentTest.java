@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** One block a round. */
+/** Tests the compressor that sends one block of the vector in each round. */
 class FragmentTest {
 
     private static final double[] X = {1, 2, 3, 4, 5, 6, 7};

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Decoders are total: mutated payloads give a {@link DecodeException} or a payload whose encoding is those very bytes, in a
- * JVM with 64 MB. {@code -Dlaconic.mutations=1000000} runs the full number for each codec.
+ * Fuzzes the payload decoders in a JVM with 64 MB. A mutated payload must throw {@link DecodeException} or encode again to the same bytes.
+ * {@code -Dlaconic.mutations=1000000} runs the full number for each codec.
  */
 class FuzzTest {
 

@@ -13,7 +13,7 @@ import java.util.Set;
 import laconic.math.Draw;
 import org.junit.jupiter.api.Test;
 
-/** One vector through every compressor, against a reference implementation in another language. */
+/** Compares every compressor's output on one vector with a reference implementation in another language. */
 class GoldenCompressorsTest {
 
     private static final double TOLERANCE = 1e-12;

@@ -12,7 +12,7 @@ import laconic.math.Purpose;
 import laconic.math.SeededRandomness;
 import org.junit.jupiter.api.Test;
 
-/** Vectors that all processors share: an entry is compressed as it would be by itself. */
+/** Tests that long vectors, which are compressed in parallel, give the same result as compressing each entry alone. */
 class LongVectorsTest {
 
     private static final int D = 300_001;
@@ -95,7 +95,7 @@ class LongVectorsTest {
         assertThat(compressed(new TopK(Size.count(k)))).isEqualTo(expected);
     }
 
-    /** What the writer knows of its payload, what a reader keeps of it, and its bytes alone say the same; -0.0 tells what is not added. */
+    /** The writer's payload, a reader's cached form and the bytes alone agree. -0.0 reveals entries that are not added. */
     @Test
     void isAddedAlikeHoweverOftenItIsRead() throws Exception {
         int d = 3000;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.within;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** By hand: 32 Mbit become 1 Mbit for 31 ms of work, which is even at 1 Gbit/s. */
+/** Tests the bandwidth below which compression saves time. Example: 31 ms to reduce 32 Mbit to 1 Mbit breaks even at 1 Gbit/s. */
 class PayoffTest {
 
     private final Payoff payoff = new Payoff(32e6, 1e6, 0.031);

@@ -12,7 +12,7 @@ import laconic.math.Purpose;
 import laconic.math.SeededRandomness;
 import org.junit.jupiter.api.Test;
 
-/** The kernels and the code of scaled signs against plain loops, bit for bit. */
+/** Compares the kernels and encoding of the scaled-sign compressor with plain loops, bit for bit. */
 class ScaledSignTest {
 
     private static final Draw DRAW = new SeededRandomness(1, 1).draw(Purpose.values()[0], 0, 0);

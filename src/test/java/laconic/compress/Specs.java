@@ -4,7 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Every compressor in a few parameters, by names that are also those of the wire files. */
+/** Lists every compressor with a few parameter values, under the names of the wire-format fixture files. */
 final class Specs {
 
     private Specs() {}

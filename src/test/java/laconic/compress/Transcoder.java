@@ -6,7 +6,7 @@ import laconic.coding.LevelCode;
 import laconic.coding.LevelReader;
 import laconic.math.Draw;
 
-/** Decodes a payload to its symbols and encodes these again with the encoders' own writers; also the grammar in one place. */
+/** Decodes a payload to its symbols and encodes them again with the production writers. It also documents the payload grammar. */
 final class Transcoder {
 
     private final Input in;

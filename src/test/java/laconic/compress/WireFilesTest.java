@@ -18,9 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The bytes of wire version 1, in {@code src/test/resources/wire/v1}: what is written today is read for ever. Each file ends
- * in the digest of the vector that the payload before it decodes to. {@code -Dlaconic.wire.write=DIRECTORY} writes them anew,
- * which only a new version may do.
+ * Checks that the version 1 payloads in {@code src/test/resources/wire/v1} stay readable. Each file ends in the digest of its decoded
+ * vector. {@code -Dlaconic.wire.write=DIRECTORY} regenerates the files, which only a new version may do.
  */
 class WireFilesTest {
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The real data set of the papers, against optima that another implementation found. */
+/** Tests logistic regression on the a9a data set against optima from another implementation. */
 class A9aTest {
     private static final Path DATA = Path.of("../shared/data");
 

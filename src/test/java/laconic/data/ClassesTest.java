@@ -10,6 +10,7 @@ import laconic.objective.DenseRows;
 import laconic.objective.Samples;
 import org.junit.jupiter.api.Test;
 
+/** Tests the mapping of a data set's labels to class indices. */
 class ClassesTest {
     private static Samples labelled(double... labels) {
         double[][] rows = new double[labels.length][1];
@@ -64,7 +65,7 @@ class ClassesTest {
                 .hasMessageStartingWith("the labels of the training samples are cat, cow, dog: ");
     }
 
-    /** Prices are whole, too. */
+    /** Prices are integers too, but not classes. */
     @Test
     void fewNumbersAreClassesAndManyAreNot() {
         assertThat(likely(IntStream.range(0, 300).mapToDouble(i -> i % 3 * 10))).isTrue();

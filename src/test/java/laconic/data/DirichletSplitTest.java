@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests the non-IID split of rows among workers by Dirichlet-distributed class shares. */
 class DirichletSplitTest {
     /** Rows that carry their number, of which every tenth has the label 0, …, 9. */
     private static Samples rows(int count) {

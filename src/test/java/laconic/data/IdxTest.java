@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** Tests the reader of IDX files, the format of MNIST. */
 class IdxTest {
     /** Two images of 2 × 2 pixels. */
     private static final String IMAGES = "00000803 00000002 00000002 00000002 00ff0033 80000000";
@@ -68,7 +69,6 @@ class IdxTest {
         assertThatThrownBy(() -> SampleFile.read(empty, null)).hasMessageStartingWith(empty + " holds no samples");
     }
 
-    /** More images and pixels than any first buffer. */
     @Test
     void growsWithTheFile() throws IOException {
         byte[] images = Arrays.copyOf(bytes("00000802 00000bb8 00000064"), 12 + 3000 * 100);

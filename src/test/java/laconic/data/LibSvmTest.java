@@ -101,7 +101,6 @@ class LibSvmTest {
         assertThat(rows.value()).containsExactly(Double.parseDouble(number));
     }
 
-    /** More rows, entries and bytes than any first buffer. */
     @Test
     void growsWithTheFile() throws IOException {
         StringBuilder text = new StringBuilder();

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Softmax regression and a network on real images: 8000 to train, by label over ten workers, 2000 to test. */
+/** Trains softmax regression and a neural network on MNIST: 8000 training images split by label over ten workers, and 2000 test images. */
 class MnistTest {
     private static final Path IMAGES = Path.of("../shared/data/t10k-images-idx3-ubyte.gz");
     private static final int WORKERS = 10;

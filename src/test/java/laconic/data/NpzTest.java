@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Files as NumPy writes them; {@code reference.py} beside them says what is in them. */
+/** Tests the reader of NumPy files. {@code reference.py} beside the files defines their contents. */
 class NpzTest {
     private static final Path KINDS = Path.of("src", "test", "resources", "data", "kinds.npz");
 

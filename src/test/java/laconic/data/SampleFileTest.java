@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is understood of files that do not say what they are. */
+/** Tests how the format and contents of a data file are detected. */
 class SampleFileTest {
 
     @TempDir

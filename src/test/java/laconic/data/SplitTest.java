@@ -12,8 +12,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+/** Tests the splits of a data set's rows among workers. */
 class SplitTest {
-    /** Eleven rows that carry their number, with labels 2 0 1 2 0 1 …. */
+    /** Eleven rows that hold their own index, with labels 2 0 1 2 0 1 …. */
     private static Samples eleven() {
         double[][] rows = new double[11][1];
         double[] labels = new double[11];

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tables as spreadsheets, R, pandas and people write them. */
+/** Tests the reader of CSV-like tables as spreadsheets, R, pandas and people write them. */
 class TableTest {
 
     @TempDir
@@ -164,7 +164,6 @@ class TableTest {
                         "line 2, column size: 'large' is no finite number, as the training data have here");
     }
 
-    /** None is a word where all are. */
     @Test
     void dashesAndNoneMayBeWords() throws IOException {
         assertThat(SampleFile.read(file("a,y\\n1,None\\n2,-\\n3,None"), null).words())
@@ -386,7 +385,6 @@ class TableTest {
         }
     }
 
-    /** What Java writes is read back to the last bit, by either mark. */
     @Test
     void numbersKeepTheirBits() throws IOException {
         Random random = new Random(1);

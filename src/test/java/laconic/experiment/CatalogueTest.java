@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every name of the file format is either there and works, or is said not to be built yet. */
+/** Tests that every type name of the experiment file either works or is reported as not implemented. */
 class CatalogueTest {
 
     /** The names of the contract, from design.md. */
@@ -55,7 +55,6 @@ class CatalogueTest {
         return Compressors.ENTRIES.stream().map(Entry::name);
     }
 
-    /** What the catalogue says of a compressor's class is what the compressor is. */
     @ParameterizedTest
     @MethodSource("compressors")
     void compressorsAreOfTheirKind(String name) {

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Data files as people have them, from the file to the loss after 50 rounds of gradient descent, against NumPy:
+ * Loads data files of common formats and compares the loss after 50 rounds of gradient descent with NumPy's.
  * src/test/resources/data/reference.py made the files and printed the losses.
  */
 class DataFilesTest {
@@ -165,7 +165,7 @@ class DataFilesTest {
                 .hasMessageContaining("problem.data.lable is not a key of a data file; its keys are file, label");
     }
 
-    /** A member of a cluster may have the file elsewhere; a name that somebody typed stands for that file alone. */
+    /** A cluster member may have the file elsewhere. A name that the user typed means that file alone. */
     @Test
     void aFileOfTheSameNameIsTakenOnlyForOneThatIsKnown() throws IOException {
         Path here = Files.createDirectory(directory.resolve("here"));

@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 import laconic.cluster.member.MemberConfig;
 import org.junit.jupiter.api.Test;
 
-/** The tables of keys in docs/ say what the program does; {@code -Dlaconic.docs=write} renews them. */
+/** Checks the tables of configuration keys in docs/ against the program. {@code -Dlaconic.docs=write} regenerates them. */
 class ExperimentFileReferenceTest {
 
     private static final String HEAD = "| Key | Value | Default | Meaning |\n|---|---|---|---|\n";

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** An extension's method that cannot be is refused before anything runs, in a sentence that says what can. */
+/** Tests that an extension's invalid method is refused before the run, with a message that names what is allowed. */
 class ExtensionsTest {
 
     private static final int N = 3;

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests the limits on nesting and substitutions in HOCON files. */
 class HoconTest {
 
     private static final int MANY = 30_000;

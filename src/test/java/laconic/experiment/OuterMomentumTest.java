@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The server's momentum in double-squeeze. */
+/** Tests the server-side momentum of the method double-squeeze. */
 class OuterMomentumTest {
 
     private static final String TEXT = """

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A resolved experiment says every number, and runs to the same bits wherever it is read. */
+/** Tests that a resolved experiment file states every value and reproduces the run bit for bit anywhere. */
 class ResolvedTest {
 
     private static final String BASE = """

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The problems over samples, as the experiment file names them. */
+/** Tests the problems on data sets, such as softmax regression, as an experiment file configures them. */
 class SampleProblemsTest {
 
     private static final String DATA = "data { type = synthetic, rows = 400, features = 5, classes = 3 }, test = 100";

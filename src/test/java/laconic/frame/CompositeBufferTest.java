@@ -17,7 +17,7 @@ import laconic.replica.CatchUp;
 import laconic.replica.Increment;
 import org.junit.jupiter.api.Test;
 
-/** Large frames on a connection of their own. */
+/** Tests the checksums and stream transfer of large frames that consist of several buffers. */
 class CompositeBufferTest {
 
     private static final int MOST = 1 << 20;
@@ -74,7 +74,6 @@ class CompositeBufferTest {
         assertThat(read(written(small))).isEqualTo(small);
     }
 
-    /** The checksum is the same whichever way a frame goes. */
     @Test
     void bytesDoNotDependOnTheWay() throws Exception {
         Message message = new Message.EvaluationRequest(4, new float[70_000]);

@@ -38,6 +38,7 @@ import laconic.replica.Increment;
 import laconic.sim.PlainLoop;
 import org.junit.jupiter.api.Test;
 
+/** Tests that every message and report round-trips through its binary frame. */
 class FrameCodecTest {
 
     private static final long SESSION = 0x1234_5678_9abc_def0L;
@@ -218,7 +219,6 @@ class FrameCodecTest {
                 .isEqualTo(Arrays.stream(Report.class.getPermittedSubclasses()).collect(Collectors.toSet()));
     }
 
-    /** A frame that comes in pieces means the same, wherever they end. */
     @Test
     void piecesMeanWhatTheWholeFrameMeans() throws DecodeException {
         Random random = new Random(5);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A message that is longer than a frame arrives whole, or not at all. */
+/** Tests that a message split over several frames arrives whole or not at all. */
 class SegmentsTest {
 
     private final FrameCodec codec = new FrameCodec(7, 2, node -> 100 + node);

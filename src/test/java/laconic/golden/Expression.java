@@ -8,9 +8,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A formula as golden files write them: {@code t%4==3}, {@code (3 t + 2 i + j) mod d}, {@code frac((1009 t + 1) * 0.5)}.
- * Everything is a float64; a comparison is 1 or 0; a product's sign may be left out; {@code a mod b} is {@code a % b} and
- * never negative.
+ * Evaluates the formulas in golden files, such as {@code t%4==3}, {@code (3 t + 2 i + j) mod d} and {@code frac((1009 t + 1) * 0.5)}.
+ * Everything is a float64; a comparison is 1 or 0; a product's sign may be left out; {@code a mod b} is {@code a % b} and never negative.
  */
 @FunctionalInterface
 interface Expression {

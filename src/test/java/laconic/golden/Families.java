@@ -36,7 +36,7 @@ import laconic.method.Scaffold;
 import laconic.method.ServerMethod;
 import laconic.method.TwoDirection;
 
-/** What golden files there are: one line per beginning of their names. */
+/** Maps the name prefix of each golden file (a reference trajectory) to the method that replays it. */
 final class Families {
 
     /** Makes a file's trajectory, keyed like the file; null in the table where the method is not built. */
@@ -114,10 +114,7 @@ final class Families {
         ALL.put(beginning, file -> Replay.gossip(file, method));
     }
 
-    /**
-     * The family with the longest beginning of a file's name, word by word; null where there is none or it is not built. Local
-     * steps make no other method.
-     */
+    /** The family with the longest word-wise prefix of the name, ignoring local steps; null if there is none or it is not built. */
     static Family of(String name) {
         String words = name.replaceAll("[^A-Za-z0-9]+", "_").replaceFirst("^(local|delayed)_", "") + "_";
         String longest = "";

@@ -34,7 +34,7 @@ import laconic.objective.Quadratic;
 import laconic.objective.Samples;
 import laconic.objective.Zero;
 
-/** One golden file: method and wiring come from its name and the words of {@code hyper}, every number from its content. */
+/** Parses a golden file, a reference trajectory. Its name and {@code hyper} select the method; its content gives every number. */
 final class GoldenFile {
 
     private static final ObjectMapper MAPPER = new ObjectMapper();
@@ -141,7 +141,7 @@ final class GoldenFile {
         return layers;
     }
 
-    /** Local steps that stand for a gradient; 0 where the method takes them itself. */
+    /** Local steps that replace a gradient; 0 where the method takes them itself. */
     int localSteps() {
         return name.startsWith("scaff") ? 0 : (int) number("local_steps", 0);
     }

@@ -9,13 +9,13 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The verdict on a directory of golden files.
+ * Replays a directory of golden files and holds the results.
  *
- * @param passed names of the files that were met
- * @param failed names, each with what was not met
+ * @param passed names of the files that matched
+ * @param failed names, each with its mismatch
  * @param skipped names of the files whose method is not built
  * @param largest the largest deviation relative to max(1, |value|) among all that were replayed
- * @param where the file of it
+ * @param where the file with that deviation
  */
 public record GoldenRun(List<String> passed, List<String> failed, List<String> skipped, double largest, String where) {
 

@@ -9,7 +9,7 @@ import laconic.math.Draw;
 import laconic.math.Purpose;
 import laconic.math.Randomness;
 
-/** The random choices of a golden file, by the formulas it carries. Worker i is i, the server n, its choice for i n+1+i. */
+/** Supplies the random choices that a golden file's formulas prescribe. Worker i is i, the server n, its choice for i n+1+i. */
 final class InjectedRandomness implements Randomness {
 
     private static final Pattern SET_ADDRESS = Pattern.compile("S\\(([^,()]+),([^,()]+)\\)");

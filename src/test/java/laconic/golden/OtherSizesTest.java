@@ -12,7 +12,7 @@ import java.util.function.IntPredicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** GoldenTest reads files of other problems, sizes and hyperparameters, takes no number from a name, and can fail. */
+/** Tests that GoldenTest handles other problems, sizes and hyperparameters, takes no number from a file name, and can fail. */
 class OtherSizesTest {
 
     private static final double[] PLAIN = {0, 0, 0};

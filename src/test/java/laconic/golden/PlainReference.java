@@ -13,8 +13,8 @@ import java.util.SplittableRandom;
 import java.util.function.IntPredicate;
 
 /**
- * Writes golden files of other problems, sizes and hyperparameters: the plain algorithms as the specification states them,
- * over arrays, with their own compressors and the published injection formulas. It uses nothing of the system.
+ * Generates golden files for other problems, sizes and hyperparameters with independent implementations of the algorithms. They follow the
+ * specification and the published injection formulas, have their own compressors and use no production code.
  */
 final class PlainReference {
 

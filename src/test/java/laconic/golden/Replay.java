@@ -33,8 +33,8 @@ import laconic.trial.LocalData;
 import laconic.trial.LocalSteps;
 
 /**
- * A run of a golden file through the production nodes in the simulator, over an ideal network with a float64 wire. Its
- * trajectory is keyed as the files are: f or f_mean, consensus_error, x_final or X_final (row after row).
+ * Runs a golden file through the production nodes in the simulator, over an ideal network with a float64 wire. Its trajectory is keyed as
+ * the files are: f or f_mean, consensus_error, x_final or X_final (row after row).
  */
 final class Replay {
 

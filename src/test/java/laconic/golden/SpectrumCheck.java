@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import laconic.topology.Graph;
 import laconic.topology.MixingMatrix;
 
-/** The spectra of the graphs of {@code topologies.json}, keyed as graph/weights/quantity. */
+/** Computes the spectra of the graphs in {@code topologies.json}, keyed as graph/weights/quantity. */
 final class SpectrumCheck {
 
     private SpectrumCheck() {}

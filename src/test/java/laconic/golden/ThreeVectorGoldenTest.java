@@ -13,7 +13,7 @@ import laconic.method.SummedGossip;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** CHOCO's published trajectories with one sum in place of a copy for each neighbour. */
+/** Replays CHOCO's reference trajectories with the variant that stores one sum instead of a copy for each neighbour. */
 class ThreeVectorGoldenTest {
 
     private static List<Path> files() throws IOException {

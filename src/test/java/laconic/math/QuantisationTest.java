@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** The quantisation kernels against the formulas as the papers write them. */
+/** Compares the quantisation kernels with the papers' formulas. */
 class QuantisationTest {
 
     private static final int N = 20_000;

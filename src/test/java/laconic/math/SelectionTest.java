@@ -8,7 +8,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** The selection kernel against a sort. */
+/** Compares the top-k selection kernel with a sort. */
 class SelectionTest {
 
     private static int[] sorted(double[] x, int offset, int m, int k) {
@@ -93,7 +93,7 @@ class SelectionTest {
         }
     }
 
-    /** A sample that sees only large entries guesses too high a bound; the result must not change. */
+    /** A sample of only large entries gives too high a bound. */
     @Test
     void aMisleadingSampleChangesNothing() {
         int m = 100_000;

@@ -63,7 +63,7 @@ class VectorsTest {
                 .isEqualTo(changed);
     }
 
-    /** All processors share these; an entry is what it would be by itself. */
+    /** Long vectors are processed in parallel. */
     @Test
     void longVectorsHaveTheBitsOfShortOnes() {
         int d = 4 * ParallelPasses.LENGTH + 12_345;

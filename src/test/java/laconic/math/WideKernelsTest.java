@@ -10,7 +10,7 @@ import java.util.Arrays;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Both ways to make a pass, bit for bit, in a JVM of its own: the module must be asked for at the start. */
+/** Tests that the SIMD and scalar kernels give identical bits. It starts a JVM, since the vector module must be enabled at launch. */
 class WideKernelsTest {
 
     private static final String MODULE = "jdk.incubator.vector";

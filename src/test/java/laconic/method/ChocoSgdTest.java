@@ -22,7 +22,7 @@ import laconic.topology.MixingMatrix;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** CHOCO-SGD's options on the production nodes beside a loop over whole matrices with a compressor of its own. */
+/** Compares CHOCO-SGD's options on the production nodes with an independent matrix implementation that has its own compressor. */
 class ChocoSgdTest {
 
     private static final int N = 8;

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Gossip methods on the production nodes, on graphs that stay and graphs that change, beside loops over whole matrices. */
+/** Compares gossip methods on the production nodes with matrix implementations, on static and time-varying graphs. */
 class GossipMethodsTest {
 
     private static final int N = 8;

@@ -21,7 +21,7 @@ import laconic.sim.Network;
 import laconic.topology.Mixing;
 
 /**
- * A gossip method on the production nodes in the simulator.
+ * Runs a gossip method on the production nodes in the simulator and holds the result.
  *
  * @param models x_i at the end, shape (n, d)
  * @param last the last evaluated row

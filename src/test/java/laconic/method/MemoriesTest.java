@@ -23,7 +23,7 @@ import laconic.replica.Stream;
 import laconic.replica.Writer;
 import org.junit.jupiter.api.Test;
 
-/** What is kept of one round for the next must be what would be worked out anew, to the bit. */
+/** Tests that values cached from one round to the next equal their recomputation bit for bit. */
 class MemoriesTest {
 
     /** So long that few entries are worth knowing. */

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A model that travels whole, in rounds that ask half of the workers. */
+/** Tests the uncompressed downlink of the model in rounds that sample half of the workers. */
 class ModelTest {
 
     private static final int D = 40;

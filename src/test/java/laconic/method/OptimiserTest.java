@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Steps, momentum and schedules give the numbers of PyTorch 2's SGD, Adam, CosineAnnealingLR and MultiStepLR. */
+/** Compares steps, momentum and schedules with PyTorch 2's SGD, Adam, CosineAnnealingLR and MultiStepLR. */
 class OptimiserTest {
 
     private static void assertSteps(StepSize actual, double... expected) {

@@ -7,7 +7,7 @@ import laconic.Sources;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the catalogue's methods are made of is offered to everybody's. */
+/** Checks that the built-in methods use only API that is public to extensions. */
 class OutsideTest {
 
     private static final Path HERE = Path.of("src", "main", "java", "laconic", "method");

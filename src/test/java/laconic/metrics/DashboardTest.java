@@ -22,10 +22,7 @@ import laconic.Child;
 import laconic.node.Report;
 import org.junit.jupiter.api.Test;
 
-/**
- * The dashboards and alert rules against a scrape of a process that has seen a run, Grafana's types and Prometheus'
- * checker; {@code -Dlaconic.docs=write} renews the dashboards.
- */
+/** Checks dashboards and alerts against a scrape, Grafana's types and promtool. {@code -Dlaconic.docs=write} renews the dashboards. */
 class DashboardTest {
 
     private static final Path DIRECTORY = Path.of("dashboards");

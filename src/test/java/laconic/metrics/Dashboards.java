@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** The Grafana dashboards: rows of panels, from left to right, of which the files in {@code dashboards/} are made. */
+/** Defines the Grafana dashboards, as rows of panels, from which the files in {@code dashboards/} are generated. */
 final class Dashboards {
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -65,7 +65,7 @@ final class Dashboards {
         dashboard.set("panels", panels);
     }
 
-    /** All of them, by the name of their file without its ending. */
+    /** All dashboards, by file name without extension. */
     static Map<String, ObjectNode> all() {
         Map<String, ObjectNode> all = new LinkedHashMap<>();
         all.put("training", training());

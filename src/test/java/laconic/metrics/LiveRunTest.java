@@ -12,6 +12,7 @@ import laconic.node.Row;
 import laconic.node.Stop;
 import org.junit.jupiter.api.Test;
 
+/** Tests the summary of a running run that the live page shows. */
 class LiveRunTest {
 
     private final LiveRun live = new LiveRun(() -> 0);

@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** docs/metrics.md lists what {@link Metric} declares; {@code -Dlaconic.docs=write} renews it. */
+/** Checks that docs/metrics.md lists what {@link Metric} declares. {@code -Dlaconic.docs=write} regenerates the page. */
 class MetricsPageTest {
 
     private static final Path FILE = Path.of("docs", "metrics.md");

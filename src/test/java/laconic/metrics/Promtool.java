@@ -11,12 +11,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import laconic.Child;
 
-/** Prometheus' own checker: the system property {@code promtool}, or the one on the PATH; tests skip where there is none. */
+/** Runs Prometheus' checker, from the system property {@code promtool} or the PATH. Tests skip where there is none. */
 final class Promtool {
 
     private Promtool() {}
 
-    /** What it says on both streams when given the input. */
+    /** Runs the checker on the input and returns both output streams. */
     static Child check(String input, String... arguments) throws IOException, InterruptedException {
         Optional<Path> promtool = Stream.concat(
                         Stream.ofNullable(System.getProperty("promtool")).map(Path::of),

@@ -18,6 +18,7 @@ import laconic.node.Row;
 import laconic.node.Stop;
 import org.junit.jupiter.api.Test;
 
+/** Tests how a run's reports update the Prometheus meters. */
 class RunMetricsTest {
 
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);

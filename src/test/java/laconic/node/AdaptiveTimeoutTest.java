@@ -7,12 +7,12 @@ import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 import org.junit.jupiter.api.Test;
 
-/** How long a node waits, in units of no meaning: at least 10, at first 100, at most 1000. */
+/** Tests the time-out that adapts to reply times. In arbitrary units it starts at 100 and stays between 10 and 1000. */
 class AdaptiveTimeoutTest {
 
     private final AdaptiveTimeout timeout = new AdaptiveTimeout(new RetryBounds(10, 100, 1000));
 
-    /** The time after the last asking at which it is time to ask again. */
+    /** The time from the last request until the retry. */
     private long waits(long asked) {
         long wait = 0;
         while (!timeout.isExpired(asked + wait)) {
@@ -70,7 +70,7 @@ class AdaptiveTimeoutTest {
         assertThat(first.isExpired(299_004_000)).isTrue();
     }
 
-    /** Which of two questions an answer answers is not known: it may be late for the first, or soon after the second. */
+    /** A reply to a repeated request is ambiguous: it may be late for the first or early for the second. */
     @Test
     void learnsNothingFromARepeatedQuestion() {
         timeout.onRequest(0);

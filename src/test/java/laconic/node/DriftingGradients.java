@@ -4,7 +4,7 @@ import laconic.coding.DecodeException;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 
-/** Gradients whose source has a state of its own: with every step that counted they drift a little further. */
+/** A stateful gradient source for tests: its gradients drift further with every step that counted. */
 public final class DriftingGradients implements WatchedGradients {
 
     private static final double DRIFT = 1e-3;

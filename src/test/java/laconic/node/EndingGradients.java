@@ -2,7 +2,7 @@ package laconic.node;
 
 import java.util.Map;
 
-/** Gradients of a training loop that is over: there are none from a round on. */
+/** A gradient source that stops at a given round, like a training loop that has finished. */
 public final class EndingGradients implements WatchedGradients {
 
     public static final String WHY = "its loop has come to its end";

@@ -9,7 +9,7 @@ import laconic.math.Ranges;
 import laconic.math.SeededRandomness;
 import org.junit.jupiter.api.Test;
 
-/** A hub that has to ask others what its model is like. */
+/** Tests a hub (server or coordinator) that must ask other nodes to evaluate its model. */
 class HubTest {
 
     private static final long TIMEOUT = 1000;
@@ -29,7 +29,6 @@ class HubTest {
         return nodes;
     }
 
-    /** A gap that somebody else has measured ends a run, too. */
     @Test
     void stopsAtAGapThatAnotherHasMeasured() {
         Stop stop = new Stop(100, 0.5, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);
@@ -65,7 +64,7 @@ class HubTest {
         assertThat(out.sent.remove().to()).isEqualTo(2);
     }
 
-    /** A last look is taken if somebody can: nobody waits for one that has gone. */
+    /** The final evaluation needs a node that is still present: the hub waits for none that has left. */
     @Test
     void endsWhereNobodyIsLeftToLook() {
         Hub hub = new Hub(plan(), new Schedule(null, 5, Double.NaN, Stop.after(10)), () -> Ranges.of(model), List::of);

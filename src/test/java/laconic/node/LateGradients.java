@@ -6,8 +6,8 @@ import java.util.List;
 import laconic.math.SeededRandomness;
 
 /**
- * Gradients as a model elsewhere has them: each is taken at the point that was asked for, and is given when it has been asked for up
- * to two times in vain, as the seed draws. Who moves the point meanwhile, or leaves a step without settling it, is found out.
+ * A gradient source that answers late, like an external process: after up to two unsuccessful polls, as the seed decides. It detects a
+ * caller that moves the point meanwhile or leaves a step unsettled.
  */
 public final class LateGradients implements WatchedGradients {
 

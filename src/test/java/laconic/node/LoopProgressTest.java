@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.within;
 import laconic.node.LoopProgress.Field;
 import org.junit.jupiter.api.Test;
 
+/** Tests the summary of training loops' progress: slow workers, slow links and the remaining time. */
 class LoopProgressTest {
 
     /** Worker 1 has a slow link, and worker 2 takes slow steps. Worker 0 is beside the server. A crash has cut the last line short. */

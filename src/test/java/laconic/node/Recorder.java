@@ -4,7 +4,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 
-/** An outbox that keeps what a node puts into it, and a clock that the test moves. */
+/** An outbox that records a node's output, with a clock that the test advances. */
 public final class Recorder implements Outbox {
 
     public record Sent(int to, Message message) {}
@@ -17,12 +17,11 @@ public final class Recorder implements Outbox {
     public final List<Timer> awaited = new ArrayList<>();
     public long now;
 
-    /** The oldest message that was not looked at yet. */
+    /** The oldest message that the test has not read yet. */
     public <M extends Message> M next(Class<M> type) {
         return type.cast(sent.remove().message());
     }
 
-    /** The newest report of an incident. */
     public Report.Incident lastIncident() {
         return incidents().get(incidents().size() - 1);
     }

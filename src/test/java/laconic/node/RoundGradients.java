@@ -1,9 +1,8 @@
 package laconic.node;
 
-/** Gradients that are there at once, as a function of the step's round and the point. */
+/** A gradient source that answers immediately, with a function of the round and the point. */
 public final class RoundGradients implements Gradients {
 
-    /** The function. */
     public interface Formula {
         void gradient(long round, double[] x, double[] into);
     }

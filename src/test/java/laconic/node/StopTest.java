@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** When a run stops. */
+/** Tests the criteria that stop a run. */
 class StopTest {
 
     @Test

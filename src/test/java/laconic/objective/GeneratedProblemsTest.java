@@ -78,10 +78,7 @@ class GeneratedProblemsTest {
         assertThat(whole.smoothnessB()).isEqualTo(Math.sqrt(2) * whole.smoothness(), within(1e-14));
     }
 
-    /**
-     * L_A = √2 s max_i |ξ_i − mean ξ| cos²(π/(2(d+1))), so s = 0, 0.1, 0.5, 1 give 0 and figures as 0.32 : 1.60 : 3.2;
-     * the published 3.2 is no rare draw.
-     */
+    /** L_A = √2 s max_i |ξ_i − mean ξ| cos²(π/(2(d+1))): s = 0, 0.1, 0.5, 1 give 0 : 0.32 : 1.60 : 3.2. The published 3.2 is typical. */
     @Test
     void differencesOfTridiagonalQuadraticsGrowWithTheKnob() {
         int d = 50;

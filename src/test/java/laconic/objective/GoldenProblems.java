@@ -8,7 +8,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The problems of golden files, which an independent implementation in another language wrote. */
+/** Loads the optimisation problems of golden files, which an independent implementation in another language wrote. */
 final class GoldenProblems {
     private GoldenProblems() {}
 

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Compares objective values and smoothness constants with those in the golden files. */
 class GoldenProblemsTest {
 
     @ParameterizedTest

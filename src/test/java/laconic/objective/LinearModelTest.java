@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+/** Tests the value, gradient and Hessian of linear models on dense and sparse rows. */
 class LinearModelTest {
     private static final Draw DRAW = new SeededRandomness(7, 0).draw(Purpose.DATA, 0, 0);
 

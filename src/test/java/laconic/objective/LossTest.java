@@ -8,6 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
+/** Tests the accuracy and derivatives of the loss functions. */
 class LossTest {
 
     /** log(1 + e^t) and 1/(1 + e^−t) to 17 digits, from 50-digit arithmetic. */

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+/** Tests the value and gradient of the built-in neural network. */
 class NetworkTest {
     private static final SeededRandomness RANDOMNESS = new SeededRandomness(3, 1);
     private static final Draw DRAW = RANDOMNESS.draw(Purpose.DATA, 0, 0);
@@ -48,9 +49,7 @@ class NetworkTest {
         return x;
     }
 
-    /**
-     * One hidden unit by hand: a = 2, hidden max(0, 3·2 − 1) = 5, logits (5 + 0, −5 + 10) = (5, 5), so p = (½, ½).
-     */
+    /** One hidden unit by hand: a = 2, hidden max(0, 3·2 − 1) = 5, logits (5 + 0, −5 + 10) = (5, 5), so p = (½, ½). */
     @Test
     void valueAndGradientByHand() {
         Samples one = new Samples(new DenseRows(new double[][] {{2}}), new double[] {1});

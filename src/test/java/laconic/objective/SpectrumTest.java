@@ -14,6 +14,7 @@ import org.ojalgo.matrix.decomposition.Eigenvalue;
 import org.ojalgo.matrix.store.R064Store;
 import org.ojalgo.structure.Access2D;
 
+/** Tests the estimates of extreme eigenvalues against closed forms and a dense solver. */
 class SpectrumTest {
 
     private static Spectrum of(double[][] matrix) {

@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 
+/** Tests the averaging of a model's non-trainable buffers over workers. */
 class BufferMeanTest {
 
     private static final String A = "01000000" + "61" + "02000000";

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What can befall a process: nobody notices, or one sentence says what to do; and nothing stays behind. */
+/** Tests failures of a script's process: each is recovered or reported in one sentence, and nothing is left behind. */
 class ModelProcessTest {
 
     private static final ScriptSetup SETUP = new ScriptSetup(1, 2, ScriptSetup.Split.CONTIGUOUS, false);
@@ -309,10 +309,7 @@ class ModelProcessTest {
         }
     }
 
-    /**
-     * As in a notebook: the process is there already, serves a run, and goes on when the run has ended. An address has no room for
-     * the path of a folder with a long name.
-     */
+    /** As in a notebook, the process exists before the run and outlives it. The folder's path is too long for a socket address. */
     @ParameterizedTest
     @ValueSource(ints = {1, 200})
     void aProcessThatIsThereIsAttached(int length) throws IOException, InterruptedException {

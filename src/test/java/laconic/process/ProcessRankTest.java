@@ -10,6 +10,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests which accelerators each process of a script is given. */
 class ProcessRankTest {
 
     @TempDir

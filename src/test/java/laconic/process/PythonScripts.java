@@ -13,15 +13,15 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import laconic.Child;
 
-/** Users' scripts for the tests, which need a python3 with NumPy. */
+/** Provides Python scripts that play a user's script in tests. They need python3 with NumPy. */
 public final class PythonScripts {
 
     /** As for any user: what LACONIC_PYTHON says, or {@code python3}. */
     public static final List<String> PYTHON = Scripts.beside(Path.of("")).python();
 
     /**
-     * Its gradient is 2x plus what the rows and chance of its question make of it. x[0] says what befalls the process:
-     * those in ONCE only the first one that is asked.
+     * Its gradient is 2x plus a function of the request's rows and random numbers. x[0] selects a failure of the process; those in ONCE hit
+     * only the first process that is asked.
      */
     static final String SERVING = """
             import os, signal, sys, time

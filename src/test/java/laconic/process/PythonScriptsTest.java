@@ -8,7 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.opentest4j.TestAbortedException;
 
-/** Continuous integration cannot pass by skipping the tests that need Python. */
+/** Tests that continuous integration fails, rather than skips, where Python or a module is missing. */
 class PythonScriptsTest {
 
     static Stream<List<String>> pythons() {

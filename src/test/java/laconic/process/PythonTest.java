@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The tests of the Python package. Those that need PyTorch are skipped without it, and take minutes with it. {@code .ci/run} calls pytest
- * itself, for two Pythons, and leaves out the tag {@code pytest}.
+ * Runs the Python package's tests with pytest. Those that need PyTorch are skipped without it, and take minutes with it. {@code .ci/run}
+ * calls pytest itself, for two Pythons, and leaves out the tag {@code pytest}.
  */
 @Tag("long")
 @Tag("pytest")

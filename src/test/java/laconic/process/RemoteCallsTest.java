@@ -16,7 +16,7 @@ import laconic.node.Recorder;
 import laconic.node.Timer;
 import org.junit.jupiter.api.Test;
 
-/** Two workers and their hub, on a network that loses, repeats and reorders. */
+/** Tests remote calls between a hub and two workers on a network that loses, duplicates and reorders messages. */
 class RemoteCallsTest {
 
     private static final long SECOND = 1_000_000_000L;

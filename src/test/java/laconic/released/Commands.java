@@ -8,7 +8,7 @@ import laconic.app.Cli;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** Commands with their options and how many further words each takes. */
+/** Lists the commands, their options and their numbers of arguments for the compatibility test. */
 final class Commands {
 
     private static final int WORDS = 3;

@@ -32,10 +32,7 @@ import laconic.trial.LocalData;
 import laconic.trial.LocalSteps;
 import laconic.trial.Trial;
 
-/**
- * What Java programs and extensions may import, with the erased types that compiled ones link to: the public classes of {@link #BEGIN},
- * and all of Laconic's that their signatures name.
- */
+/** Lists the public Java API with erased types: the public classes of {@link #BEGIN} and all of Laconic's in their signatures. */
 final class JavaMembers {
 
     private static final Pattern BEGIN = Pattern.compile(

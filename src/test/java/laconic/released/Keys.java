@@ -18,7 +18,7 @@ import laconic.experiment.Key;
 import laconic.experiment.Kind;
 import laconic.experiment.Place;
 
-/** Keys of experiment files and of members' files, with what each accepts of some values that files have. */
+/** Lists the keys of experiment and member files, and the sample values that each accepts, for the compatibility test. */
 final class Keys {
 
     private static final List<String> USUAL = List.of(

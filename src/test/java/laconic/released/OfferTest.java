@@ -20,9 +20,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The program still has all that a release offered: every line of offer.txt. {@code -Dlaconic.released=add} adds what there is beyond
- * that, as is done for a release. New Java names it only lists in {@link #CANDIDATES}: most public classes are helpers, so those for users
- * are added by hand. Lines that are there stay: who wrote a program, a script or a file against them goes on.
+ * Tests backward compatibility: the program still has every released feature that offer.txt lists. {@code -Dlaconic.released=add} adds new
+ * features, as is done for a release. New Java names are only listed in {@link #CANDIDATES}: most public classes are helpers, so those for
+ * users are added by hand. Lines are never removed, since users' programs, scripts and files rely on them.
  */
 class OfferTest {
 

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import java.util.zip.ZipFile;
 import laconic.app.Cli;
 
-/** What commands say as JSON and write into directories, and how they end: from small runs of them. */
+/** Lists the commands' JSON fields, output files and exit codes, from small runs, for the compatibility test. */
 final class Outputs {
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -31,7 +31,7 @@ final class Outputs {
             """;
     private static final String LOST = "faults.crash=[{ node = worker-0, at = 1ms }]";
     private static final String PEERS = "method={ type = choco-sgd, step = 0.1, gossip { type = top-k, k = 2 } }";
-    /** Their measurements take minutes, so their fields are read from where they stand. */
+    /** Their measurements take minutes, so their fields are read from the source code. */
     private static final Pattern FIELD = Pattern.compile("\\\\\"(\\w+)\\\\\":|put\\(\"(\\w+)\"");
 
     private final Set<String> lines = new TreeSet<>();

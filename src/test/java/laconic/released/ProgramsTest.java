@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Programs and files that were written for a release compile, and give what they gave there: for be0df7d, the texts beside them. */
+/** Tests that programs and files written for a release still compile and give its output (for be0df7d, the texts beside them). */
 class ProgramsTest {
 
     private static final Path PROGRAMS = Path.of("src", "test", "resources", "released", "programs");

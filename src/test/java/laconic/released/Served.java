@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import laconic.cluster.web.ServedRuns;
 import laconic.metrics.Metric;
 
-/** What members answer over HTTP, and the names of their metrics. */
+/** Lists the members' HTTP responses and metric names for the compatibility test. */
 final class Served {
 
     private static final ObjectMapper JSON = new ObjectMapper();

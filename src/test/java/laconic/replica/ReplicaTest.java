@@ -18,7 +18,7 @@ import laconic.math.SeededRandomness;
 import laconic.math.Vectors;
 import org.junit.jupiter.api.Test;
 
-/** The two ends of a stream: equal versions, equal bits, whatever was lost, repeated or caught up. */
+/** Tests that a replica has its writer's bits at equal versions, after lost or duplicated increments and resyncs. */
 class ReplicaTest {
 
     private static final int D = 40;

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Opens the pages in a real, headless browser and looks at what the script drew. */
+/** Opens the report pages in a headless browser and checks the charts that their script draws. */
 class ChromiumTest {
     private static Path browser;
 

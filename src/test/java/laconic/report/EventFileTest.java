@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Reads event files back with a reader of its own: TFRecord framing, a CRC-32C bit by bit, and the protocol buffers' wire
- * format of tensorflow/core/util/event.proto and summary.proto.
+ * Checks TensorBoard event files with an independent reader. It implements TFRecord framing, CRC-32C and the protocol buffers of
+ * tensorflow/core/util/event.proto and summary.proto.
  */
 class EventFileTest {
 

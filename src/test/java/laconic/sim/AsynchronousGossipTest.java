@@ -41,7 +41,7 @@ import laconic.topology.MixingMatrix;
 import laconic.trial.Trial;
 import org.junit.jupiter.api.Test;
 
-/** Gossip without a global round. {@code -Dseeds=} runs more. */
+/** Tests asynchronous gossip, which has no global round, in the simulator. {@code -Dseeds=} runs more. */
 class AsynchronousGossipTest {
 
     private static final int SEEDS = Integer.getInteger("seeds", 300);
@@ -135,7 +135,7 @@ class AsynchronousGossipTest {
         assertThat(rows.get(rows.size() - 1).count(Column.EPOCH)).isEqualTo(4);
     }
 
-    /** Averages alone: a flow that only one end of an edge had taken when a cut was made would move the mean for ever. */
+    /** Averaging only: a flow that one end of an edge had applied at a snapshot, and the other not, would shift the mean for ever. */
     @Test
     void goesOnFromEveryCutWithTheSameMean() throws DecodeException {
         Trial trial = Trial.of(Experiment.parse(AVERAGING, "averaging", null, List.of()))

@@ -39,7 +39,7 @@ import laconic.objective.Problem;
 import laconic.objective.ReferenceOptimum;
 import org.junit.jupiter.api.Test;
 
-/** The asynchronous server against the synchronous one where every tenth worker is ten times slower. */
+/** Compares the asynchronous server with the synchronous one when every tenth worker is ten times slower. */
 class AsynchronousTest {
 
     private static final int N = 20;

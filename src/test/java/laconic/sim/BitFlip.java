@@ -10,11 +10,11 @@ import laconic.replica.Increment;
 import laconic.replica.Replica;
 
 /**
- * A memory fault in a worker's copy just before a downlink moves it on: where it moves, so that the digest of the new
- * version must show it; or where it does not, just before digests are counted anew.
+ * Injects a bit flip into a worker's replica just before a downlink updates it. A flip in an updated coordinate must show in the new
+ * version's digest. A flip elsewhere is made just before the digests are recomputed.
  *
- * @param probability of a flip where the copy moves, at every downlink that is news
- * @param version before which every copy has a bit flipped where it does not move; -1 for none
+ * @param probability of a flip in an updated coordinate, at every new downlink
+ * @param version before which every replica has a bit flipped in a coordinate that is not updated; -1 for none
  */
 record BitFlip(double probability, long version) {
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A synchronous gossip run waits for its messages, so lost, repeated and late ones must not change a single bit of it. */
+/** Tests that lost, duplicated and late messages change no bit of a synchronous CHOCO-SGD run. */
 class ChocoSgdFaultTest {
 
     private static final int SEEDS = Integer.getInteger("seeds", 20);
@@ -102,7 +102,7 @@ class ChocoSgdFaultTest {
                 / (double) MILLI;
     }
 
-    /** A gradient that is not finite ends the run with a reason, also where the news of it is lost at first. */
+    /** A gradient that is not finite ends the run with a reason, even if the first report of it is lost. */
     @Test
     void endsAsDivergedWhereAGradientIsNotFinite() {
         for (long seed = 1; seed <= 20; seed++) {

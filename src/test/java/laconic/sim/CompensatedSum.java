@@ -1,6 +1,6 @@
 package laconic.sim;
 
-/** A sum that keeps what rounding takes away (Neumaier 1974), so that what is compared with it is not rounded itself. */
+/** A sum with compensation for rounding errors (Neumaier 1974), used as an accurate reference value. */
 final class CompensatedSum {
 
     private double sum;

@@ -17,9 +17,8 @@ import laconic.node.Report;
 import laconic.trial.Trial;
 
 /**
- * One run of a method over a lossy network that keeps cuts, and the same run once more from one of them. It goes on
- * otherwise than the first did, as other messages are lost, and must end with the plain method's model on the
- * participation that it had. Gradients come later, from sources with a state of their own.
+ * Simulates one seeded run with snapshots over a lossy network, then resumes it from one of the snapshots. The resumed run loses other
+ * messages and must match the reference algorithm on its own participation. Gradients are late and their sources stateful.
  */
 final class CutSwarm {
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Nodes whose training loop ends before the run does: they are out for good, and the others go on. {@code -Dseeds=} runs more. */
+/** Tests that nodes whose training loop ends early leave permanently while the others continue. {@code -Dseeds=} runs more. */
 class DepartureTest {
 
     private static final int SEEDS = Integer.getInteger("seeds", 3);
@@ -110,7 +110,7 @@ class DepartureTest {
         for (long seed = 1; seed <= SEEDS; seed++) {
             run(method + ", faults { reorder = 0.01 }", seed, Map.of(0, 8L, 1, 8L, 2, 9L, 3, 5L, 4, 8L));
             assertThat(end.outcome()).isEqualTo(Report.Outcome.STOPPED);
-            // Workers that have counted in fewer rounds do not go on after the others.
+            // Workers that have counted in fewer rounds do not continue after the others.
             assertThat(end.reason())
                     .matches((nodes.equals("peers") ? "all" : "(all|[34] of 5)") + " " + nodes + " have left: " + WHY);
         }
@@ -191,7 +191,7 @@ class DepartureTest {
         }
     }
 
-    /** The hub of slices dies at any moment around the one at which they stop; its successor hears of it, too. */
+    /** The slices' hub crashes at any moment around their stop; its successor is notified too. */
     @Test
     void nextHubOfSlicesHearsOfIt() {
         Trial trial = Trial.of(Experiment.parse(
@@ -212,7 +212,7 @@ class DepartureTest {
         }
     }
 
-    /** Another process that stands for the node is in again. */
+    /** A replacement process of the node takes part again. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -231,7 +231,7 @@ class DepartureTest {
         assertThat(returns).isNotEmpty().allMatch(back -> back.node() == 1);
     }
 
-    /** A server that takes the run up asks again, and hears it again. */
+    /** A server that resumes the run asks again and is notified again. */
     @ParameterizedTest
     @ValueSource(strings = {"strict", "relaxed"})
     void nextServerHearsOfIt(String mode) {

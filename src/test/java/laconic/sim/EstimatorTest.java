@@ -28,8 +28,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Unbiasedness under partial participation and faults that do not look at values: worker i's gradient is 10^i e_i wherever it
- * is taken, so that the model's way is the sum of the rounds' estimates, a coordinate a worker.
+ * Tests that the gradient estimate is unbiased under partial participation and faults that do not depend on values. Worker i's gradient is
+ * always 10^i e_i, so coordinate i of the model's displacement sums that worker's share of the estimates.
  */
 class EstimatorTest {
 

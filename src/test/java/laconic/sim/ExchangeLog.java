@@ -11,9 +11,8 @@ import laconic.replica.Replica;
 import laconic.replica.Stream;
 
 /**
- * What the peers of a run without a global round did, in the order in which they did it: their steps, and for every flow the
- * number of its exchange and the two versions that it was taken from. With the problem and the seed it suffices to compute
- * the run again.
+ * Records the steps and exchanges of an asynchronous gossip run in order. Each flow has the number of its exchange and its two source
+ * versions. With the problem and the seed, the log suffices to recompute the run.
  */
 final class ExchangeLog implements GossipMethod {
 

@@ -43,10 +43,9 @@ import laconic.topology.MixingMatrix;
 import laconic.topology.RandomGraph;
 
 /**
- * One seeded run of CHOCO-SGD or D-PSGD without a global round on a random graph, with stragglers, over a network that
- * loses, repeats and reorders, whose peers and coordinator die and return, and are cut off: at the end each flow has been taken at both ends, but for
- * the last before a process was lost; the models are, bit for bit, those of a plain loop over the log of exchanges, and their sum has
- * moved by what is accounted for.
+ * Simulates one seeded asynchronous CHOCO-SGD or D-PSGD run on a random graph with stragglers, message faults, crashes and partitions. At
+ * the end both peers must have applied each flow, except the last before a crash. The models must equal a plain loop over the exchange log
+ * bit for bit, and the change of their sum must be accounted for.
  */
 final class ExchangeSwarm {
 

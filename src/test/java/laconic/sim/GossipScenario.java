@@ -30,8 +30,8 @@ import laconic.node.gossip.PeerNode;
 import laconic.topology.Mixing;
 
 /**
- * One gossip run in the simulator. After every event that a peer handles, its copies of its neighbours' vectors are held
- * against what the neighbours showed: equal versions, equal digests. It keeps the sum of all gradients that were asked for.
+ * Simulates one gossip run and checks the replicas after every event: equal versions must have equal digests. It also sums all requested
+ * gradients.
  */
 final class GossipScenario {
 
@@ -78,7 +78,7 @@ final class GossipScenario {
         return this;
     }
 
-    /** Lets gradients come later: by up to so much each time that they are asked for in vain. */
+    /** Delays gradients by up to {@code nanosMax} for each unsuccessful poll. */
     GossipScenario late(long nanosMax) {
         lateNanos = nanosMax;
         return this;

@@ -14,8 +14,7 @@ import laconic.replica.Stream;
 import laconic.topology.Mixing;
 
 /**
- * What happened in a gossip run, in the order in which it did: a method that notes its own steps and flows. With the problem
- * and the seed it suffices to compute the run again.
+ * Wraps a gossip method to record its steps and flows in order. With the problem and the seed, the record suffices to recompute the run.
  */
 final class GossipSchedule implements GossipMethod {
 

@@ -20,8 +20,8 @@ import laconic.topology.Graph;
 import laconic.topology.MixingMatrix;
 
 /**
- * One seeded run of a gossip method over a network that loses, repeats and reorders, and about every third seed with gradients that come
- * later, against the same run without any of it.
+ * Compares one seeded gossip run under lost, duplicated and reordered messages with the fault-free run. About every third seed has late
+ * gradients.
  */
 final class GossipSwarm {
 

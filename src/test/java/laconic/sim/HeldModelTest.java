@@ -36,7 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Workers evaluate the model that they hold. The run is the same as if the server evaluated it, and no model travels for that. */
+/** Tests that workers can evaluate their own replica of the model: the run is unchanged and no extra model is sent. */
 class HeldModelTest {
 
     private static final String COMMON = """

@@ -9,7 +9,7 @@ import laconic.cluster.rules.PlacementSwarm;
 import laconic.node.Report;
 import laconic.node.server.Participation;
 
-/** Looks for a violation with one seed: what the mutation gate runs inside a {@link MutatedSystem}. */
+/** Searches for an invariant violation with one seed. The mutation tests run it inside a {@link MutatedSystem}. */
 final class Hunt implements LongFunction<String> {
 
     private static final String[] WITHOUT_BARRIER = {"ef-sgd", "diana", "mcm", "ef21", "rand-mcm", "ef21-p"};

@@ -8,12 +8,12 @@ import laconic.node.AsyncEvaluator;
 import laconic.node.Evaluator;
 import laconic.node.Message;
 
-/** Looks of nodes that know a loss. */
+/** Creates evaluators for tests that compute a given loss function and answer late. */
 final class LateLooks {
 
     private LateLooks() {}
 
-    /** Each is answered when it has been asked for two times in vain. Its file is the model's numbers as text, one in each chunk. */
+    /** Answers each request after two unsuccessful polls. The model file is the numbers as text, one in each chunk. */
     static AsyncEvaluator at(ToDoubleFunction<double[]> loss) {
         return (look, held) -> new AsyncEvaluator.Pending() {
             private final float[] x = held == null ? look.x() : held.floats(0, held.length());

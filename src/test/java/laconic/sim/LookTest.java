@@ -28,7 +28,7 @@ import laconic.trial.Trial;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A model that the hub cannot evaluate is measured by nodes, whatever befalls them, and the run is the same run. */
+/** Tests that nodes evaluate a model that the hub cannot, also under faults, without changing the run. */
 class LookTest {
 
     private static final String COMMON = """
@@ -134,8 +134,8 @@ class LookTest {
     }
 
     /**
-     * Without a global round peers train on while one of them looks, and a look that is due meanwhile is left out. States that are kept,
-     * and the last, are looked at when all stand.
+     * Asynchronous peers keep training while one evaluates, and an evaluation that falls due meanwhile is skipped. Retained states and the
+     * final state are evaluated while all peers pause.
      */
     @ParameterizedTest
     @CsvSource(

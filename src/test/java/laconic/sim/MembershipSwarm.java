@@ -28,10 +28,9 @@ import laconic.topology.RandomGraph;
 import laconic.topology.RandomMatching;
 
 /**
- * One seeded run of CHOCO-SGD on a random graph, or on one that changes with every tick, whose peers die, return and
- * are cut off, over a network that loses, repeats and reorders: after every event the weights are doubly stochastic and
- * equal copies equal; at the end the models are, bit for bit, those of the plain method on the schedule that happened,
- * and their sum has moved by what is accounted for.
+ * Simulates one seeded CHOCO-SGD run on a random or time-varying graph with crashes, partitions and message faults. After every event the
+ * weights must be doubly stochastic and replicas of equal version equal. The final models must equal the reference algorithm on the
+ * recorded schedule bit for bit, and the change of their sum must be accounted for.
  */
 final class MembershipSwarm {
 
@@ -142,7 +141,7 @@ final class MembershipSwarm {
         return null;
     }
 
-    /** Two peers that are away at the end have not told of each other. */
+    /** Two peers that are absent at the end have not reported on each other. */
     private boolean known(String flow) {
         String[] part = flow.split(" ");
         BitSet live = scenario.coordinator.live();

@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import laconic.node.Report;
 import org.junit.jupiter.api.Test;
 
-/** Peers that die, return and are cut off: random graphs and random schedules. {@code -Dseeds=} runs more. */
+/** Tests gossip with peers that crash, restart and are partitioned, on random graphs and schedules. {@code -Dseeds=} runs more. */
 class MembershipTest {
 
     private static final int SEEDS = Integer.getInteger("seeds", 300);

@@ -39,7 +39,7 @@ import laconic.method.StepSize;
 import laconic.method.TwoDirection;
 import laconic.objective.Layer;
 
-/** A method beside its plain counterpart. */
+/** Pairs each server method with its reference implementation. */
 enum MethodCase {
     GD(p -> new Gd(p.n, p.start(), Optimiser.plain(0.3), dense(), 1), (plain, schedule) -> plain.uplink()
             .gd(0.3, dense(), 1, schedule)),
@@ -161,7 +161,7 @@ enum MethodCase {
         return plain.model(plainMethods, schedule);
     }
 
-    /** Those that go on without a worker that stays away: all but the one whose full rounds need everybody. */
+    /** The methods that continue without a lost worker: all but the one whose full rounds need every worker. */
     static List<MethodCase> patient() {
         return Arrays.stream(values()).filter(each -> each != PP_MARINA).toList();
     }

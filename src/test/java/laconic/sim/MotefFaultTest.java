@@ -12,7 +12,7 @@ import laconic.trial.Trial;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Peers that track the mean gradient, of which one dies and returns and another is cut off for a while. */
+/** Tests that MoTEF, gossip with gradient tracking, converges after one peer restarts and another is partitioned. */
 class MotefFaultTest {
 
     private static final String TEXT = """

@@ -2,7 +2,7 @@ package laconic.sim;
 
 import java.util.List;
 
-/** A protocol that is wrong in one place: lines of the source, and what stands there instead. */
+/** Lists deliberate protocol bugs for mutation testing, each as source lines and their replacement. */
 enum Mutant {
     NO_ACK(
             "node/server/WorkerLink.java",
@@ -332,7 +332,7 @@ enum Mutant {
         return changes;
     }
 
-    /** Why no run can tell it from the protocol; null for those that must be killed. */
+    /** Why no run can distinguish this mutant from the protocol; null for those that must be killed. */
     String equivalent() {
         return null;
     }
@@ -364,11 +364,11 @@ enum Mutant {
         PEERS,
         /** Exchanges of peers without ticks. */
         EDGES,
-        /** Runs that go on from a cut. */
+        /** Runs that resume from a snapshot. */
         CUTS,
         /** Rounds with a memory fault. */
         FLIPS,
-        /** Slots that look for a host. */
+        /** The placement of slots on members. */
         PLACEMENT
     }
 }

@@ -21,8 +21,8 @@ import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
 
 /**
- * The system with some lines of its source replaced: a class loader that compiles the changed files in memory and defines
- * every class of the project anew. Production code needs no switch for it.
+ * A class loader that compiles mutated source files in memory and reloads every class of the project. Production code needs no switch for
+ * it.
  */
 final class MutatedSystem extends ClassLoader {
 

@@ -13,8 +13,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Every protocol that is wrong in one place is found out within 200 seeds, or argued to be no different. Prints mutant, seeds
- * to kill, and what gave it away.
+ * Tests that the simulations detect every mutant within 200 seeds, unless it is argued to be equivalent. Prints each mutant, the seeds
+ * needed and the violation.
  */
 @Execution(ExecutionMode.CONCURRENT)
 class MutationGateTest {

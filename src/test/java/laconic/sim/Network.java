@@ -8,7 +8,7 @@ import laconic.node.NodeFactory;
 import laconic.node.Odds;
 import laconic.node.Report;
 
-/** The network of a test, and what happens to messages on it. */
+/** Describes a simulated network and its faults for a test. */
 public record Network(
         long latencyNanos,
         double up,

@@ -8,7 +8,7 @@ import laconic.node.Outbox;
 import laconic.node.Report;
 import laconic.node.Timer;
 
-/** An outbox whose messages somebody looks at. */
+/** An outbox that passes every sent message to an observer. */
 record Noted(Outbox out, BiConsumer<Integer, Message> look) implements Outbox {
 
     @Override

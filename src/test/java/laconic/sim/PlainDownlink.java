@@ -7,7 +7,7 @@ import laconic.compress.Identity;
 import laconic.compress.Payload;
 import laconic.math.Purpose;
 
-/** The plain algorithms whose downlink is compressed, straight from their definitions. */
+/** Reference implementations of the algorithms with a compressed downlink, written from their definitions. */
 final class PlainDownlink {
 
     private final PlainMethods plain;
@@ -116,7 +116,7 @@ final class PlainDownlink {
         return x;
     }
 
-    /** Rand-MCM with a downlink memory per group i mod {@code groups}: those with nobody asked stand still. */
+    /** Rand-MCM with a downlink memory per group i mod {@code groups}. A group without a sampled worker does not change. */
     double[] randMcm(
             double gamma,
             double alphaUp,

@@ -11,10 +11,9 @@ import laconic.math.Purpose;
 import laconic.topology.Graph;
 
 /**
- * CHOCO-SGD without a global round on a log of exchanges, straight from the definition: x_i moves by its gradients and by
- * γ w_ij (x̂_j@b − x̂_i@a) for every exchange that names the versions (a, b). It knows compressors, random numbers and
- * Metropolis's rule, and nothing of methods, replicas, messages or nodes. With consensus step 1, no compression and
- * {@code mixFirst} false it is D-PSGD, adapt then combine.
+ * A reference implementation of asynchronous CHOCO-SGD that replays a log of exchanges. x_i moves by its gradients and by γ w_ij (x̂_j@b −
+ * x̂_i@a) for every exchange that names the versions (a, b). It uses compressors, random numbers and Metropolis's rule, but no methods,
+ * replicas, messages or nodes. With consensus step 1, no compression and {@code mixFirst} false it is D-PSGD, adapt then combine.
  */
 final class PlainExchanges {
 

@@ -10,8 +10,8 @@ import laconic.compress.Compressor;
 import laconic.math.Purpose;
 
 /**
- * CHOCO-SGD (and with {@code exact} D-PSGD, adapt then combine) on a recorded schedule, straight from the definition: it
- * knows compressors and random numbers, Metropolis's rule, and nothing of methods, replicas, messages or nodes.
+ * A reference implementation of CHOCO-SGD (with {@code exact}: D-PSGD, adapt then combine) that replays a recorded schedule. It uses
+ * compressors, random numbers and Metropolis's rule, but no methods, replicas, messages or nodes.
  */
 final class PlainGossip {
 

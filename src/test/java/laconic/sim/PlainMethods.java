@@ -15,8 +15,8 @@ import laconic.math.Purpose;
 import laconic.math.SeededRandomness;
 
 /**
- * What the plain algorithms share: single-threaded arithmetic on the participation that a run recorded. They know compressors
- * and random numbers and nothing of methods, replicas, messages or nodes.
+ * The common part of the reference algorithms: single-threaded arithmetic on a run's recorded participation. They share only compressors
+ * and random numbers with production.
  */
 final class PlainMethods {
 
@@ -144,7 +144,7 @@ final class PlainMethods {
         }
     }
 
-    /** The weight of an uplink where a memory stands in for a missing one: 1 if everybody is asked. */
+    /** The weight of an uplink where a memory replaces a missing one: 1 if every worker is sampled. */
     double memoryWeight(double weight) {
         return probability < 1 ? weight : 1;
     }
@@ -274,7 +274,7 @@ final class PlainMethods {
         return shown;
     }
 
-    /** Those whom round t asks see x up to the rounding of what they had not seen. */
+    /** The workers sampled in round t receive x, up to the rounding of the difference that they lacked. */
     void show(long t, double[] x, double[][] shown) {
         Set<double[]> read = Collections.newSetFromMap(new IdentityHashMap<>());
         for (int i : asked(t)) {

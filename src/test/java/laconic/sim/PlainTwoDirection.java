@@ -7,8 +7,8 @@ import laconic.compress.Identity;
 import laconic.math.Purpose;
 
 /**
- * 2Direction, straight from its box, with λ = L̄/Γ: A = (λ + μ)(1 − pθ)/(pθ), λ⁺ = λ(1 − pθ). A worker answers with m^z of the
- * round before and m^y of this one, so that both count or neither does.
+ * A reference implementation of 2Direction, written from the paper's pseudocode. With λ = L̄/Γ: A = (λ + μ)(1 − pθ)/(pθ), λ⁺ = λ(1 − pθ). A
+ * worker answers with m^z of the round before and m^y of this one, so that both count or neither does.
  */
 record PlainTwoDirection(double smoothness, double mu, double p, double tau, double alpha, double omega) {
 

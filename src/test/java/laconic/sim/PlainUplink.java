@@ -8,7 +8,7 @@ import laconic.compress.Identity;
 import laconic.compress.Payload;
 import laconic.math.Purpose;
 
-/** The plain algorithms whose server shows its model as it is, straight from their definitions. */
+/** Reference implementations of the algorithms that compress only the uplink, written from their definitions. */
 final class PlainUplink {
 
     private final PlainMethods plain;

@@ -4,9 +4,8 @@ import java.util.SplittableRandom;
 import laconic.math.SeededRandomness;
 
 /**
- * Heterogeneous quadratics f_i(x) = ½ xᵀA_i x − b_iᵀx whose gradients carry noise that is a function of worker, round and
- * coordinate: what a mini-batch does to a gradient, without a data set. The tests' own, so that nodes and references are fed
- * by code outside the system.
+ * A test problem of heterogeneous quadratics f_i(x) = ½ xᵀA_i x − b_iᵀx with noisy gradients. The noise imitates mini-batches and is a
+ * function of worker, round and coordinate. Nodes and references thus get gradients from outside the production code.
  */
 final class Quadratics {
 

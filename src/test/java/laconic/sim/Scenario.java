@@ -40,9 +40,8 @@ import laconic.replica.Replica;
 import laconic.replica.Stream;
 
 /**
- * One server–worker run in the simulator and what it left behind: the schedule of who took part, the incidents, the
- * final model. After every event that a worker handles its replicas are held against the server's: equal versions,
- * equal digests.
+ * Simulates one server–worker run and records its participation, incidents and final model. After every event a worker's replicas are
+ * compared with the server's: equal versions must have equal digests.
  */
 final class Scenario {
 
@@ -126,7 +125,7 @@ final class Scenario {
         return this;
     }
 
-    /** Lets gradients come later: by up to so much each time that they are asked for in vain. */
+    /** Delays gradients by up to {@code nanosMax} for each unsuccessful poll. */
     Scenario late(long nanosMax) {
         lateNanos = nanosMax;
         return this;
@@ -260,7 +259,7 @@ final class Scenario {
         return rows.get(rows.size() - 1);
     }
 
-    /** A worker that is looked at after everything it does. */
+    /** A worker whose replicas are checked after every event. */
     private final class Watched implements Node {
 
         private final int number;

@@ -7,8 +7,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The central promise: under faults a run computes, bit for bit, what the plain algorithm computes for the participation
- * that happened, and repairs no more than the faults explain. {@code -Dseeds=} runs more.
+ * Tests that a run under faults equals the reference algorithm on the recorded participation, bit for bit, without needless repairs.
+ * {@code -Dseeds=} runs more.
  */
 class ScheduleReplayTest {
 

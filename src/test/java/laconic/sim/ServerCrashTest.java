@@ -14,7 +14,7 @@ import laconic.node.server.Participation;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A server that dies and returns with its disk. */
+/** Tests a simulated server that crashes and restarts from its disk. */
 class ServerCrashTest {
 
     private static final long MILLI = 1_000_000;

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What faults may cost: repairs that they explain, rounds of those that they hit, and never the end of the run. */
+/** Tests that faults cost only the repairs they explain and the affected workers' rounds, and never end the run. */
 class ServerFaultTest {
 
     private static final long MILLI = 1_000_000L;
@@ -107,7 +107,7 @@ class ServerFaultTest {
         }
     }
 
-    /** I21: with everybody gone for a while the run waits, and goes on when they are back. */
+    /** I21: while all workers are lost the run waits, and it continues when they return. */
     @ParameterizedTest
     @EnumSource(Waiting.class)
     void goesOnWhenEverybodyIsBack(Waiting waiting) {
@@ -140,7 +140,7 @@ class ServerFaultTest {
         }
     }
 
-    /** A worker that never comes back costs its rounds: the detector gives it up, the others go on. */
+    /** A worker that never returns loses its rounds: the detector gives it up, and the others continue. */
     @Test
     void goesOnWithoutOneThatStaysAway() {
         Quadratics problem = new Quadratics(4, 8, 0.1, 5);
@@ -175,7 +175,7 @@ class ServerFaultTest {
         }
     }
 
-    /** A cut costs those behind it their rounds and nothing else; one way is as good as both for those that wait. */
+    /** A partition costs only the rounds of the workers behind it. For those that wait, one direction is the same as both. */
     @Tag("long")
     @ParameterizedTest
     @EnumSource(Way.class)

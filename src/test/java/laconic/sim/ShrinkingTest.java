@@ -15,7 +15,7 @@ import laconic.experiment.FaultsConfig;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A protocol that is wrong in one place fails in a swarm; what is printed and written is less, and fails again. */
+/** Tests that the faults of a failing simulation are shrunk to a smaller case that fails again. */
 class ShrinkingTest {
 
     private static final Pattern FILE =

@@ -42,7 +42,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Gradients of half a minute and messages of a minute, in hosts that do not know how long an answer takes. */
+/** Tests retries when gradients take half a minute and messages a minute, and the host does not know these times. */
 class SlowAnswersTest {
 
     private static final int N = 6;
@@ -114,7 +114,7 @@ class SlowAnswersTest {
         assertThat(finished.outcome()).isEqualTo(Report.Outcome.STOPPED);
         assertThat(incidents).isEmpty();
         assertThat(rows.get(rows.size() - 1).resyncBits()).isZero();
-        // Every message to the coordinator is a whole model: one at each of three looks, or at most one a step.
+        // Every message to the coordinator is a whole model: one at each of three evaluations, or at most one a step.
         assertThat(toHub).isLessThanOrEqualTo(peers == Peers.ASYNCHRONOUS ? 12 * N : 3 * N);
     }
 

@@ -13,7 +13,7 @@ import laconic.trial.Trial;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** With many workers a round's dense uplinks are longer than the server's state. The log then has their result. */
+/** Tests that the server logs a round's result instead of its uplinks when those are larger than its state. */
 class StrictLogTest {
 
     private static final int ROUNDS = 60;

@@ -19,9 +19,8 @@ import laconic.node.server.Participation;
 import laconic.node.server.Sampling;
 
 /**
- * One seeded run of a method over a faulty network: sizes, faults, crashes, deadlines and sampling are drawn from the
- * seed; every fifth seed has no faults at all, and in about every third gradients come later. Every check is a sentence about what was
- * violated.
+ * Simulates one run of a server method with sizes, faults, crashes, deadlines and sampling drawn from a seed. Every fifth seed has no
+ * faults; about every third has late gradients. A failed check returns a sentence that names the violation.
  */
 final class Swarm {
 

@@ -30,7 +30,7 @@ import laconic.topology.MixingMatrix;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Peers that keep three vectors, beside those that keep a copy for each neighbour. */
+/** Compares gossip peers that store three vectors with peers that store a copy for each neighbour. */
 class ThreeVectorTest {
 
     private static final int N = 6;

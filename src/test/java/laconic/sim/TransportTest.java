@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A network as it is: lost packets are sent again by the transport, and all workers share the server's link. */
+/** Tests the simulator's realistic network: the transport retransmits lost packets, and all workers share the server's link. */
 class TransportTest {
 
     private static final long MILLI = 1_000_000;

@@ -98,7 +98,6 @@ class CheckpointTest {
                 .isEqualTo("rw-------");
     }
 
-    /** Whatever is changed in the file is noticed: it is refused by name, and nothing else is thrown. */
     @Test
     void refusesEveryDamage() throws IOException {
         keep(7);
@@ -162,7 +161,7 @@ class CheckpointTest {
         assertThat(directory()).doesNotExist();
     }
 
-    /** While a cut is on its way to the disk, the next is passed over. */
+    /** While a snapshot is being written, the next is skipped. */
     @Test
     void writesOneCutAtATime() throws IOException {
         try (Checkpoint checkpoint = open(directory())) {

@@ -29,11 +29,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests the server's write-ahead log of runs, including crashes and failing disks. */
 class RunLogTest {
 
     private static final long SESSION = 0x1234_5678_9abc_def0L;
 
-    /** A file begins with so many that name its format. */
+    /** The length of the format name at the start of a file. */
     private static final int FORMAT_BYTES = 9;
 
     @TempDir
@@ -204,7 +205,7 @@ class RunLogTest {
         assertThat(new RunLogs(states()).sessions()).containsOnlyKeys(SESSION);
     }
 
-    /** Wherever the power goes, what was whole before is there, and the rest is cut off. */
+    /** After a power failure at any byte, the complete records remain and the rest is truncated. */
     @Test
     void repairsATornTail() throws IOException {
         keepFour();
@@ -310,7 +311,7 @@ class RunLogTest {
         assertThatThrownBy(this::open).hasMessageContaining("there is no run 123456789abcdef0");
     }
 
-    /** A full disk: the error has a name, nothing is written any more, and what was kept is there. */
+    /** On a full disk the error is named, writing stops, and the stored records remain. */
     @Test
     void tellsOfADiskThatFails() throws IOException {
         List<Long> sizes = new ArrayList<>();
@@ -332,7 +333,7 @@ class RunLogTest {
         }
     }
 
-    /** Nobody goes on as if a state were kept, whatever went wrong. */
+    /** Whatever the failure, no caller continues as if the state had been stored. */
     @Test
     void tellsOfWhatNoDiskIsToBlameFor() throws IOException {
         try (RunLog log = create()) {
@@ -346,7 +347,7 @@ class RunLogTest {
         }
     }
 
-    /** The end is written in the background, behind a state that cannot be kept. */
+    /** The end is written in the background, after a state that cannot be stored. */
     @Test
     void aRunWhoseEndCouldNotBeKeptHasItsState() throws IOException {
         CompletableFuture<Void> told = new CompletableFuture<>();
@@ -388,7 +389,7 @@ class RunLogTest {
         }
     }
 
-    /** Of a run whose removal was cut off, its log may be left. */
+    /** An interrupted removal may leave the run's log. */
     @Test
     void removesWhatACutOffRemovalHasLeft() throws IOException {
         try (RunLog log = create()) {
@@ -399,7 +400,7 @@ class RunLogTest {
         assertThat(states()).isEmptyDirectory();
     }
 
-    /** The directory of a run that is being made looks like what is left of one. */
+    /** The directory of a run that is being created resembles the remains of a removed one. */
     @Tag("long")
     @Test
     void runsThatBeginTogetherAreAllKept() throws Exception {

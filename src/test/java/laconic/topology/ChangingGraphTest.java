@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Graphs that are drawn anew at every tick, against what is known of their matrices. */
+/** Checks graphs that are redrawn at every tick against the known properties of their mixing matrices. */
 class ChangingGraphTest {
 
     private static final int TICKS = 20_000;
@@ -75,7 +75,6 @@ class ChangingGraphTest {
         }
     }
 
-    /** Who is left meets whom it would have met. */
     @Test
     void thoseThatAreLeftMeetAsBefore() {
         BitSet left = new BitSet();

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Graphs and spectra against a reference implementation in another language, and against closed forms. */
+/** Compares graphs and spectra with a reference implementation in another language and with closed forms. */
 class GoldenTopologiesTest {
 
     private static final double TOLERANCE = 1e-10;

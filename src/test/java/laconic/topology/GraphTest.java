@@ -10,6 +10,7 @@ import laconic.math.Randomness;
 import laconic.math.SeededRandomness;
 import org.junit.jupiter.api.Test;
 
+/** Tests the construction of communication graphs. */
 class GraphTest {
 
     private static Randomness seed(long seed, int n) {

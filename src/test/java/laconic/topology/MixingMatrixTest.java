@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.within;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Weights and spectra; the published spectra of all golden graphs are met in GoldenTest. */
+/** Tests the weights and spectra of mixing matrices. GoldenTest checks the published spectra of all golden graphs. */
 class MixingMatrixTest {
 
     @Test

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Local steps stand for a gradient wherever a method asks for one a round, and are scaffold's own. */
+/** Tests local steps: they replace the gradient in methods that need one a round, while SCAFFOLD takes its own. */
 class LocalStepsTest {
 
     private static final String TEXT = """

@@ -9,7 +9,7 @@ import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import org.junit.jupiter.api.Test;
 
-/** What a script's model needs, as a client or a server finds it from the layers alone. */
+/** Tests the estimate of the memory that a script's model needs, computed from its layers alone. */
 class MemoryPlanTest {
 
     private static final long GB = 1_000_000_000L;
@@ -25,8 +25,8 @@ class MemoryPlanTest {
     }
 
     /**
-     * Server: model, replica 16; downlink 4; two uplinks 8; for a worker that is behind 8, and one that returns 8. Worker: replica 8;
-     * displacement 4; messages 8; the state that a returning one receives 16. Then 8 % and 0.3 GB more.
+     * Server: model, replica 16; downlink 4; two uplinks 8; for a lagging worker 8, a returning one 8. Worker: replica 8; displacement 4;
+     * messages 8; state received on return 16. Then 8 % and 0.3 GB more.
      */
     @Test
     void averagingNeedsWhatItsVectorsAndMessagesTake() {

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is foretold for a link is what the simulator then measures on it. */
+/** Tests that the times predicted for a network link match those that the simulator measures. */
 class ForecastTest {
 
     /** Work of a round, given so that the test does not depend on this machine. */

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Whatever is lost between a client and its server is asked for again. */
+/** Tests that a client that submits a run retries when messages to or from the server are lost. */
 class ClusterSubmissionTest {
 
     private static final ActorTestKit KIT = ActorTestKit.create("laconic", AkkaSettings.embedded());

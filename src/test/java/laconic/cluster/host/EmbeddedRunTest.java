@@ -19,6 +19,7 @@ import laconic.node.server.Participation;
 import laconic.objective.Problem;
 import org.junit.jupiter.api.Test;
 
+/** Tests server and gossip runs on actors inside one JVM against a plain loop. */
 public class EmbeddedRunTest {
 
     private static final long THREAD_END_MILLIS = 30_000;

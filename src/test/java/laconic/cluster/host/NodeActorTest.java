@@ -25,7 +25,7 @@ import laconic.node.Timer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
-/** The actor around a node, in virtual time, with probes for the other nodes. */
+/** Tests the actor that hosts a node, in virtual time, with probes in place of the other nodes. */
 class NodeActorTest {
 
     private static final Config QUIET = ConfigFactory.parseString("akka.loglevel = OFF, akka.log-dead-letters = off");
@@ -43,7 +43,7 @@ class NodeActorTest {
     private final TestProbe<Commands.Node> hub = KIT.createTestProbe();
     private final TestProbe<Object> told = KIT.createTestProbe();
 
-    /** A node that tells the probe what happens to it and does what the message says. */
+    /** A node that reports its events to the probe and acts as each message directs. */
     private class Scripted implements Node {
 
         @Override

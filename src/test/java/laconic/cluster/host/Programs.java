@@ -53,7 +53,7 @@ import laconic.sim.PlainLoop;
 import laconic.topology.Graph;
 import laconic.topology.MixingMatrix;
 
-/** Small training runs for the hosts' tests: logistic regression with a server (MCM) and on a ring (CHOCO-SGD). */
+/** Builds small training runs for the hosts' tests: logistic regression with a server (MCM) and on a ring (CHOCO-SGD). */
 public final class Programs {
 
     private static final long RETRY = 20_000_000_000L;
@@ -191,12 +191,12 @@ public final class Programs {
                         returning ? process : Epoch.FIRST);
     }
 
-    /** When a run is looked at, and when it ends. */
+    /** When a run is evaluated, and when it ends. */
     public interface Ending {
         Schedule schedule(Evaluator evaluator);
     }
 
-    /** The same, by a hub that keeps its state. */
+    /** The same, with a hub that persists its state. */
     public static Ending kept(long rounds, int every, Durable.Policy policy) {
         return evaluator -> new Schedule(evaluator, every, 0, Stop.after(rounds), policy);
     }
@@ -256,7 +256,6 @@ public final class Programs {
         new PlainLoop(nodes, reports).run();
     }
 
-    /** The digest of the final model. */
     public static long digest(List<Report> reports) {
         return Vectors.digest(finished(reports).model());
     }

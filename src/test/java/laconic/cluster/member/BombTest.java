@@ -26,7 +26,7 @@ import laconic.cluster.protocol.Control;
 import laconic.cluster.wire.AkkaSettings;
 import org.junit.jupiter.api.Test;
 
-/** Short frames that claim two gigabytes, in a JVM with 64 MB. */
+/** Tests that short frames that declare two gigabytes are refused in a JVM with 64 MB. */
 class BombTest {
 
     private static final long CLAIMED = Integer.MAX_VALUE;

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Every bound on what others may ask of a member is reached, and counted. */
+/** Tests that a member enforces every limit on incoming requests and counts the refusals. */
 class BoundsTest {
 
     private static final ActorTestKit KIT = ActorTestKit.create("laconic", AkkaSettings.embedded());
@@ -98,7 +98,7 @@ class BoundsTest {
                 .limit(1_000)
                 .toList();
         clients.forEach(client -> server.tell(new Control.Submit("x", 1, false, FrameVersions.OURS, client.getRef())));
-        // A thousand take a hundred seconds at this pace.
+        // A thousand take a hundred seconds at this rate.
         TestProbe<Commands.Submit> last = clients.get(clients.size() - 1);
         assertThat(last.expectMessageClass(Control.Rejected.class, Duration.ofMinutes(1))
                         .reason())

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What happens to a run when members come and go, over actor systems on loopback. */
+/** Tests runs during which members leave and rejoin, with actor systems on loopback. */
 class ClusterFaultTest {
 
     private static final int N = 7;

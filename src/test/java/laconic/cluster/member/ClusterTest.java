@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A server and two workers as three actor systems on loopback; every test submits as a fourth. */
+/** Tests runs on a cluster of one server and two workers on loopback. Each test submits from a fourth actor system. */
 class ClusterTest {
 
     private static final int N = 7;

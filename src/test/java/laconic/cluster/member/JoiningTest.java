@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A member that the others remove before it is in the cluster, as they do on a machine that is too busy. */
+/** Tests joining a cluster, including a member that is removed before it has joined, as on an overloaded machine. */
 class JoiningTest {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
@@ -35,7 +35,7 @@ class JoiningTest {
     /** So nobody is in before all are there: both workers, and the one that removes the first of them. */
     private static final Config ALL_AT_ONCE = ConfigFactory.parseString("akka.cluster.min-nr-of-members = 3");
 
-    /** @param removed told when the first that joined is sent away */
+    /** @param removed completed when the first member that joined is removed */
     private static Behavior<Void> removingTheFirst(CompletableFuture<Void> removed) {
         return Behaviors.setup(context -> {
             Cluster cluster = Cluster.get(Adapter.toClassic(context.getSystem()));

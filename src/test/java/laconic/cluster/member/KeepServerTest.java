@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Whom a member removes, and when; the numbers are seconds. */
+/** Tests which unreachable members are removed from the cluster, and when. Times are in seconds. */
 class KeepServerTest {
 
     private final KeepServer.Unreachability<String> silence =

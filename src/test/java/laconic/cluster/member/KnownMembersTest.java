@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A server that comes back while a strange cluster listens where one of its workers was. */
+/** Tests that a restarted server does not join a foreign cluster that listens at a former worker's address. */
 class KnownMembersTest {
 
     private static final Duration LIMIT = Duration.ofMinutes(5);

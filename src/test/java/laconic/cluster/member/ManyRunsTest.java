@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members keep nothing of runs that have ended, but for lists of the newest. */
+/** Tests that members retain no memory for finished runs, except for lists of the newest. */
 class ManyRunsTest {
 
     private static final int N = 2;

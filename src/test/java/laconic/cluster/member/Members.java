@@ -13,7 +13,7 @@ import laconic.cluster.protocol.ClusterException;
 import laconic.metrics.NodeMetrics;
 import laconic.node.Report;
 
-/** The members of a cluster on loopback, as actor systems of this JVM. They stay as those of {@code laconic node} do. */
+/** Starts cluster members on loopback as actor systems of this JVM. They stay as those of {@code laconic node} do. */
 public final class Members {
 
     /** Not waited for: members join and are found as soon as the machine lets them. */

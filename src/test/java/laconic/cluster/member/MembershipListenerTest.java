@@ -11,7 +11,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What the page of a server says of members that are gone. */
+/** Tests which departed members a server's status page lists. */
 class MembershipListenerTest {
 
     private final Members members = new Members(text -> null);

@@ -3,7 +3,7 @@ package laconic.cluster.member;
 import java.io.IOException;
 import java.net.Socket;
 
-/** The other end of a connection. */
+/** Reads from a socket to find out whether the remote end replies or closes the connection. */
 final class OtherEnd {
 
     private OtherEnd() {}

@@ -20,7 +20,7 @@ import laconic.trial.Trial;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A server stores the models that its run keeps, and no others. The next server still has them. */
+/** Tests that a server stores only the models that its run retains, and that they survive a restart. */
 class PersistentRunTest {
 
     private static final long SESSION = 7;

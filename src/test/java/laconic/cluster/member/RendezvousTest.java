@@ -16,7 +16,7 @@ import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.wire.AkkaSettings;
 import org.junit.jupiter.api.Test;
 
-/** Members without seeds, which find each other through contact points. */
+/** Tests that members without seeds discover each other through contact points. */
 class RendezvousTest {
 
     private static MemberConfig config(MemberConfig.Role role, int contact, Duration timeout, List<Integer> contacts) {

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs belong to the cluster, whatever becomes of those who submitted them. */
+/** Tests that a cluster queues, runs and retains submitted runs whether or not their clients stay connected. */
 class RunsTest {
 
     private static final int N = 3;

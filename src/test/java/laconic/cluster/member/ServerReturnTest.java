@@ -47,14 +47,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * A server that dies without a word and comes back: its run goes on, over actor systems on loopback. It is the only seed, as in
- * the README.
- */
+/** Tests that a run continues after its server crashes and restarts. The server is the only seed, as in the README. */
 class ServerReturnTest {
 
     private static final int N = 7;
-    /** So many that the run goes on for long after the server was told to die. */
+    /** Enough for the run to continue long after the server is killed. */
     private static final long ROUNDS = 4000;
 
     private static final long DEATH = 200;
@@ -258,7 +255,7 @@ class ServerReturnTest {
         List<Report> whole = Programs.inLoop(N, processes(text, Durable.Policy.NONE));
         assertThat(rows(reports)).containsExactlyElementsOf(rows(whole));
         assertThat(notices.toString()).doesNotContain("hosts nodes");
-        // Of a run that has ended the server keeps what it reported, and no state.
+        // The server retains the reports of a finished run, but not its state.
         Path kept = states.resolve(HexFormat.of().toHexDigits(session[0]));
         Awaitility.await()
                 .atMost(Duration.ofMinutes(5))
@@ -270,7 +267,7 @@ class ServerReturnTest {
                 .containsPattern("\nlaconic_checkpoint_size_bytes [1-9]");
     }
 
-    /** Without a global round peers go on meanwhile, for a while, and say where they are. */
+    /** Asynchronous peers continue for a while without the server, and report their progress. */
     @Tag("long")
     @Test
     void coordinatorOfEdgesThatAdvanceEachOnItsOwnGoesOnWhereItsPeersAre() throws Exception {
@@ -288,7 +285,7 @@ class ServerReturnTest {
         assertThat(last.count(Column.ABANDONED_FLOWS)).isZero();
     }
 
-    /** Single samples make one look differ from the next by a percent, the mean of the later half of them by a third of that. */
+    /** With single samples, successive evaluations differ by a percent; the mean of their later half by a third of that. */
     private static double settledLoss(List<Row> rows) {
         return rows.stream()
                 .filter(row -> row.round() > ROUNDS / 2)

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A worker whose server dies without a word, and comes back without knowing whom it had. */
+/** Tests that a worker rejoins a server that crashed and restarted without a record of its members. */
 class ServerWatchTest {
 
     private static final int N = 3;

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whoever reaches the port of a member without TLS and is none: a browser, a scanner, a member that is set up wrongly. */
+/** Tests that a member without TLS survives connections from browsers, scanners and misconfigured members. */
 class StrayConnectionTest {
 
     private static final int N = 3;

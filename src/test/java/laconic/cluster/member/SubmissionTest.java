@@ -20,7 +20,7 @@ import laconic.metrics.NodeMetrics;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
-/** A client that has not heard of its run asks again, and it is still one run. */
+/** Tests that a client's repeated submission starts only one run. */
 class SubmissionTest {
 
     private static final ActorTestKit KIT = ActorTestKit.create("laconic", AkkaSettings.embedded());

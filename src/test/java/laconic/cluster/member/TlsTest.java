@@ -61,7 +61,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Who may talk to a member whose connections are TLS, on real sockets; and who may not. */
+/** Tests which peers a member with TLS accepts and refuses, on real sockets. */
 class TlsTest {
 
     private static final int N = 4;

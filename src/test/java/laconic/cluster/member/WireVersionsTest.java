@@ -19,7 +19,7 @@ import laconic.objective.Problem;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Clusters in which a member speaks the version before. */
+/** Tests clusters in which one member uses the previous version of the wire protocol. */
 class WireVersionsTest {
 
     private static final int N = 3;

@@ -35,10 +35,10 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import scala.util.Try;
 
-/** Every message that crosses the network, through the serializer that the cluster's settings bind it to. */
+/** Round-trips every network message through the serializer that the cluster's settings bind it to. */
 class SerializationTest {
 
-    /** Without a log: it would tell of every mutated reference. */
+    /** Logging is off: it would report every mutated reference. */
     private static final ActorTestKit KIT = ActorTestKit.create(
             "laconic",
             AkkaSettings.member(ConfigFactory.parseString("akka.loglevel = OFF"), "worker", "127.0.0.1", 0, List.of()));

@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 import laconic.frame.FrameVersions;
 
 /**
- * Members that die, return and lose what they host, and servers that die and take the run up, over links that lose, repeat and
- * overtake, in virtual time. Then faults end, and a minute later every slot must be hosted, by somebody who knows where the others are;
+ * Simulates the placement of a run's slots on members under seeded crashes and lost, duplicated or reordered messages. Members restart
+ * empty; servers restart and resume the run. A minute after the last fault, every slot must have a host that knows the others' addresses,
  * or the run must have ended with a reason.
  */
 public final class PlacementSwarm {
@@ -71,7 +71,7 @@ public final class PlacementSwarm {
         events.add(new Event(when, order++, what));
     }
 
-    /** Perhaps never, perhaps twice, and in any order. */
+    /** Delivers a message never, once or twice, in any order. */
     private void deliver(Runnable message) {
         boolean faulty = now < faultsEnd;
         if (!faulty || random.nextDouble() >= loss) {
@@ -97,7 +97,6 @@ public final class PlacementSwarm {
         return server.ended == null ? judge() : null;
     }
 
-    /** A fault now and then, while there are any. */
     private void strike() {
         at(now + random.nextLong(4 * SECOND), () -> {
             if (now < deathsEnd) {
@@ -185,7 +184,7 @@ public final class PlacementSwarm {
             server.see();
         }
 
-        /** The server's message, if this member still lives. */
+        /** Delivers the server's message if this member is alive. */
         void hear(Consumer<Hosting<Server, Nodes>> message) {
             deliver(() -> {
                 if (members.containsKey(name)) {
@@ -269,7 +268,7 @@ public final class PlacementSwarm {
         private boolean dead;
         private String ended;
 
-        /** @param lost slots that the server before had given up, as far as it was kept */
+        /** @param lost the slots that the previous server had given up, as far as that was stored */
         Server(int term, int membersMin, BitSet lost) {
             this.term = term;
             name = "hub-" + term;
@@ -306,7 +305,7 @@ public final class PlacementSwarm {
             });
         }
 
-        /** The cluster tells who is there, some time later. */
+        /** Delivers the cluster's membership after a random delay. */
         void see() {
             at(now + random.nextLong(3 * SECOND), () -> {
                 if (!dead && ended == null) {

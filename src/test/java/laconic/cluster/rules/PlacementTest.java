@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** A run's slots find their hosts whatever is lost on the way. */
+/** Tests that every slot of a run is placed on a member despite lost messages and crashes. */
 class PlacementTest {
 
     private static final int SEEDS = 1000;

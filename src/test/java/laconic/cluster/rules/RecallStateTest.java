@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
+/** Tests how a restarted server reconstructs which member hosts each slot. */
 class RecallStateTest {
 
     @Test

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import laconic.frame.FrameVersions;
 import org.junit.jupiter.api.Test;
 
-/** For whom a server waits that takes up a run of four nodes, and asks members a and b what they hold. */
+/** Tests which nodes a restarted server waits for when it resumes a run. The run has four nodes on members a and b. */
 class TakeUpTest implements Placement.Effects<String, String> {
 
     private static final FrameVersions WIRES = FrameVersions.OURS;

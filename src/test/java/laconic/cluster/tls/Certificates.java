@@ -12,7 +12,7 @@ import java.util.Base64;
 import java.util.List;
 import laconic.Child;
 
-/** Authorities and certificates for tests, made by the JDK's keytool in one directory. */
+/** Creates certificate authorities and certificates for tests in one directory, with the JDK's keytool. */
 public final class Certificates {
 
     private static final String PASSWORD = "only-for-tests";

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests a member's HTTP endpoints: metrics, static pages, liveness and readiness. */
 class MemberPagesTest {
 
     private static final Map<String, MemberPages.Content> CONTENTS =

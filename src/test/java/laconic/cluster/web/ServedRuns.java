@@ -14,7 +14,7 @@ import laconic.metrics.RunOutline;
 import laconic.node.Report;
 import laconic.node.Row;
 
-/** What a server answers over HTTP, of a run that has ended and was never computed; without a cluster. */
+/** Starts a server's HTTP endpoints without a cluster, with one made-up finished run. */
 public final class ServedRuns implements AutoCloseable {
 
     private static final Run ENDED = new Run(0x1234, "small", false, "stopped: rounds", 10);
@@ -68,7 +68,6 @@ public final class ServedRuns implements AutoCloseable {
         return URI.create("http://127.0.0.1:" + metrics.port());
     }
 
-    /** The paths there. */
     public List<String> pages() {
         List<String> all = new ArrayList<>(contents.keySet());
         all.addAll(List.of("/metrics", "/alive", "/ready"));

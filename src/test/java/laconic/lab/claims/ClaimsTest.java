@@ -10,7 +10,7 @@ import laconic.batch.SeedRange;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The catalogue of claims; {@link laconic.app.ReproduceTest} checks some of them. */
+/** Tests exporting the catalogue of papers' claims. {@link laconic.app.ReproduceTest} checks some of the claims. */
 class ClaimsTest {
 
     @TempDir

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The careless host is the careful one where nothing goes wrong, and only there. */
+/** Tests that the baseline host without fault protection matches the normal host only when there are no faults. */
 class UnprotectedTest {
 
     private static final int ROUNDS = 60;

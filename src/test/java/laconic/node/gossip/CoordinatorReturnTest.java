@@ -20,7 +20,7 @@ import laconic.topology.Graph;
 import laconic.topology.MixingMatrix;
 import org.junit.jupiter.api.Test;
 
-/** A coordinator that dies alone: its successor grants again what the peers were granted. */
+/** Tests that a restarted gossip coordinator grants the peers again the ticks that its predecessor granted. */
 class CoordinatorReturnTest {
 
     private static final int N = 3;

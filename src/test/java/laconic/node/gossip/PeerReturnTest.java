@@ -19,7 +19,7 @@ import laconic.topology.Graph;
 import laconic.topology.MixingMatrix;
 import org.junit.jupiter.api.Test;
 
-/** A new process of a peer, whose model is lost, between two neighbours. */
+/** Tests how a restarted peer recovers its lost state from its two neighbours. */
 class PeerReturnTest {
 
     private static final double[] HELD = {1.5, -2};

@@ -18,7 +18,7 @@ import laconic.topology.Graph;
 import laconic.topology.MixingMatrix;
 import org.junit.jupiter.api.Test;
 
-/** One of two peers that show their models before they ask for their gradients, which are computed elsewhere. */
+/** Tests a peer that sends its model to its neighbour and then waits for a gradient from an external process. */
 class WaitingPeerTest {
 
     private boolean there;
@@ -50,7 +50,7 @@ class WaitingPeerTest {
         peer.onMessage(2, new Message.Grant(epoch.tick() + 5, epoch, new BitSet()), out);
     }
 
-    /** The peer was cut off: it goes on at another tick. */
+    /** The peer was partitioned and continues at another tick. */
     private static Epoch returning() {
         BitSet returning = new BitSet();
         returning.set(0);

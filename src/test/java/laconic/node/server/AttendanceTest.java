@@ -9,7 +9,7 @@ import laconic.node.Report.Incident.Kind;
 import laconic.node.Timer;
 import org.junit.jupiter.api.Test;
 
-/** Whom a server names as absent when its run ends: those that are lost or never in time, and nobody else. */
+/** Tests that a server reports exactly the lost and always-late workers as absent at the end of a run. */
 class AttendanceTest {
 
     private static final int N = 3;

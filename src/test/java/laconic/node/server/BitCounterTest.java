@@ -13,7 +13,7 @@ import laconic.replica.Outlet;
 import laconic.replica.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What a worker that is behind costs, counted by hand: d = 40, a dense increment has 32 · 40 bits and a header of 16. */
+/** Checks by hand the bits counted for a worker that is behind. With d = 40, a dense increment has 32 · 40 bits and a header of 16. */
 class BitCounterTest {
 
     private static final int D = 40;
@@ -60,7 +60,7 @@ class BitCounterTest {
         counts(2 * 64 * D, 32 * D, 0, 2 * 32 * D);
     }
 
-    /** Where readers look at the state before the newest increment, both are needed. */
+    /** Where readers use the state before the newest increment, both are needed. */
     @Test
     void aStateWithItsNewestIncrementCountsAsTwoMessages() {
         Outlet outlet = written(dense().lookingBack(), 4);
@@ -68,7 +68,7 @@ class BitCounterTest {
         counts(64 * D + DENSE, 32 * D, 0, 2 * 32 * D);
     }
 
-    /** Top-1 costs a few bytes: two of three increments are news, one was lost on its way. */
+    /** Top-1 costs a few bytes: two of three increments are new, one was lost in transit. */
     @Test
     void whatWasSentBeforeIsRepairAndTheRestIsNot() {
         Stream stream = Stream.broadcast("x", new double[D], Fold.add(1), new TopK(Size.count(1)));

@@ -19,7 +19,7 @@ import laconic.node.RoundGradients;
 import laconic.node.Schedule;
 import laconic.node.Stop;
 
-/** A server and its workers, whose messages a test carries by hand. Worker i's gradient is x − (i + 1). */
+/** A test fixture of one server and its workers, whose messages the test delivers by hand. Worker i's gradient is x − (i + 1). */
 final class Hall {
 
     static final long RETRY = 1_000;

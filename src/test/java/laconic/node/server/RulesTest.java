@@ -7,7 +7,7 @@ import java.util.Arrays;
 import laconic.math.SeededRandomness;
 import org.junit.jupiter.api.Test;
 
-/** Who is asked, and when a round closes. */
+/** Tests which workers are sampled for a round, and when a round closes. */
 class RulesTest {
 
     private static final int N = 8;

@@ -23,7 +23,7 @@ import laconic.replica.CatchUp;
 import laconic.replica.Increment;
 import org.junit.jupiter.api.Test;
 
-/** Single steps of the protocol between server and workers, carried by hand. */
+/** Tests the protocol between server and workers message by message. */
 class ServerProtocolTest {
 
     @Test
@@ -224,7 +224,7 @@ class ServerProtocolTest {
         assertThat(hall.server.model()).as("nothing moves before the close").containsExactly(0.75, 0.75);
     }
 
-    /** Its question was heard, so there is nothing to repeat; one that is lost is repeated soon. */
+    /** A request that arrived is not repeated; a lost one is retried soon. */
     @Test
     void doesNotAskAWorkerAgainThatIsAtWork() {
         Hall hall = Hall.diana(2);

@@ -16,10 +16,10 @@ import laconic.node.Timer;
 import laconic.replica.CatchUp;
 import org.junit.jupiter.api.Test;
 
-/** What a worker of DIANA does while its gradient is computed elsewhere. */
+/** Tests a DIANA worker while it waits for a gradient from an external process. */
 class WaitingWorkerTest {
 
-    /** Gradients x − 1 that are there when the test says so, and what they are told. */
+    /** Gradients x − 1 that become ready when the test decides. Records the calls that it receives. */
     private static final class Elsewhere implements Gradients {
 
         private final List<String> told = new ArrayList<>();
@@ -63,7 +63,7 @@ class WaitingWorkerTest {
         worker.onMessage(hall.plan.hub(), message, out);
     }
 
-    /** The newest news that it waits for. */
+    /** Completes the newest future that the worker waits for. */
     private void news() {
         worker.onTimer(out.awaited.get(out.awaited.size() - 1), out);
     }
@@ -88,7 +88,7 @@ class WaitingWorkerTest {
         assertThat(out.next(Message.Uplink.class)).isEqualTo(uplink);
     }
 
-    /** A server that hears nothing would ask again, with all its bytes. */
+    /** Without a heartbeat the server would resend the whole request. */
     @Test
     void saysNowAndThenThatItIsAtWork() {
         hears(first);
@@ -146,7 +146,7 @@ class WaitingWorkerTest {
         assertThat(gradients.told).containsExactly("did not count", "begin 0", "did not count", "begin 1");
     }
 
-    /** A server that may not have heard it asks again, and gets the answer of a worker that has nothing to send. */
+    /** A server that may have missed the reply retries, and gets an answer without a payload. */
     @Test
     void leavesAndSaysWhy() {
         gradients.reason = "its loop has come to its end";
@@ -161,7 +161,7 @@ class WaitingWorkerTest {
         assertThat(out.next(Message.Uplink.class).increments()).isEmpty();
     }
 
-    /** What is kept of a worker that waits is a worker that was not asked yet. */
+    /** A waiting worker's checkpoint is that of a worker that has not received the request. */
     @Test
     void takesTheStepAnewInAnotherProcess() throws DecodeException {
         hears(first);

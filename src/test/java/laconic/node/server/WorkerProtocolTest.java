@@ -12,7 +12,7 @@ import laconic.replica.CatchUp;
 import laconic.replica.Increment;
 import org.junit.jupiter.api.Test;
 
-/** How a worker takes downlinks, good and bad; stream 0 is the model, stream 1 the memory h of DIANA. */
+/** Tests how a worker handles valid and invalid downlinks. Stream 0 is the model, stream 1 DIANA's memory h. */
 class WorkerProtocolTest {
 
     /** I2 and I3: the memory moves when that very uplink is acknowledged, and an unacknowledged step never happened. */
@@ -89,7 +89,7 @@ class WorkerProtocolTest {
         expectJoin(second -> offer(second, good, 4711), Kind.DIGEST_MISMATCH);
     }
 
-    /** To join once more would bring the same state, and the two would go on so for ever. */
+    /** Joining again would bring the same state, in an endless loop. */
     @Test
     void endsARunWhoseStateNobodyCanTake() {
         Hall hall = Hall.diana(1);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class WatchdogTest {
 
-    /** A process that says nothing, and shows as many signs of life as wanted. */
+    /** A process that never replies, with an activity count that the test sets. */
     private static final class Silent implements ProcessSource {
 
         private final int signsMax;

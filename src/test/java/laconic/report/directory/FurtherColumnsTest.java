@@ -26,7 +26,7 @@ import laconic.report.page.RunReportTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a problem measures besides the table goes the way of all columns: hub, frame, file, summary, page. */
+/** Tests that a problem's extra metrics reach the hub, frames, CSV file, summary and report like the built-in columns. */
 class FurtherColumnsTest {
 
     @TempDir

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Reads the bytes back by the published layouts: NEP 1 inside APPNOTE.TXT 4.3.7, and the safetensors format. */
+/** Checks model files against the published layouts: .npz (NEP 1 inside APPNOTE.TXT 4.3.7) and safetensors. */
 class ModelFilesTest {
     /** A network of 3 inputs, 2 hidden units and 2 classes. */
     private static final List<Layer> LAYERS = new NetworkShape(List.of(3, 2, 2)).layers();

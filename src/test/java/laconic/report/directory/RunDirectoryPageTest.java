@@ -11,7 +11,7 @@ import laconic.node.Column;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** docs/run-directory.md says what the writers write; {@code -Dlaconic.docs=write} renews its table of columns. */
+/** Checks docs/run-directory.md against the writers. {@code -Dlaconic.docs=write} regenerates its table of columns. */
 class RunDirectoryPageTest {
 
     private static final Path PAGE = Path.of("docs", "run-directory.md");

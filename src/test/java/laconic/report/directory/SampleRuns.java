@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import laconic.node.Column;
 import laconic.node.Row;
 
-/** Run directories that look like those of real runs: a noisy geometric decrease down to a floor. */
+/** Writes realistic run directories for tests: the loss falls geometrically, with noise, to a floor. */
 public final class SampleRuns {
     static final String EXPERIMENT = """
             name = a9a-mcm
@@ -34,7 +34,7 @@ public final class SampleRuns {
     static final Shape EF21 = new Shape("a9a-ef21", "ef21", 1, 500, 0.97, 1e-12, 3_940, 79_360);
     public static final Shape DCGD = new Shape("a9a-dcgd", "dcgd", 1, 500, 0.94, 3e-4, 9_480, 79_360);
 
-    /** Writes the directory with the real writers and reads it back. */
+    /** Writes the directory with the production writers and reads it back. */
     public static Run run(Path directory, Shape shape) throws IOException {
         return RunDirectory.read(write(directory, shape));
     }
@@ -54,7 +54,7 @@ public final class SampleRuns {
         return directory;
     }
 
-    /** Rows whose numbers stand in one array per column. */
+    /** Builds rows from one array per column. */
     public static List<Row> rounds(double[][] columns) {
         return IntStream.range(0, columns[0].length)
                 .mapToObj(i -> {

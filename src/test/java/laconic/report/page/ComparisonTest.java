@@ -73,7 +73,7 @@ class ComparisonTest {
                         "<td class=\"best\">" + NumberText.quantity(runs.get(0).totalBits(row), "bit") + "</td>");
     }
 
-    /** The step alone tells none of them, with the ratio it tells all; what was computed and what is equal say nothing. */
+    /** The step alone distinguishes no run; with the ratio it distinguishes all. Computed and equal values are omitted. */
     @Test
     void labelsSayInWhichSettingsRunsDiffer() {
         List<Run> runs = Stream.of("0.1, 0.01", "0.1, 0.05", "0.2, 0.01", "0.2, 0.05")

@@ -24,7 +24,7 @@ import laconic.report.paper.SeedSpread;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What goes into a paper: a table that says who missed the target, and figures that belong together. */
+/** Tests the exports for papers: the table marks runs that missed the target, and the figures share their styles. */
 class PaperTest {
 
     @TempDir
