@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests the binary writer and reader of checkpoint state. */
 class StateTest {
 
     private static final long[] NUMBERS = {0, -1, 63, 64, -65, Long.MAX_VALUE, Long.MIN_VALUE};

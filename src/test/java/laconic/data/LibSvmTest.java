@@ -18,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests the reader of LIBSVM text files. */
 class LibSvmTest {
     private static final String TEXT =
             "+1 1:0.5 3:-2e-3\r\n# nothing here\n\n-1\t2:1 \n0 4:12345678901234567890 # last";

@@ -9,6 +9,7 @@ import laconic.objective.Samples;
 import laconic.objective.SparseRows;
 import org.junit.jupiter.api.Test;
 
+/** Tests the scaling of features to zero mean and unit variance. */
 class StandardisationTest {
 
     private static Samples samples(double[]... rows) {

@@ -20,6 +20,7 @@ import laconic.objective.Samples;
 import laconic.objective.SoftmaxRegression;
 import org.junit.jupiter.api.Test;
 
+/** Tests the generator of synthetic data sets. */
 class SyntheticTest {
     private static final SeededRandomness RANDOMNESS = new SeededRandomness(1, 20);
     private final Samples samples = Synthetic.classification(2000, 100, RANDOMNESS);

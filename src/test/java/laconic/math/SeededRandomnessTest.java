@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
+/** Tests the counter-based random numbers, which depend only on their seed and address. */
 class SeededRandomnessTest {
 
     private static final SeededRandomness RANDOMNESS = new SeededRandomness(42, 5);

@@ -6,6 +6,7 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
+/** Tests vector arithmetic and digests. */
 class VectorsTest {
 
     @Test

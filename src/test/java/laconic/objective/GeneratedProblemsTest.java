@@ -13,6 +13,7 @@ import laconic.math.SeededRandomness;
 import laconic.math.Vectors;
 import org.junit.jupiter.api.Test;
 
+/** Tests the optima and constants of the generated optimisation problems. */
 class GeneratedProblemsTest {
     private static final SeededRandomness RANDOMNESS = new SeededRandomness(5, 10);
 

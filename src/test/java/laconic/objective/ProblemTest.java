@@ -8,6 +8,7 @@ import laconic.math.SeededRandomness;
 import laconic.math.Vectors;
 import org.junit.jupiter.api.Test;
 
+/** Tests how a problem combines its workers' objectives. */
 class ProblemTest {
     private final Problem golden = GoldenProblems.of(GoldenProblems.file("diana_randk2_logistic"));
 

@@ -7,6 +7,7 @@ import java.util.List;
 import laconic.math.SeededRandomness;
 import org.junit.jupiter.api.Test;
 
+/** Tests the solver that finds a problem's reference optimum. */
 class ReferenceOptimumTest {
 
     @Test

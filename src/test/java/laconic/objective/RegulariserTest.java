@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.within;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests the regularisers' values, derivatives and convexity. */
 class RegulariserTest {
     private static final Samples SAMPLES = NetworkTest.samples();
 

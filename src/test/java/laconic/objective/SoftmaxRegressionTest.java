@@ -10,6 +10,7 @@ import laconic.math.SeededRandomness;
 import laconic.math.Vectors;
 import org.junit.jupiter.api.Test;
 
+/** Tests the value, derivatives and constants of softmax regression. */
 class SoftmaxRegressionTest {
     private static final Draw DRAW = new SeededRandomness(8, 0).draw(Purpose.DATA, 0, 0);
     private final Samples samples = NetworkTest.samples();

@@ -16,6 +16,7 @@ import laconic.node.GlobalSnapshot;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests writing and reading checkpoint files, including damaged files and failing disks. */
 class CheckpointTest {
 
     /** In one part, none, and two. */

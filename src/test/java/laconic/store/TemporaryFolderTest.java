@@ -12,6 +12,7 @@ import java.nio.file.attribute.FileTime;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests that only the temporary folders of killed JVMs are cleaned up. */
 class TemporaryFolderTest {
 
     @TempDir

@@ -17,6 +17,7 @@ import laconic.node.WorkerDisk;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests the folders that hold workers' checkpoints, and their expiry. */
 class WorkerFoldersTest {
 
     @TempDir

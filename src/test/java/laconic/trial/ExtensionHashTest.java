@@ -10,6 +10,7 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests that an extension's hash covers exactly the code that the extension uses. */
 class ExtensionHashTest {
 
     @TempDir

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
+/** Tests that a client reports a pause of its own process while the pause may explain a missing reply. */
 class PauseDetectorTest {
 
     private static final long SECOND = 1_000_000_000L;

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
+/** Tests the assignment of a run's slots to cluster members. */
 class RosterTest {
 
     private final Roster<String> roster = new Roster<>(Comparator.naturalOrder());

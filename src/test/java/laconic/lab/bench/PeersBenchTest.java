@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
+/** Tests that the gossip benchmark's results have distinct names. */
 class PeersBenchTest {
 
     /** A round of 3 ms here, and of 2 ms with gloo, whose all-reduce takes 0.5 ms of it. */

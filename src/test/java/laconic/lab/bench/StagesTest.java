@@ -9,6 +9,7 @@ import jdk.jfr.Event;
 import laconic.node.Report;
 import org.junit.jupiter.api.Test;
 
+/** Tests how the benchmark attributes profiler samples to the stages of a round. */
 class StagesTest {
 
     /** Adding signs and reading them are both done by the compressor's classes. */

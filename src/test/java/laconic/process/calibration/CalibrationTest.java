@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** Tests the automatic choice of settings from the times measured in the first rounds. */
 class CalibrationTest {
 
     /** Top-k with a ratio r has r (4 + log₂(1 / r)) bits a parameter: 0.106 at 1 %, 0.272 at 3 %, 2.5 at 50 %. */

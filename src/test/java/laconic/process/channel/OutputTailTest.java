@@ -11,6 +11,7 @@ import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests following a script's output file, including progress bars. */
 class OutputTailTest {
 
     @Test

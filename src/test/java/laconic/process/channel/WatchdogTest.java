@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests the time-outs for idle, busy and slow script processes. */
 class WatchdogTest {
 
     /** A process that never replies, with an activity count that the test sets. */

@@ -15,6 +15,7 @@ import laconic.node.Row;
 import laconic.process.TimeSpent;
 import org.junit.jupiter.api.Test;
 
+/** Tests how a training loop's time is divided into computation, transfer and waiting. */
 class TimeMeterTest {
 
     private final Recorder out = new Recorder();

@@ -13,6 +13,7 @@ import laconic.topology.MixingMatrix;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests which incidents are marked in a run's charts, and how the marks are stored. */
 class IncidentMarkTest {
 
     @TempDir

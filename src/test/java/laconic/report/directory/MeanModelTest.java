@@ -14,6 +14,7 @@ import laconic.objective.Regulariser;
 import laconic.objective.Samples;
 import org.junit.jupiter.api.Test;
 
+/** Tests the bound on the peers' gap that is reported with their mean model. */
 class MeanModelTest {
 
     /** f(x) = x², and peers at 1 and 2: their gaps are 1 and 4, that of their mean is 2.25. */

@@ -6,6 +6,7 @@ import java.util.Random;
 import laconic.experiment.Decimal;
 import org.junit.jupiter.api.Test;
 
+/** Tests the formatting of numbers, quantities and durations. */
 class NumberTextTest {
     @Test
     void exactTextReadsBackToTheBit() {

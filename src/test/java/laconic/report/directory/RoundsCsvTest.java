@@ -13,6 +13,7 @@ import laconic.node.Row;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests writing and resuming a run's CSV file of rounds. */
 class RoundsCsvTest {
     /** The contract of the run directory, letter by letter. */
     private static final String HEADER = "round,time_s,loss,gap,grad_norm_sq,accuracy,up_bits,down_bits,gossip_bits,"

@@ -13,6 +13,7 @@ import laconic.node.Row;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests reading complete and damaged run directories. */
 class RunDirectoryTest {
     @TempDir
     private Path directory;

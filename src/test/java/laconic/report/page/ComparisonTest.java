@@ -21,6 +21,7 @@ import laconic.report.directory.SampleRuns;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests the table and page that compare several runs. */
 class ComparisonTest {
     @TempDir
     private Path directory;

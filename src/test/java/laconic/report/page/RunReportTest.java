@@ -23,6 +23,7 @@ import laconic.report.directory.SummaryJson;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests the HTML report of one run. */
 public class RunReportTest {
     @TempDir
     private Path directory;

@@ -8,6 +8,7 @@ import laconic.node.Row;
 import laconic.report.directory.Run;
 import org.junit.jupiter.api.Test;
 
+/** Tests the grouping of runs that differ only in their seed. */
 class SeedGroupTest {
 
     private static Run run(String name, long seed, String experiment) {

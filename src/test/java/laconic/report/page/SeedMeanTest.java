@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import org.junit.jupiter.api.Test;
 
+/** Tests the mean over seeds and its confidence interval. */
 class SeedMeanTest {
 
     /** Numbers of a table of Student's t: 3.182 with three degrees of freedom; the deviation of 1, 2, 3, 4 is √(5/3). */

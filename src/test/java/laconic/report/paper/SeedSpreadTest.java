@@ -6,6 +6,7 @@ import java.util.List;
 import laconic.report.page.Plot;
 import org.junit.jupiter.api.Test;
 
+/** Tests the spread of a curve over seeds whose runs differ in length. */
 class SeedSpreadTest {
 
     /** One seed comes to the target with half of the bits: the mean comes there, too, with those of the other. */
