@@ -41,12 +41,12 @@ class ExamplesTest {
 
     @Test
     void runsFromJava() throws IOException, InterruptedException {
-        String said = java("example.Main", PROJECT.resolve("own.conf").toString());
+        String output = java("example.Main", PROJECT.resolve("own.conf").toString());
 
-        assertThat(said).containsPattern("threshold +2000 rounds, loss .* stopped by rounds");
-        assertThat(said).containsPattern("top-k +2000 rounds, loss .* stopped by rounds");
+        assertThat(output).containsPattern("threshold +2000 rounds, loss .* stopped by rounds");
+        assertThat(output).containsPattern("top-k +2000 rounds, loss .* stopped by rounds");
         // Both compress the same contraction, so both end at the optimum.
-        List<String> losses = said.lines()
+        List<String> losses = output.lines()
                 .map(line -> line.replaceAll(".*loss (\\d+\\.\\d{6}).*", "$1"))
                 .toList();
         assertThat(losses.get(0)).isEqualTo(losses.get(1));
@@ -54,7 +54,7 @@ class ExamplesTest {
 
     @Test
     void runsFromTheCommandLineByItsNames() throws IOException, InterruptedException {
-        String said = java(
+        String output = java(
                 "laconic.app.Main",
                 "simulate",
                 PROJECT.resolve("own.conf").toString(),
@@ -66,7 +66,7 @@ class ExamplesTest {
                 "--out",
                 classes.resolve("run").toString());
 
-        JsonNode summary = new ObjectMapper().readTree(said);
+        JsonNode summary = new ObjectMapper().readTree(output);
         assertThat(summary.get("round").asInt()).isEqualTo(100);
         // Its objective has gradients only.
         assertThat(summary.get("gap").asDouble())
@@ -176,14 +176,14 @@ class ExamplesTest {
 
     private static String java(String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(
-                Child.java(),
+                ChildProcess.java(),
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
                 classes + File.pathSeparator + System.getProperty("java.class.path")));
         command.addAll(List.of(arguments));
         Path errors = classes.resolve("errors.txt");
-        Child child = Child.run(new ProcessBuilder(command).redirectError(errors.toFile()));
-        assertThat(child.code()).as(child.said() + Files.readString(errors)).isZero();
-        return child.said();
+        ChildProcess child = ChildProcess.run(new ProcessBuilder(command).redirectError(errors.toFile()));
+        assertThat(child.code()).as(child.stdout() + Files.readString(errors)).isZero();
+        return child.stdout();
     }
 }

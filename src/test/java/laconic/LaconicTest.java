@@ -64,7 +64,7 @@ class LaconicTest {
     }
 
     @Test
-    void writesARunDirectoryAndTellsWhatHappens() {
+    void writesARunDirectoryAndReportsProgress() {
         List<Report> reports = new ArrayList<>();
         Path run = directory.resolve("deep").resolve("run");
 

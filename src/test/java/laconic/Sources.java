@@ -23,7 +23,7 @@ public final class Sources {
     /** Compiles all sources below a directory against this program. */
     public static void compile(Path directory, Path classes, String... further) throws IOException {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
-        StringWriter said = new StringWriter();
+        StringWriter diagnostics = new StringWriter();
         try (StandardJavaFileManager files =
                         compiler.getStandardFileManager(null, Locale.ROOT, StandardCharsets.UTF_8);
                 Stream<Path> sources = Files.walk(directory)) {
@@ -39,9 +39,9 @@ public final class Sources {
                     "17",
                     "-proc:none"));
             boolean compiled = compiler.getTask(
-                            said, files, null, options, null, files.getJavaFileObjectsFromPaths(java))
+                            diagnostics, files, null, options, null, files.getJavaFileObjectsFromPaths(java))
                     .call();
-            assertThat(compiled).as(said.toString()).isTrue();
+            assertThat(compiled).as(diagnostics.toString()).isTrue();
         }
     }
 }

@@ -302,7 +302,7 @@ final class SampleProblems {
      * @param names of the features, where the file has them; else empty
      * @param where labels were found in the file, and what else was chosen there
      * @param words that labels were, ascending, which are numbered from 0; else empty
-     * @param said of the test file, for people to know
+     * @param notes of the test file, for people to know
      * @param settings with absolute files and the data's digest
      */
     private record Sources(
@@ -312,7 +312,7 @@ final class SampleProblems {
             List<String> names,
             String where,
             List<String> words,
-            List<String> said,
+            List<String> notes,
             Settings settings) {
         static Sources read(Settings s, Problems.Given given, Function<DataSource, Samples> generator) {
             Sources found = found(s, given, generator);
@@ -325,7 +325,7 @@ final class SampleProblems {
         }
 
         private Sources with(Samples train, Samples test, List<String> classes) {
-            return new Sources(train, test, classes, names, where, words, said, settings);
+            return new Sources(train, test, classes, names, where, words, notes, settings);
         }
 
         private static Sources found(Settings s, Problems.Given given, Function<DataSource, Samples> generator) {
@@ -383,11 +383,11 @@ final class SampleProblems {
         Sources noted(String note) {
             DataSource data = settings.get(DATA);
             Settings noted = settings.with(DATA, data, where + ": " + note);
-            return data.isFile() ? new Sources(train, test, classes, names, where, words, said, noted) : this;
+            return data.isFile() ? new Sources(train, test, classes, names, where, words, notes, noted) : this;
         }
 
         List<String> cautions() {
-            List<String> cautions = new ArrayList<>(said);
+            List<String> cautions = new ArrayList<>(notes);
             if (settings.get(DATA).isFile() && Standardisation.helps(train)) {
                 cautions.add(
                         "The features differ much in size or spread, which makes training slow: problem.standardise = true"

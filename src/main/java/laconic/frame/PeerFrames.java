@@ -99,13 +99,13 @@ final class PeerFrames {
 
     static Message.Progress progress(FrameReader in) throws DecodeException {
         Message.PeerStatus status = status(in);
-        long heard = in.varint();
+        long requestNumber = in.varint();
         int both = in.number();
         long[] exchanges = new long[in.count(1)];
         for (int e = 0; e < exchanges.length; e++) {
             exchanges[e] = in.varint();
         }
-        return new Message.Progress(status, heard, (both & 1) == 1, both >>> 1, exchanges);
+        return new Message.Progress(status, requestNumber, (both & 1) == 1, both >>> 1, exchanges);
     }
 
     private static CatchUp edgeOffer(FrameReader in) throws DecodeException {

@@ -58,7 +58,7 @@ public final class Recorder implements Consumer<Report> {
     private int incidents;
     private long declined;
     private Report.Incident lastDeclined;
-    private int said;
+    private int printed;
     private final Set<IncidentMark> marks = new LinkedHashSet<>();
     private final SavedModels models;
     private final ScriptRecord script;
@@ -204,8 +204,8 @@ public final class Recorder implements Consumer<Report> {
                 models.take(model);
             } else if (report instanceof Report.Incident incident) {
                 log(incident);
-            } else if (report instanceof Report.Script said) {
-                script.take(said);
+            } else if (report instanceof Report.Script printed) {
+                script.take(printed);
             } else if (report instanceof Report.Finished end) {
                 finished = end;
             }
@@ -288,7 +288,7 @@ public final class Recorder implements Consumer<Report> {
 
     /** The warnings that neither the run's start nor its end has printed. Valid once this recorder is closed. */
     public synchronized List<Warning> unprintedWarnings() {
-        return List.copyOf(warnings.subList(said, warnings.size()));
+        return List.copyOf(warnings.subList(printed, warnings.size()));
     }
 
     /** The digest of the final model; empty where the run did not get that far. */
@@ -384,7 +384,7 @@ public final class Recorder implements Consumer<Report> {
         } else if (finished.outcome() == Report.Outcome.DIVERGED) {
             warnings.add(new Warning("The run diverged: " + why + "."));
         }
-        said = warnings.size();
+        printed = warnings.size();
         dropMarksAfterEnd();
         if (finished != null && finished.outcome() == Report.Outcome.STOPPED) {
             warnOfHistory();

@@ -63,7 +63,7 @@ class AbsentNodesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {SERVER, GOSSIP})
-    void isSaidInTheSummaryTheReportTheLogAndAtTheEnd(String method) throws IOException {
+    void isReportedInTheSummaryTheReportTheLogAndAtTheEnd(String method) throws IOException {
         String gone = "faults={ crash = [ { node = worker-1, at = 300ms } ] }";
 
         Cli ran = train("simulate", method, gone, "stop={ rounds = 200 }");
@@ -107,7 +107,7 @@ class AbsentNodesTest {
                 "participation={ fraction = 0.2 }",
                 "participation.deadline=auto; faults={ loss = 0.4 }"
             })
-    void nothingIsSaidOfOrdinaryRuns(String what) throws IOException {
+    void nothingIsReportedOfOrdinaryRuns(String what) throws IOException {
         List<String> settings = new ArrayList<>(List.of(what.split("; ")));
         settings.addAll(List.of(SERVER, "stop={ rounds = 500 }", "--strict"));
 

@@ -91,7 +91,7 @@ class AdviseTest {
     }
 
     @Test
-    void saysThatATargetIsOutOfSight() {
+    void reportsAnUnreachableTarget() {
         Cli ran = Cli.run("advise", "--set", PROBLEM, "--set", "method.step=1e-9", "--probe", "2", "--target", "1e-12");
 
         assertThat(ran.code()).isEqualTo(1);

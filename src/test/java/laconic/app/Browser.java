@@ -105,7 +105,7 @@ final class Browser implements AutoCloseable {
         public CompletionStage<?> onText(WebSocket from, CharSequence part, boolean last) {
             text.append(part);
             if (last) {
-                heard(text.toString());
+                onMessage(text.toString());
                 text.setLength(0);
             }
             from.request(1);
@@ -113,7 +113,7 @@ final class Browser implements AutoCloseable {
         }
     }
 
-    private void heard(String text) {
+    private void onMessage(String text) {
         try {
             JsonNode message = JSON.readTree(text);
             String method = message.path("method").asText();
@@ -152,7 +152,7 @@ final class Browser implements AutoCloseable {
     }
 
     /** Width in CSS pixels, and whether the reader likes dark pages. */
-    void look(int width, boolean dark) throws Exception {
+    void emulateScreen(int width, boolean dark) throws Exception {
         call(
                 "Emulation.setDeviceMetricsOverride",
                 "width",

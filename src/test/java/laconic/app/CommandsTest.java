@@ -255,10 +255,10 @@ class CommandsTest {
     void dataShowsWhatIsUnderstood() {
         Path iris = Path.of("src", "test", "resources", "data", "iris.csv");
 
-        Cli said = Cli.run("data", iris);
+        Cli result = Cli.run("data", iris);
 
-        assertThat(said.code()).as(said.err()).isZero();
-        assertThat(said.out()).isEqualToNormalizingNewlines("""
+        assertThat(result.code()).as(result.err()).isZero();
+        assertThat(result.out()).isEqualToNormalizingNewlines("""
                 %s: CSV with a header
                   rows        150
                   features    4; 100 %% of the values are not zero
@@ -284,8 +284,8 @@ class CommandsTest {
                         + ", line 3, column km: '?' is no value, as 1 of 3 cells in this column; --missing=leave-out leaves"
                         + " such samples out, --leave-out='km' leaves the column out");
 
-        Cli said = Cli.run("data", cars, "--leave-out=km,name", "--label=colour");
-        assertThat(said.out())
+        Cli result = Cli.run("data", cars, "--leave-out=km,name", "--label=colour");
+        assertThat(result.out())
                 .contains("labels      in column colour: 2 classes, blue (1), red (2)")
                 .contains("left out    km (as said), name (as said), id (names the rows)")
                 .contains("data = { file = \"" + cars + "\", label = \"colour\", leave-out = [\"km\", \"name\"] }");

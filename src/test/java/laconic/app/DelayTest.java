@@ -73,7 +73,7 @@ class DelayTest {
                 "local.steps=auto | is for a script's training loop",
                 "local=null | needs local steps"
             })
-    void mistakesAreSaid(String override, String sentence) throws IOException {
+    void mistakesAreReported(String override, String sentence) throws IOException {
         Cli ran = Cli.run("simulate", file(IN_MODEL), "--out", directory.resolve("run"), "--set", override);
 
         assertThat(ran.code()).isEqualTo(2);

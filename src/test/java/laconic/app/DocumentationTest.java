@@ -12,7 +12,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import laconic.Child;
+import laconic.ChildProcess;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -99,11 +99,11 @@ class DocumentationTest {
         }
         page.commands().forEach(script::append);
         Path errors = directory.resolve("errors");
-        Child bash = Child.run(new ProcessBuilder("bash", "-c", script + "\nwait")
+        ChildProcess bash = ChildProcess.run(new ProcessBuilder("bash", "-c", script + "\nwait")
                 .directory(directory.toFile())
                 .redirectError(errors.toFile()));
         assertThat(errors).isEmptyFile();
-        return Stream.of(bash.said().split("\u001e"))
+        return Stream.of(bash.stdout().split("\u001e"))
                 .filter(command -> !command.isEmpty())
                 .map(command -> List.of(command.split("\u001f", -1)))
                 .toList();

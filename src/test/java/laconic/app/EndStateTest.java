@@ -53,7 +53,7 @@ class EndStateTest {
     @ParameterizedTest
     @Timeout(value = 40, unit = TimeUnit.SECONDS)
     @CsvSource({"deep-squeeze, seed=1", "ef21, slices=2"})
-    void isOneFromWhichARunGoesOn(String method, String more) throws Exception {
+    void isOneFromWhichARunContinues(String method, String more) throws Exception {
         List<String> overrides = new ArrayList<>(Catalogue.exampleOverrides(method));
         overrides.add(more);
         Trial trial = Trial.of(Experiment.parse(TEXT, "end", Path.of(""), overrides));

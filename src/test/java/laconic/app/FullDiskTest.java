@@ -57,7 +57,7 @@ class FullDiskTest {
     }
 
     @Test
-    void endsTheRunWithTheReasonAndResumeGoesOn() throws Exception {
+    void endsTheRunWithTheReasonAndResumeContinues() throws Exception {
         String seed = "127.0.0.1:" + Ports.reserve();
         String common = ", seeds = [\"" + seed + "\"], metrics.enabled = off\n"
                 + "akka.cluster.failure-detector.acceptable-heartbeat-pause = 5m\n";

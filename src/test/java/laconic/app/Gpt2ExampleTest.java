@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
-import laconic.Child;
+import laconic.ChildProcess;
 import laconic.process.PythonScripts;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -84,7 +84,7 @@ class Gpt2ExampleTest {
         }
 
         // A JVM of its own has the default heap, as for a user.
-        output(List.of(Child.java(), "-cp", System.getProperty("java.class.path"), Main.class.getName()), words);
+        output(List.of(ChildProcess.java(), "-cp", System.getProperty("java.class.path"), Main.class.getName()), words);
 
         List<Double> perplexities = perplexities(run);
         double last = perplexities.get(perplexities.size() - 1);
@@ -122,9 +122,9 @@ class Gpt2ExampleTest {
                         program.stream(), arguments.stream().map(Object::toString))
                 .toList();
         Path errors = Files.createTempFile(directory, "errors", ".txt");
-        Child child = Child.run(
+        ChildProcess child = ChildProcess.run(
                 new ProcessBuilder(command).directory(directory.toFile()).redirectError(errors.toFile()));
-        assertThat(child.code()).as(child.said() + Files.readString(errors)).isZero();
-        return child.said();
+        assertThat(child.code()).as(child.stdout() + Files.readString(errors)).isZero();
+        return child.stdout();
     }
 }

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import laconic.Child;
+import laconic.ChildProcess;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -95,9 +95,10 @@ class InterchangeTest {
                 + " printf '%s\\n' \"${COMPREPLY[@]}\"";
         List<String> command = new ArrayList<>(List.of("/bin/bash", "-c", program, "bash"));
         command.addAll(List.of(words));
-        Child bash = Child.run(new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD));
+        ChildProcess bash =
+                ChildProcess.run(new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD));
         assertThat(bash.code()).isZero();
-        return bash.said().lines().toList();
+        return bash.stdout().lines().toList();
     }
 
     private static JsonNode onlyLine(Cli ran) throws IOException {

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import laconic.Child;
+import laconic.ChildProcess;
 import laconic.Ports;
 import laconic.process.PythonScripts;
 import laconic.report.directory.RunDirectory;
@@ -89,7 +89,7 @@ class JoinRecoveryTest {
 
     private Process join(String name, Map<String, String> variables, String... words) throws IOException {
         List<String> command = new ArrayList<>(List.of(
-                Child.java(),
+                ChildProcess.java(),
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
                 System.getProperty("java.class.path"),

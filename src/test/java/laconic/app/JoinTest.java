@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import laconic.Child;
+import laconic.ChildProcess;
 import laconic.Ports;
 import laconic.process.PythonScripts;
 import org.junit.jupiter.api.BeforeEach;
@@ -62,7 +62,7 @@ class JoinTest {
         program(bin.resolve("srun"), SRUN);
         program(
                 bin.resolve("laconic"),
-                "#!/bin/sh\nexec " + Child.java() + " -XX:TieredStopAtLevel=1 -cp '"
+                "#!/bin/sh\nexec " + ChildProcess.java() + " -XX:TieredStopAtLevel=1 -cp '"
                         + System.getProperty("java.class.path") + "' laconic.app.Main \"$@\"\n");
     }
 
@@ -75,8 +75,8 @@ class JoinTest {
                 new ProcessBuilder(words).directory(directory.toFile()).redirectErrorStream(true);
         program.environment().putAll(variables);
         program.environment().merge("PATH", directory.resolve("bin") + ":", (path, bin) -> bin + path);
-        Child ran = Child.run(program);
-        assertThat(ran.code()).as(ran.said()).isZero();
+        ChildProcess ran = ChildProcess.run(program);
+        assertThat(ran.code()).as(ran.stdout()).isZero();
     }
 
     private String srun() {
@@ -124,7 +124,7 @@ class JoinTest {
                 "workers = 1, problem.type = quadratic, method { type = gd, step = 9 }, stop.rounds = 3");
         assertThat(Cli.run("run", file, "--out", directory.resolve("a")).code()).isZero();
 
-        Child ran = Child.run(new ProcessBuilder(
+        ChildProcess ran = ChildProcess.run(new ProcessBuilder(
                         directory.resolve("bin").resolve("laconic").toString(),
                         "join",
                         "--server",
@@ -136,8 +136,8 @@ class JoinTest {
                 .directory(directory.toFile())
                 .redirectErrorStream(true));
 
-        assertThat(ran.code()).as(ran.said()).isEqualTo(1);
-        assertThat(ran.said()).contains("The loss is higher than at the start");
+        assertThat(ran.code()).as(ran.stdout()).isEqualTo(1);
+        assertThat(ran.stdout()).contains("The loss is higher than at the start");
     }
 
     @Tag("long")
@@ -185,7 +185,7 @@ class JoinTest {
     }
 
     @Test
-    void mistakesAreSaidBeforeAnythingStarts() throws IOException {
+    void mistakesAreReportedBeforeAnythingStarts() throws IOException {
         Path script = Files.writeString(directory.resolve("train.py"), LOOP);
         assertThat(Cli.run("join", "--server", "here", "--members", 2, script).err())
                 .contains("--server here is not of the form HOST:PORT");

@@ -38,7 +38,7 @@ class LivePageTest {
         try (Browser browser = new Browser(profile)) {
             String server = "http://127.0.0.1:" + members.server().metricsPort() + "/";
             String worker = "http://127.0.0.1:" + members.worker().metricsPort() + "/";
-            browser.look(1100, false);
+            browser.emulateScreen(1100, false);
             browser.open(server);
             browser.until("document.getElementById('title').textContent === 'No run yet'");
             browser.until("document.querySelectorAll('#members tr').length >= 2");
@@ -70,7 +70,7 @@ class LivePageTest {
             assertThat(colours(browser, "live-wide")).hasSizeGreaterThan(20);
 
             // The worker shows the server's status, here at a phone's width in dark mode.
-            browser.look(390, true);
+            browser.emulateScreen(390, true);
             browser.open(worker);
             browser.until("+document.querySelector('#chart svg').dataset.points > 5");
             assertThat(browser.value("document.documentElement.scrollWidth").asInt())

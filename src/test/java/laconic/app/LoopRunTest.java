@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import laconic.Child;
+import laconic.ChildProcess;
 import laconic.process.PythonScripts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -102,11 +102,11 @@ class LoopRunTest {
         assertThat(loss).isCloseTo(averaged(), within(1e-6)).isLessThan(0.1);
         assertThat(summary().get("round").asInt()).isEqualTo(6);
         for (int worker = 0; worker < 2; worker++) { // What the scripts do after the loop is over, too.
-            String[] said = Files.readString(run.resolve(worker == 0 ? "script.txt" : "script-1.txt"))
+            String[] outputLines = Files.readString(run.resolve(worker == 0 ? "script.txt" : "script-1.txt"))
                     .trim()
                     .split(" ");
-            assertThat(said[0]).isEqualTo("" + worker);
-            assertThat(Double.parseDouble(said[1])).isCloseTo(loss, within(1e-6));
+            assertThat(outputLines[0]).isEqualTo("" + worker);
+            assertThat(Double.parseDouble(outputLines[1])).isCloseTo(loss, within(1e-6));
         }
     }
 
@@ -151,7 +151,7 @@ class LoopRunTest {
     /** The round under way is saved, and the end is that of a run that nobody interrupted. */
     @Test
     @Tag("long")
-    void anInterruptedLoopGoesOnAsIfNothingHadHappened() throws Exception {
+    void anInterruptedLoopContinuesAsIfNothingHadHappened() throws Exception {
         String script = LOOP.replace("DataLoader(data, 4)", "DataLoader(data, 4, shuffle=True)")
                 .replace("range(3)", "range(150)")
                 .replace("        optimizer.step()\n", """
@@ -164,7 +164,7 @@ class LoopRunTest {
         Path whole = Files.move(run, directory.resolve("whole"));
         Files.createFile(directory.resolve("interrupt"));
         Process process = new ProcessBuilder(
-                        Child.java(),
+                        ChildProcess.java(),
                         "-cp",
                         System.getProperty("java.class.path"),
                         "laconic.app.Main",
@@ -244,7 +244,7 @@ class LoopRunTest {
 
     @Test
     @Tag("long")
-    void aProcessThatIsKilledGoesOnWithItsOptimizer() throws Exception {
+    void aProcessThatIsKilledContinuesWithItsOptimizer() throws Exception {
         String killed = LOOP.replace("import laconic\n", """
                 import laconic
                 import laconic.checkpoint
@@ -267,7 +267,7 @@ class LoopRunTest {
 
     @Test
     @Tag("long")
-    void itsMistakesAreSaid() throws IOException {
+    void itsMistakesAreReported() throws IOException {
         assertThat(run(LOOP, TEXT.replace("local.steps = 5", "method.step = 0.1"))
                         .err())
                 .contains("laconic.steps needs local.steps in the experiment, such as local.steps = 16");

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
-import laconic.Child;
+import laconic.ChildProcess;
 import laconic.cluster.member.Members;
 import laconic.experiment.Experiment;
 import laconic.process.PythonScripts;
@@ -163,9 +163,9 @@ class OverlapRunTest {
 
         List<String> command = new ArrayList<>(PythonScripts.PYTHON);
         command.addAll(List.of("-c", PLAIN, delay, Boolean.toString(inModel)));
-        Child compared = Child.run(
+        ChildProcess compared = ChildProcess.run(
                 new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true));
-        assertThat(compared.code()).as(compared.said()).isZero();
+        assertThat(compared.code()).as(compared.stdout()).isZero();
     }
 
     @Test
@@ -184,7 +184,7 @@ class OverlapRunTest {
     /** Round 4 ends in the midst of an epoch, round 5 before its average, and round 6 with it. */
     @ParameterizedTest
     @CsvSource({"2, false, 4", "3, true, 5", "2, true, 6"})
-    void resumeGoesOnWithTheSameBits(String delay, boolean inModel, int rounds) throws Exception {
+    void resumeContinuesWithTheSameBits(String delay, boolean inModel, int rounds) throws Exception {
         String script = EPOCHS.replace("INSIDE", "");
         train(script, keys(3, delay, inModel), "run");
         Path whole = modelOfEarlierRun("whole");
@@ -197,7 +197,7 @@ class OverlapRunTest {
     }
 
     @Test
-    void aKilledScriptGoesOnWhereTheOthersAre() throws Exception {
+    void aKilledScriptContinuesWhereTheOthersAre() throws Exception {
         String kills =
                 "if rank == 1 and run.step == 12 and not os.path.exists('killed'): open('killed', 'w'); os.kill(os.getpid(), 9)";
 

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import laconic.Child;
+import laconic.ChildProcess;
 import laconic.process.PythonScripts;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -64,9 +64,9 @@ class PageCommandsTest {
     @BeforeAll
     static void assumeNetwork(@TempDir Path directory) throws InterruptedException {
         try {
-            Child tools = inNewNetwork(directory, "bash", "-c", "ip address && type curl javac openssl");
+            ChildProcess tools = inNewNetwork(directory, "bash", "-c", "ip address && type curl javac openssl");
             if (tools.code() != 0) {
-                PythonScripts.skip("a new network, or a program for it, is missing: " + tools.said());
+                PythonScripts.skip("a new network, or a program for it, is missing: " + tools.stdout());
             }
         } catch (IOException e) {
             PythonScripts.skip("there are no new networks here: " + e.getMessage());
@@ -82,14 +82,15 @@ class PageCommandsTest {
         block.page().writeFiles(directory);
         Path typed = Files.writeString(directory.resolve("typed"), block.commands());
 
-        Child ran = inNewNetwork(directory, SANDBOX.toAbsolutePath().toString(), typed.toString());
+        ChildProcess ran = inNewNetwork(directory, SANDBOX.toAbsolutePath().toString(), typed.toString());
 
         assumeTrue(ran.code() != LEFT_OUT, "changes.sed leaves all of it out, and says why");
-        assertThat(ran.code()).as(ran.said()).isZero();
+        assertThat(ran.code()).as(ran.stdout()).isZero();
     }
 
     /** Everything that the command has started ends with it. */
-    private static Child inNewNetwork(Path directory, String... command) throws IOException, InterruptedException {
+    private static ChildProcess inNewNetwork(Path directory, String... command)
+            throws IOException, InterruptedException {
         List<String> words =
                 new ArrayList<>(List.of("unshare", "--net", "--pid", "--fork", "--kill-child", "--mount-proc"));
         if (!System.getProperty("user.name").equals("root")) {
@@ -107,8 +108,8 @@ class PageCommandsTest {
                                         .getCodeSource()
                                         .getLocation()
                                         .getPath(),
-                        "JAVA", Child.java(),
+                        "JAVA", ChildProcess.java(),
                         "CLASSES", System.getProperty("java.class.path")));
-        return Child.run(program);
+        return ChildProcess.run(program);
     }
 }

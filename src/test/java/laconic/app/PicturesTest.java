@@ -15,7 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import javax.imageio.ImageIO;
-import laconic.Child;
+import laconic.ChildProcess;
 import org.apache.pdfbox.Loader;
 import org.apache.pdfbox.cos.COSName;
 import org.apache.pdfbox.pdmodel.PDDocument;
@@ -102,7 +102,7 @@ class PicturesTest {
     }
 
     @Test
-    void whatCannotBeDrawnIsSaid() {
+    void whatCannotBeDrawnIsReported() {
         Object run = RUNS.get(0);
         assertThat(Cli.run("compare", run, "--figure", "gap:miles", "--out", directory.resolve("x.pdf"))
                         .err())
@@ -131,12 +131,12 @@ class PicturesTest {
         Path page = figure("page.html");
         Path saved = directory.resolve("saved.svg");
         try (Browser browser = new Browser(Files.createDirectory(directory.resolve("profile")))) {
-            browser.look(WIDTH, true);
+            browser.emulateScreen(WIDTH, true);
             browser.open(page.toUri().toString());
             browser.until("document.querySelector('figure.main svg.plot') !== null");
             Files.writeString(saved, browser.value("charts[0].picture()").asText());
             assertThat(saved).content().contains("rgb(0, 114, 178)").doesNotContain("class=", "var(", "<style");
-            browser.look(WIDTH, false);
+            browser.emulateScreen(WIDTH, false);
             for (Path svg : List.of(line, saved)) {
                 Path frame = directory.resolve("frame-" + svg.getFileName() + ".html");
                 Files.writeString(
@@ -151,7 +151,7 @@ class PicturesTest {
                     List<String> command = new ArrayList<>(List.of(program));
                     command.addAll(programs.get(program));
                     command.addAll(List.of(drawn.toString(), svg.toString()));
-                    assertThat(Child.run(new ProcessBuilder(command).redirectErrorStream(true))
+                    assertThat(ChildProcess.run(new ProcessBuilder(command).redirectErrorStream(true))
                                     .code())
                             .as(program)
                             .isZero();

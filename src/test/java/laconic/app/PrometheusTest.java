@@ -128,7 +128,7 @@ class PrometheusTest {
         long end = System.nanoTime() + TIMEOUT.toNanos();
         for (int k = 0; !missing.isEmpty() && System.nanoTime() < end; k++) {
             CompletableFuture<Void> run = submit(k % 3 == 1 ? ofLoop(loop) : k % 3 == 0 ? WITH_A_SERVER : WITH_PEERS);
-            look(port, missing, () -> run.isDone() || missing.isEmpty());
+            pollForData(port, missing, () -> run.isDone() || missing.isEmpty());
             run.getNow(null); // throws what a run failed with
         }
         assertThat(missing).as("expressions without data").isEmpty();
@@ -161,7 +161,7 @@ class PrometheusTest {
     }
 
     /** Asks again and again for what is missing, until then. */
-    private void look(int port, Map<String, String> missing, BooleanSupplier until) {
+    private void pollForData(int port, Map<String, String> missing, BooleanSupplier until) {
         await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(500)).until(() -> {
             for (String where : List.copyOf(missing.keySet())) {
                 if (hasData(port, missing.get(where))) {

@@ -53,14 +53,14 @@ class RecipesTest {
     private void python(String... words) throws Exception {
         List<String> command = new ArrayList<>(PythonScripts.PYTHON);
         command.addAll(List.of(words));
-        Path said = directory.resolve("said.txt");
+        Path outputFile = directory.resolve("said.txt");
         Process python = new ProcessBuilder(command)
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
-                .redirectOutput(said.toFile())
+                .redirectOutput(outputFile.toFile())
                 .start();
         assertThat(python.waitFor(5, TimeUnit.MINUTES)).isTrue();
-        assertThat(python.exitValue()).as(Files.readString(said)).isZero();
+        assertThat(python.exitValue()).as(Files.readString(outputFile)).isZero();
     }
 
     @ParameterizedTest

@@ -56,10 +56,10 @@ class ResumeCommandTest {
     }
 
     /** Kills the run once a snapshot of round 10 or later is on disk. */
-    private Path killedAfterACut() throws Exception {
+    private Path killedAfterASnapshot() throws Exception {
         Files.writeString(file, TEXT.replace("rounds = 300", "rounds = 100000000"));
         return killed(checkpoint ->
-                checkpoint.newest().filter(cut -> cut.round() >= 10).isPresent());
+                checkpoint.newest().filter(snapshot -> snapshot.round() >= 10).isPresent());
     }
 
     private Path killed(Moment moment) throws Exception {
@@ -128,7 +128,7 @@ class ResumeCommandTest {
 
     @Test
     void refusesWhatIsNotTheSameRun() throws Exception {
-        Path run = killedAfterACut();
+        Path run = killedAfterASnapshot();
         Path conf = run.resolve("experiment.conf");
         Files.writeString(conf, Files.readString(conf).replace("quorum = 0.5", "quorum = 0.6"));
 
@@ -140,7 +140,7 @@ class ResumeCommandTest {
 
     @Test
     void refusesRowsThatAreMissing() throws Exception {
-        Path run = killedAfterACut();
+        Path run = killedAfterASnapshot();
         Path rows = run.resolve("rounds.csv");
         Files.write(rows, Files.readAllLines(rows).subList(0, 2));
 

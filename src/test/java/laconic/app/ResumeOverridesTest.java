@@ -175,7 +175,7 @@ class ResumeOverridesTest {
     }
 
     @Test
-    void saysWhereNoStateWasKept() {
+    void reportsAMissingCheckpoint() {
         Path run = run("run", List.of("keep.state=false"));
 
         assertThat(run.resolve("end")).doesNotExist();

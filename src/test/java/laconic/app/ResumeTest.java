@@ -64,12 +64,12 @@ class ResumeTest {
 
     @ParameterizedTest
     @MethodSource("all")
-    void goesOnFromEveryCut(String method) throws DecodeException {
+    void resumesFromEverySnapshot(String method) throws DecodeException {
         check(Trial.of(Experiment.parse(TEXT, "resume", Path.of(""), Catalogue.exampleOverrides(method))), 10);
     }
 
     @Test
-    void goesOnWithOneSumOfAllNeighbours() throws DecodeException {
+    void continuesWithOneSumOfAllNeighbours() throws DecodeException {
         List<String> overrides = new ArrayList<>(Catalogue.exampleOverrides("choco-sgd"));
         overrides.add("method.replicas=three-vectors");
         check(Trial.of(Experiment.parse(TEXT, "resume", Path.of(""), overrides)), 10);
@@ -77,7 +77,7 @@ class ResumeTest {
 
     @ParameterizedTest
     @MethodSource("methods")
-    void goesOnWhereOnlySomeAreAsked(String method) throws DecodeException {
+    void continuesWhereOnlySomeAreAsked(String method) throws DecodeException {
         List<String> overrides = new ArrayList<>(Catalogue.exampleOverrides(method));
         overrides.add("participation.fraction=0.4");
         Experiment experiment;
@@ -99,29 +99,29 @@ class ResumeTest {
     /** Slices pause while the hub takes a checkpoint. */
     @ParameterizedTest
     @ValueSource(strings = {"ef21", "double-squeeze"})
-    void goesOnInSlices(String method) throws DecodeException {
+    void continuesInSlices(String method) throws DecodeException {
         check(sliced(method), 10);
     }
 
     /** Its last uplink was empty. */
     @ParameterizedTest
     @ValueSource(strings = {"diana", "choco-sgd"})
-    void goesOnWhereAWorkerHasLeft(String method) throws DecodeException {
+    void continuesWhereAWorkerHasLeft(String method) throws DecodeException {
         Trial trial = Trial.of(Experiment.parse(TEXT, "resume", Path.of(""), Catalogue.exampleOverrides(method)));
         NodeFactory nodes = EndingGradients.in(trial.withCheckpoints().retryingAfter(10_000_000_000L), Map.of(1, 6L));
-        List<GlobalSnapshot> cuts = new ArrayList<>();
+        List<GlobalSnapshot> snapshots = new ArrayList<>();
         List<Report> whole = new ArrayList<>();
         NETWORK.simulator(trial.n(), List.of(), 1, nodes, whole::add)
-                .onSnapshot(cuts::add)
+                .onSnapshot(snapshots::add)
                 .run();
-        for (GlobalSnapshot cut : cuts) {
+        for (GlobalSnapshot snapshot : snapshots) {
             List<Report> rest = new ArrayList<>();
             NETWORK.simulator(trial.n(), List.of(), 1, nodes, rest::add)
-                    .from(cut)
+                    .from(snapshot)
                     .run();
             assertThat(rest.get(rest.size() - 1)).isEqualTo(whole.get(whole.size() - 1));
         }
-        assertThat(cuts.get(cuts.size() - 1).round()).isGreaterThan(method.equals("diana") ? 20 : 3);
+        assertThat(snapshots.get(snapshots.size() - 1).round()).isGreaterThan(method.equals("diana") ? 20 : 3);
     }
 
     /** Only the slices' hub crashes. They continue with its successor from wherever they were. */
@@ -151,7 +151,7 @@ class ResumeTest {
     /** The server's momentum is part of its state. */
     @ParameterizedTest
     @ValueSource(strings = {"gd", "ef21", "ef-sgd", "marina-p"})
-    void goesOnWithTheServersMomentum(String method) throws DecodeException {
+    void continuesWithTheServersMomentum(String method) throws DecodeException {
         check(accelerated(method), 20);
     }
 
@@ -172,28 +172,30 @@ class ResumeTest {
     /** After peers have restarted, snapshots are of later epochs, in which some edges have just been reset. */
     @ParameterizedTest
     @ValueSource(strings = {"choco-sgd", "d-psgd", "dcd-psgd", "ecd-psgd"})
-    void goesOnInALaterEpoch(String method) throws DecodeException {
+    void continuesInALaterEpoch(String method) throws DecodeException {
         List<String> overrides = new ArrayList<>(Catalogue.exampleOverrides(method));
         overrides.add("stop.rounds=40");
         Trial trial = Trial.of(Experiment.parse(TEXT, "resume", Path.of(""), overrides));
         List<Crash> crashes = List.of(new Crash(1, 40_000_000, 70_000_000), new Crash(3, 100_000_000, 130_000_000));
-        List<GlobalSnapshot> cuts = new ArrayList<>();
+        List<GlobalSnapshot> snapshots = new ArrayList<>();
         List<Report> whole = new ArrayList<>();
-        simulator(trial.withCheckpoints(), crashes, whole).onSnapshot(cuts::add).run();
+        simulator(trial.withCheckpoints(), crashes, whole)
+                .onSnapshot(snapshots::add)
+                .run();
         List<Row> rows = rows(whole, -1);
         long epoch = rows.get(rows.size() - 1).count(Column.EPOCH);
         assertThat(epoch).isPositive();
         int later = 0;
-        for (GlobalSnapshot cut : cuts) {
+        for (GlobalSnapshot snapshot : snapshots) {
             List<Report> rest = new ArrayList<>();
             Row at = rows.stream()
-                    .filter(row -> row.round() == cut.round())
+                    .filter(row -> row.round() == snapshot.round())
                     .findFirst()
                     .orElseThrow();
             if (at.count(Column.EPOCH) == epoch) {
                 later++;
-                simulator(trial, rest).from(cut).run();
-                assertThat(timeless(rest, cut.round())).isEqualTo(timeless(whole, cut.round()));
+                simulator(trial, rest).from(snapshot).run();
+                assertThat(timeless(rest, snapshot.round())).isEqualTo(timeless(whole, snapshot.round()));
                 assertThat(rest.get(rest.size() - 1)).isEqualTo(whole.get(whole.size() - 1));
             }
         }
@@ -210,7 +212,7 @@ class ResumeTest {
         "d-psgd, random-matching",
         "deep-squeeze, random-matching"
     })
-    void goesOnWhereTheGraphChangesAndMessagesAreLost(String method, String topology) throws DecodeException {
+    void continuesWhereTheGraphChangesAndMessagesAreLost(String method, String topology) throws DecodeException {
         List<String> overrides = new ArrayList<>(Catalogue.exampleOverrides(method));
         overrides.addAll(List.of("workers=8", "topology={ type = " + topology + " }", "stop.rounds=30"));
         if (!method.equals("d-psgd")) {
@@ -218,15 +220,15 @@ class ResumeTest {
         }
         Trial trial = Trial.of(Experiment.parse(TEXT, "resume", Path.of(""), overrides));
         for (long seed = 1; seed <= 8; seed++) {
-            List<GlobalSnapshot> cuts = new ArrayList<>();
+            List<GlobalSnapshot> snapshots = new ArrayList<>();
             List<Report> whole = new ArrayList<>();
-            lossy(trial, seed, whole).onSnapshot(cuts::add).run();
-            assertThat(cuts).hasSizeGreaterThan(10);
-            for (GlobalSnapshot cut : cuts) {
+            lossy(trial, seed, whole).onSnapshot(snapshots::add).run();
+            assertThat(snapshots).hasSizeGreaterThan(10);
+            for (GlobalSnapshot snapshot : snapshots) {
                 List<Report> rest = new ArrayList<>();
-                lossy(trial, seed, rest).from(cut).run();
+                lossy(trial, seed, rest).from(snapshot).run();
                 assertThat(rest.get(rest.size() - 1))
-                        .as("seed %d, from the cut after round %d", seed, cut.round())
+                        .as("seed %d, from the cut after round %d", seed, snapshot.round())
                         .isEqualTo(whole.get(whole.size() - 1));
             }
         }
@@ -276,24 +278,24 @@ class ResumeTest {
     }
 
     @Test
-    void mcmGoesOnAfterAStopAtAnyMoment() throws Exception {
-        goesOnAfterAStopAtAnyMoment("mcm");
+    void mcmContinuesAfterAStopAtAnyMoment() throws Exception {
+        continuesAfterAStopAtAnyMoment("mcm");
     }
 
     /** Actors that stop at any report resume from the disk, as often as needed. */
     @Tag("long")
     @ParameterizedTest
     @MethodSource("all")
-    void goesOnAfterAStopAtAnyMoment(String method) throws Exception {
-        goesOnAfterAStopAtAnyMoment(method, "stop.rounds=200");
+    void continuesAfterAStopAtAnyMoment(String method) throws Exception {
+        continuesAfterAStopAtAnyMoment(method, "stop.rounds=200");
     }
 
     @Test
-    void slicesGoOnAfterAStopAtAnyMoment() throws Exception {
-        goesOnAfterAStopAtAnyMoment("ef21", "stop.rounds=100", "slices=3");
+    void slicesContinueAfterAStopAtAnyMoment() throws Exception {
+        continuesAfterAStopAtAnyMoment("ef21", "stop.rounds=100", "slices=3");
     }
 
-    private void goesOnAfterAStopAtAnyMoment(String method, String... more) throws Exception {
+    private void continuesAfterAStopAtAnyMoment(String method, String... more) throws Exception {
         List<String> overrides = new ArrayList<>(Catalogue.exampleOverrides(method));
         overrides.addAll(List.of(more));
         Trial trial = Trial.of(Experiment.parse(TEXT, "resume", Path.of(""), overrides));
@@ -339,18 +341,18 @@ class ResumeTest {
         private static final long serialVersionUID = 1;
     }
 
-    private static void check(Trial trial, int cutsLeast) throws DecodeException {
-        List<GlobalSnapshot> cuts = new ArrayList<>();
+    private static void check(Trial trial, int minSnapshots) throws DecodeException {
+        List<GlobalSnapshot> snapshots = new ArrayList<>();
         List<Report> whole = new ArrayList<>();
-        simulator(trial, whole).onSnapshot(cuts::add).run();
-        assertThat(cuts).hasSizeGreaterThanOrEqualTo(cutsLeast);
-        for (GlobalSnapshot cut : cuts) {
+        simulator(trial, whole).onSnapshot(snapshots::add).run();
+        assertThat(snapshots).hasSizeGreaterThanOrEqualTo(minSnapshots);
+        for (GlobalSnapshot snapshot : snapshots) {
             List<Report> rest = new ArrayList<>();
-            simulator(trial, rest).from(cut).run();
+            simulator(trial, rest).from(snapshot).run();
             assertThat(rest.stream().map(ResumeTest::timeless))
-                    .as("from the cut after round %d", cut.round())
+                    .as("from the cut after round %d", snapshot.round())
                     .containsExactlyElementsOf(whole.stream()
-                            .filter(report -> after(report, cut.round()))
+                            .filter(report -> after(report, snapshot.round()))
                             .map(ResumeTest::timeless)
                             .toList());
         }
@@ -366,9 +368,9 @@ class ResumeTest {
 
     /** A run whose server logs to a disk. */
     private static void logged(Trial trial, List<Crash> crashes, List<Report> reports) {
-        Trial kept = trial.withLog().retryingAfter(10_000_000_000L);
+        Trial persistent = trial.withLog().retryingAfter(10_000_000_000L);
         FaultsConfig.Disk disk = new FaultsConfig.Disk(1_000_000, 0);
-        NETWORK.simulator(trial.n(), crashes, List.of(), Long.MAX_VALUE, disk, 1, kept, reports::add)
+        NETWORK.simulator(trial.n(), crashes, List.of(), Long.MAX_VALUE, disk, 1, persistent, reports::add)
                 .run();
     }
 

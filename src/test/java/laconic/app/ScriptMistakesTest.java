@@ -107,7 +107,7 @@ class ScriptMistakesTest {
     }
 
     @Test
-    void aStepThatIsMissingIsSaidBeforeTheScriptStarts() throws IOException {
+    void aStepThatIsMissingIsReportedBeforeTheScriptStarts() throws IOException {
         Cli ran = run("exit(1)", TEXT.replace(", step = 0.1", ""));
 
         assertThat(ran.code()).isEqualTo(2);
@@ -128,7 +128,7 @@ class ScriptMistakesTest {
     }
 
     @Test
-    void aScriptThatDoesNotServeIsTold() throws IOException {
+    void aScriptThatDoesNotServeIsReported() throws IOException {
         assertThat(run("print('trained')").err())
                 .contains(
                         "problem.script cannot be used: train.py ended with exit code 0 and had not called laconic.sync,"
@@ -147,7 +147,7 @@ class ScriptMistakesTest {
                 "sys.exit(0) | 3 | train.py ended with exit code 0, 4 times in a row when asked for the gradient of"
                         + " worker 0 in round 1",
             })
-    void duringTheRunAreSaidAtItsEndAndInItsReport(String mistake, int code, String sentence) throws IOException {
+    void duringTheRunAreReportedAtItsEndAndInItsReport(String mistake, int code, String sentence) throws IOException {
         Cli ran = run(script("x.any()", mistake));
 
         String failed = "in round 1 only 0 of 1 workers had a gradient: " + sentence;
@@ -195,7 +195,7 @@ class ScriptMistakesTest {
     }
 
     @Test
-    void whatPythonWarnsOfIsSaidAtTheEnd() throws IOException {
+    void whatPythonWarnsOfIsReportedAtTheEnd() throws IOException {
         Cli ran = run(script("True", "__import__('warnings').warn('these shapes differ')"));
 
         assertThat(ran.code()).as(ran.err()).isZero();

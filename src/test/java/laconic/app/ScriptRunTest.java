@@ -138,11 +138,11 @@ class ScriptRunTest {
 
     private void check(String... settings) throws Exception {
         try (Trial trial = Trial.of(Experiment.read(file, List.of(settings)))) {
-            List<GlobalSnapshot> cuts = new ArrayList<>();
+            List<GlobalSnapshot> snapshots = new ArrayList<>();
             List<Report> whole = new ArrayList<>();
-            simulator(trial, whole).onSnapshot(cuts::add).run();
+            simulator(trial, whole).onSnapshot(snapshots::add).run();
             List<Report> resumed = new ArrayList<>();
-            simulator(trial, resumed).from(cuts.get(cuts.size() / 2)).run();
+            simulator(trial, resumed).from(snapshots.get(snapshots.size() / 2)).run();
             List<Report> onActors = new ArrayList<>();
             EmbeddedRun.run(trial.n(), trial, onActors::add);
 
@@ -172,13 +172,13 @@ class ScriptRunTest {
             })
     void peersNeedNoGlobalRound(String method) throws Exception {
         try (Trial trial = Trial.of(Experiment.read(file, List.of(method, "mode.type=asynchronous")))) {
-            List<GlobalSnapshot> cuts = new ArrayList<>();
+            List<GlobalSnapshot> snapshots = new ArrayList<>();
             List<Report> whole = new ArrayList<>();
-            simulator(trial, whole).onSnapshot(cuts::add).run();
+            simulator(trial, whole).onSnapshot(snapshots::add).run();
             List<Report> again = new ArrayList<>();
             simulator(trial, again).run();
             List<Report> resumed = new ArrayList<>();
-            simulator(trial, resumed).from(cuts.get(cuts.size() / 2)).run();
+            simulator(trial, resumed).from(snapshots.get(snapshots.size() / 2)).run();
             List<Report> onActors = new ArrayList<>();
             EmbeddedRun.run(trial.n(), trial, onActors::add);
 
@@ -263,7 +263,7 @@ class ScriptRunTest {
 
     @Tag("long")
     @Test
-    void aRunWhoseJvmWasKilledGoesOn() throws Exception {
+    void aRunWhoseJvmWasKilledContinues() throws Exception {
         Files.createFile(directory.resolve("kill"));
         Path run = directory.resolve("run");
         Process jvm = new ProcessBuilder(

@@ -58,8 +58,8 @@ class SlicesTest {
     private final Consumer<Report> reports = report -> {
         if (report instanceof Report.Evaluated evaluated) {
             rows.add(evaluated.row());
-        } else if (report instanceof Report.Script said) {
-            warnings.add(said.text());
+        } else if (report instanceof Report.Script scriptReport) {
+            warnings.add(scriptReport.text());
         } else if (report instanceof Report.Finished finished) {
             end = finished;
         }

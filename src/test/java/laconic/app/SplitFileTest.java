@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import laconic.Child;
+import laconic.ChildProcess;
 import laconic.process.PythonScripts;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -55,10 +55,10 @@ class SplitFileTest {
         List<String> command = new ArrayList<>(PythonScripts.PYTHON);
         command.addAll(
                 List.of("docs/examples/split/losses.py", directory.resolve("a").toString()));
-        Child script = Child.run(new ProcessBuilder(command).redirectErrorStream(true));
+        ChildProcess script = ChildProcess.run(new ProcessBuilder(command).redirectErrorStream(true));
 
-        assertThat(script.code()).as(script.said()).isZero();
-        assertThat(script.said()).startsWith("5 workers with ");
+        assertThat(script.code()).as(script.stdout()).isZero();
+        assertThat(script.stdout()).startsWith("5 workers with ");
     }
 
     @Test
@@ -84,7 +84,7 @@ class SplitFileTest {
     }
 
     @Test
-    void whatIsNoSplitIsSaid() throws IOException {
+    void whatIsNoSplitIsReported() throws IOException {
         String split = "split = file, split-file = mine.txt";
         assertThat(run("a", split).err())
                 .contains("mine.txt cannot be read; it must be a text file with a line for each worker");

@@ -112,9 +112,9 @@ class StoredRunsTest {
     }
 
     private ClusterMember member(String settings) throws Exception {
-        String patient = "\nakka.cluster.failure-detector.acceptable-heartbeat-pause = 5m\nmetrics.enabled = off\n";
+        String longTimeout = "\nakka.cluster.failure-detector.acceptable-heartbeat-pause = 5m\nmetrics.enabled = off\n";
         MemberConfig config =
-                MemberConfig.read(Files.writeString(directory.resolve("member.conf"), settings + patient));
+                MemberConfig.read(Files.writeString(directory.resolve("member.conf"), settings + longTimeout));
         boolean hosts = config.role() != MemberConfig.Role.SERVER;
         return ClusterMember.start(config, "test", new ClusterProgram(hosts, !hosts, null));
     }

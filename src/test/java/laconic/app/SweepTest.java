@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
-import laconic.Child;
+import laconic.ChildProcess;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -240,7 +240,7 @@ class SweepTest {
     }
 
     @Test
-    void theExperimentsOwnMetricChoosesWithTheModelThatIsKept() throws IOException {
+    void theExperimentsOwnMetricRanksByTheRetainedModel() throws IOException {
         ridge("problem.test = 200, keep.best = test_loss");
 
         JsonNode best = best(lines(sweep("s", "--json", "--over", "method.step=0.01,0.1")));
@@ -296,7 +296,7 @@ class SweepTest {
      * ended.
      */
     @Test
-    void leavesWhatItHasAndGoesOn() throws IOException, InterruptedException {
+    void leavesWhatItHasAndContinues() throws IOException, InterruptedException {
         conf("workers = 1, method.type = gd, stop.rounds = 20, problem { type = logistic, l2 = 0.1 }");
         String data = "1 1:1\n0 1:-2\n1 1:-1\n";
         Files.writeString(directory.resolve("a.txt"), data);
@@ -304,7 +304,7 @@ class SweepTest {
         assumeTrue(made(pipe), "there is no mkfifo");
         Path out = directory.resolve("a");
         Process process = new ProcessBuilder(
-                        Child.java(),
+                        ChildProcess.java(),
                         "-cp",
                         System.getProperty("java.class.path"),
                         "laconic.app.Main",

@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import laconic.Child;
+import laconic.ChildProcess;
 import laconic.cluster.member.Members;
 import laconic.process.PythonScripts;
 import laconic.process.Scripts;
@@ -119,9 +119,9 @@ class SyncRunTest {
         List<String> command = new ArrayList<>(PythonScripts.PYTHON);
         command.addAll(List.of("-c", COMPARES));
         command.addAll(List.of(files));
-        Child compared = Child.run(
+        ChildProcess compared = ChildProcess.run(
                 new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true));
-        assertThat(compared.code()).as(compared.said()).isZero();
+        assertThat(compared.code()).as(compared.stdout()).isZero();
     }
 
     /** Every step has the learning rate of its epoch, and the last is the 32nd. */
@@ -259,7 +259,7 @@ class SyncRunTest {
     }
 
     @Test
-    void aWorkerThatIsKilledGoesOnWhereTheOthersAre() throws Exception {
+    void aWorkerThatIsKilledContinuesWhereTheOthersAre() throws Exception {
         String kill =
                 "if rank == 1 and run.step == 17 and not os.path.exists('killed'): open('killed', 'x'); os.kill(os.getpid(), 9)";
 
@@ -274,7 +274,7 @@ class SyncRunTest {
 
     /** EF21 begins with round -1. Both workers are lost, so neither has a state for the other. */
     @Test
-    void workersThatAreAllKilledGoOnAndSayWhatIsLost() throws Exception {
+    void workersThatAreAllKilledContinueAndSayWhatIsLost() throws Exception {
         String kill =
                 "if run.step == 4 and not os.path.exists(f'killed-{rank}'): open(f'killed-{rank}', 'x'); os.kill(os.getpid(), 9)";
 
@@ -286,7 +286,7 @@ class SyncRunTest {
     }
 
     @Test
-    void stopLeavesTheBlockAndResumeGoesOnWithTheSameBits() throws Exception {
+    void stopLeavesTheBlockAndResumeContinuesWithTheSameBits() throws Exception {
         Path script = script("", "", "");
         assertThat(train("run", script).code()).isZero();
         Path whole = Files.move(run, directory.resolve("whole"));

@@ -9,7 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
-import laconic.Child;
+import laconic.ChildProcess;
 import laconic.coding.DecodeException;
 import laconic.math.Draw;
 import laconic.math.Purpose;
@@ -44,10 +44,15 @@ class FuzzTest {
                         .getCodeSource()
                         .getLocation()
                         .toURI());
-        Child child = Child.run(new ProcessBuilder(
-                        Child.java(), "-Xmx64m", "-cp", classes, Fuzzer.class.getName(), Integer.toString(MUTATIONS))
+        ChildProcess child = ChildProcess.run(new ProcessBuilder(
+                        ChildProcess.java(),
+                        "-Xmx64m",
+                        "-cp",
+                        classes,
+                        Fuzzer.class.getName(),
+                        Integer.toString(MUTATIONS))
                 .redirectErrorStream(true));
-        assertThat(child.code()).as(child.said()).isZero();
+        assertThat(child.code()).as(child.stdout()).isZero();
     }
 
     /** A few bytes must not make a decoder reserve what they announce, beyond the dimension that the caller knows. */

@@ -58,7 +58,7 @@ class IdxTest {
     }
 
     @Test
-    void readsGzipAndTellsLibSvmFromIdx() throws IOException {
+    void readsGzipAndDistinguishesLibSvmFromIdx() throws IOException {
         Path labels = Files.write(directory.resolve("labels.gz"), gzip(bytes(LABELS)));
         Path images = Files.write(directory.resolve("images.gz"), gzip(bytes(IMAGES)));
         assertThat(SampleFile.read(images, null).samples().digest())

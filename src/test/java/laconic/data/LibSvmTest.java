@@ -68,7 +68,7 @@ class LibSvmTest {
     }
 
     @Test
-    void tellsGzipByItsBytesWhateverTheName() throws IOException {
+    void detectsGzipByItsBytesWhateverTheName() throws IOException {
         Samples plain = read(TEXT);
         Samples zipped = read(file("misnamed.txt", gzip(TEXT.getBytes(StandardCharsets.UTF_8))), 0);
         Samples misnamed = read(file("plain.gz", TEXT.getBytes(StandardCharsets.UTF_8)), 0);

@@ -162,7 +162,7 @@ class NpzTest {
     }
 
     @Test
-    void whatIsMissingIsSaidBesideWhatIsThere() throws IOException {
+    void whatIsMissingIsReportedBesideWhatIsThere() throws IOException {
         Path arrays = Path.of("src", "test", "resources", "data", "arrays.npz");
         assertThatThrownBy(() -> SampleFile.read(arrays, "z"))
                 .hasMessage(arrays

@@ -171,7 +171,7 @@ class TableTest {
     }
 
     @Test
-    void whatIsSaidOfATableIsNotIgnoredElsewhere() throws IOException {
+    void whatIsSpecifiedForATableIsNotIgnoredElsewhere() throws IOException {
         Path file = file("1 1:2\\n-1 1:3");
         assertThatThrownBy(() -> SampleFile.of(file, reading(null, List.of("2"), List.of(), Missing.REFUSE)))
                 .hasMessage(file + " is no table: only label and features can be said of it");
@@ -303,8 +303,8 @@ class TableTest {
                 .hasMessageStartingWith(file
                         + ", line 2, column a: '2.100' may be a thousand or have decimals; decimal = comma or point");
         for (Decimal decimal : Decimal.values()) {
-            ReadOptions said = new ReadOptions(null, null, null, null, List.of(), Missing.REFUSE, decimal);
-            assertThat(rows(SampleFile.of(file, said))[0][0]).isEqualTo(decimal == Decimal.POINT ? 2.1 : 2100);
+            ReadOptions specified = new ReadOptions(null, null, null, null, List.of(), Missing.REFUSE, decimal);
+            assertThat(rows(SampleFile.of(file, specified))[0][0]).isEqualTo(decimal == Decimal.POINT ? 2.1 : 2100);
         }
     }
 
@@ -314,9 +314,9 @@ class TableTest {
         Path file = directory.resolve("encoded.csv");
         for (String name : List.of("windows-1252", "UTF-8", "UTF-16", "UTF-16LE")) {
             Files.writeString(file, text, Charset.forName(name));
-            ReadOptions said =
+            ReadOptions specified =
                     new ReadOptions(null, Charset.forName(name), null, null, List.of(), Missing.REFUSE, null);
-            assertThat(SampleFile.of(file, said).words()).as(name).containsExactly("Köln", "Kölsch");
+            assertThat(SampleFile.of(file, specified).words()).as(name).containsExactly("Köln", "Kölsch");
         }
 
         Files.writeString(file, text, StandardCharsets.ISO_8859_1);

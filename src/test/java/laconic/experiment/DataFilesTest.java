@@ -117,7 +117,7 @@ class DataFilesTest {
     }
 
     @Test
-    void whatMakesTrainingSlowOrItsResultMeanLittleIsSaid() throws IOException {
+    void whatMakesTrainingSlowOrItsResultMeanLittleIsReported() throws IOException {
         StringBuilder sorted = new StringBuilder("income,age,happy\n");
         for (int j = 0; j < 40; j++) {
             sorted.append(30_000 + 700 * j % 900).append(',').append(20 + j).append(j < 25 ? ",no\n" : ",yes\n");
@@ -135,7 +135,7 @@ class DataFilesTest {
     }
 
     @Test
-    void aSparsifierThatPicksEverythingIsSaid() {
+    void aSparsifierThatPicksEverythingIsReported() {
         String run =
                 "problem { type = quadratic, dimension = 20 }, workers = 2, method { type = ef21, up { type = top-k, k = ";
         assertThat(Trial.of(Experiment.parse(run + "20 } }", "k", directory, List.of()))
@@ -153,11 +153,11 @@ class DataFilesTest {
     void aFileMayBeASectionWithWhatIsSaidOfIt() throws IOException {
         Path file = Files.writeString(directory.resolve("pets.csv"), "pet,weight\n1,4\n2,9\n1,5\n");
 
-        Trial said = trial("type = least-squares, data { file = \"" + file + "\", label = pet }", 1, 0.1);
+        Trial specified = trial("type = least-squares, data { file = \"" + file + "\", label = pet }", 1, 0.1);
         Trial plain = trial("type = least-squares, data { file = \"" + file + "\" }", 1, 0.1);
 
-        assertThat(said.notes().get(0)).endsWith("(labels in column pet: any number)");
-        assertThat(said.experiment().text()).contains("data { file = \"" + file + "\", label = \"pet\" }");
+        assertThat(specified.notes().get(0)).endsWith("(labels in column pet: any number)");
+        assertThat(specified.experiment().text()).contains("data { file = \"" + file + "\", label = \"pet\" }");
         assertThat(plain.experiment().text()).contains("data = \"" + file + "\"\n");
         assertThatThrownBy(() -> trial("type = softmax, label = pet, data { file = a, label = pet }", 1, 0.1))
                 .hasMessageEndingWith("problem.label is said twice, here and in data");

@@ -79,12 +79,12 @@ class ExtensionsTest {
 
     @ParameterizedTest
     @MethodSource("entries")
-    void namesAndKeysMustBeFree(Entry<MethodMaker> entry, String said) {
+    void namesAndKeysMustBeFree(Entry<MethodMaker> entry, String expectedMessage) {
         Entry<MethodMaker> mine = entry("mine", MethodKeys.optimising(MethodKeys.STEP), r -> null);
 
         assertThatThrownBy(() -> extensions(List.of(mine, entry)))
                 .isInstanceOf(BadInputException.class)
-                .hasMessageStartingWith("extension " + Offer.class.getName() + ": method " + said);
+                .hasMessageStartingWith("extension " + Offer.class.getName() + ": method " + expectedMessage);
     }
 
     private static Stream up(String name, Compressor compressor) {
@@ -115,8 +115,8 @@ class ExtensionsTest {
 
     @ParameterizedTest
     @MethodSource("streams")
-    void streamsMustBePossible(List<Stream> streams, String said) {
-        checkRefused(r -> new Streams(() -> streams), "cannot run: " + said);
+    void streamsMustBePossible(List<Stream> streams, String expectedMessage) {
+        checkRefused(r -> new Streams(() -> streams), "cannot run: " + expectedMessage);
     }
 
     @Test
@@ -134,7 +134,7 @@ class ExtensionsTest {
                 "cannot be: three workers are too many");
     }
 
-    private static void checkRefused(Function<Recipe, Method> maker, String said) {
+    private static void checkRefused(Function<Recipe, Method> maker, String expectedMessage) {
         Entry<MethodMaker> mine =
                 extensions(List.of(entry("mine", List.of(), maker))).methods().get(0);
         Settings settings = Settings.defaults(List.of(), "method");
@@ -150,7 +150,7 @@ class ExtensionsTest {
 
         assertThatThrownBy(() -> mine.builder().maker().apply(recipe))
                 .isInstanceOf(BadInputException.class)
-                .hasMessageStartingWith("the defaults: method = mine " + said);
+                .hasMessageStartingWith("the defaults: method = mine " + expectedMessage);
     }
 
     static java.util.stream.Stream<String> catalogue() {

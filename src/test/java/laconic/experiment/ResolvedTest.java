@@ -193,21 +193,21 @@ class ResolvedTest {
     }
 
     @Test
-    void optimaAreKeptBesideTheRun() throws IOException {
+    void optimaAreCachedBesideTheRun() throws IOException {
         Experiment experiment = Experiment.parse(BASE, "base", directory, List.of());
 
         Trial first = Trial.of(experiment, directory);
 
-        List<Path> kept;
+        List<Path> cached;
         try (Stream<Path> files = Files.list(directory)) {
-            kept = files.toList();
+            cached = files.toList();
         }
-        assertThat(kept).hasSize(1);
-        assertThat(kept.get(0).getFileName().toString()).matches("\\.laconic-optimum-[0-9a-f]{16}\\.json");
-        String json = Files.readString(kept.get(0));
-        Files.writeString(kept.get(0), json.replaceFirst("\"optimum\": [^,]*", "\"optimum\": -7.5"));
+        assertThat(cached).hasSize(1);
+        assertThat(cached.get(0).getFileName().toString()).matches("\\.laconic-optimum-[0-9a-f]{16}\\.json");
+        String json = Files.readString(cached.get(0));
+        Files.writeString(cached.get(0), json.replaceFirst("\"optimum\": [^,]*", "\"optimum\": -7.5"));
         assertThat(Trial.of(experiment, directory).optimum()).isEqualTo(-7.5);
-        Files.writeString(kept.get(0), json.substring(0, 30));
+        Files.writeString(cached.get(0), json.substring(0, 30));
         assertThat(Trial.of(experiment, directory).optimum()).isEqualTo(first.optimum());
         assertThat(Trial.of(experiment, directory.resolve("none")).optimum()).isEqualTo(first.optimum());
         Experiment other = Experiment.parse(BASE, "base", directory, List.of("seed=2"));
@@ -262,13 +262,13 @@ class ResolvedTest {
 
     /** A default would look as if somebody had asked for it, and a script that trains for longer would be cut short. */
     @Test
-    void whoHasTheScriptHearsNoEndThatNobodyAskedFor() {
+    void aScriptGetsNoDefaultRoundLimit() {
         String script =
                 "workers = 2, local.steps = 4, method { type = sgd }, problem { type = process, script = a.py }";
         Experiment open = Experiment.parse(script, "open", directory, List.of());
         assertThat(open.text()).contains("stop {");
         assertThat(open.textForScript()).doesNotContain("stop {");
-        Experiment said = Experiment.parse(script, "said", directory, List.of("stop.rounds=7"));
-        assertThat(said.textForScript()).isEqualTo(said.text()).contains("rounds = 7");
+        Experiment specified = Experiment.parse(script, "said", directory, List.of("stop.rounds=7"));
+        assertThat(specified.textForScript()).isEqualTo(specified.text()).contains("rounds = 7");
     }
 }

@@ -165,16 +165,16 @@ class FrameCodecTest {
     @Test
     void everyMessageComesBack() throws Exception {
         for (Message message : messages()) {
-            FrameCodec.Envelope letter = codec.decode(codec.encode(3, message));
-            assertThat(letter).isEqualTo(new FrameCodec.Envelope(3, message, null));
+            FrameCodec.Envelope envelope = codec.decode(codec.encode(3, message));
+            assertThat(envelope).isEqualTo(new FrameCodec.Envelope(3, message, null));
         }
     }
 
     @Test
     void everyReportComesBack() throws Exception {
         for (Report report : reports()) {
-            FrameCodec.Envelope letter = codec.decode(codec.encode(HUB, report));
-            assertThat(letter).isEqualTo(new FrameCodec.Envelope(HUB, null, report));
+            FrameCodec.Envelope envelope = codec.decode(codec.encode(HUB, report));
+            assertThat(envelope).isEqualTo(new FrameCodec.Envelope(HUB, null, report));
         }
     }
 
@@ -270,8 +270,8 @@ class FrameCodecTest {
         other[0] = (byte) (3 << 5 | other[0] & 31);
         assertThatThrownBy(() -> codec.decode(CompositeBuffer.of(sealed(other, other.length))))
                 .hasMessage("a frame of version 3, not 2");
-        CompositeBuffer stranger = codec.encode(-1, new Message.Grant(9, Epoch.first(1), new BitSet()));
-        assertThatThrownBy(() -> codec.decode(stranger)).hasMessageContaining("node -1");
+        CompositeBuffer foreignFrame = codec.encode(-1, new Message.Grant(9, Epoch.first(1), new BitSet()));
+        assertThatThrownBy(() -> codec.decode(foreignFrame)).hasMessageContaining("node -1");
     }
 
     /** Bytes with a right checksum that nobody wrote either are refused or are the very bytes of what they decode to. */
@@ -283,10 +283,10 @@ class FrameCodecTest {
         for (int k = 0; k < 300_000; k++) {
             byte[] changed = mutated(frames.get(random.nextInt(frames.size())), random);
             try {
-                FrameCodec.Envelope letter = codec.decode(CompositeBuffer.of(changed));
-                CompositeBuffer again = letter.message() != null
-                        ? codec.encode(letter.from(), letter.message())
-                        : codec.encode(letter.from(), letter.report());
+                FrameCodec.Envelope envelope = codec.decode(CompositeBuffer.of(changed));
+                CompositeBuffer again = envelope.message() != null
+                        ? codec.encode(envelope.from(), envelope.message())
+                        : codec.encode(envelope.from(), envelope.report());
                 assertThat(again.toBytes()).isEqualTo(changed);
                 accepted++;
             } catch (DecodeException e) {

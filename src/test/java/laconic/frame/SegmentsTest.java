@@ -36,9 +36,9 @@ class SegmentsTest {
         Segments segments = new Segments(room);
         List<Message> messages = new ArrayList<>();
         for (CompositeBuffer frame : frames) {
-            FrameCodec.Envelope letter = codec.decode(0, CompositeBuffer.of(frame.toBytes()), segments);
-            if (letter != null) {
-                messages.add(letter.message());
+            FrameCodec.Envelope envelope = codec.decode(0, CompositeBuffer.of(frame.toBytes()), segments);
+            if (envelope != null) {
+                messages.add(envelope.message());
             }
         }
         return messages;

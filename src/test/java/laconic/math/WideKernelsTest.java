@@ -44,10 +44,10 @@ class WideKernelsTest {
                         WideKernelsTest.class.getName())
                 .redirectErrorStream(true)
                 .start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 
-        assumeTrue(!said.endsWith("none\n"), "this processor has no AVX2");
-        assertThat(said).endsWith("compared 600\n");
+        assumeTrue(!output.endsWith("none\n"), "this processor has no AVX2");
+        assertThat(output).endsWith("compared 600\n");
     }
 
     public static void main(String[] none) {
@@ -182,11 +182,11 @@ class WideKernelsTest {
         return x;
     }
 
-    private static void same(long seen, long seenToo, byte[] bytes, byte[] bytesToo, double[] x, double[] too) {
-        Float32Summary one = new Float32Summary(seen);
-        Float32Summary other = new Float32Summary(seenToo);
+    private static void same(long summary, long otherSummary, byte[] bytes, byte[] bytesToo, double[] x, double[] too) {
+        Float32Summary one = new Float32Summary(summary);
+        Float32Summary other = new Float32Summary(otherSummary);
         if (one.any() != other.any() || one.finite() != other.finite() || !Arrays.equals(bytes, bytesToo)) {
-            throw new AssertionError(seen + " " + seenToo);
+            throw new AssertionError(summary + " " + otherSummary);
         }
         for (int j = 0; j < x.length; j++) {
             if (Double.doubleToLongBits(x[j]) != Double.doubleToLongBits(too[j])) {

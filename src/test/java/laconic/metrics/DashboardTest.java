@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import laconic.Child;
+import laconic.ChildProcess;
 import laconic.node.Report;
 import org.junit.jupiter.api.Test;
 
@@ -123,8 +123,8 @@ class DashboardTest {
         String ours = scrape.lines()
                 .filter(line -> line.matches("(# (HELP|TYPE) )?laconic_.*"))
                 .collect(Collectors.joining("\n", "", "\n"));
-        Child answer = Promtool.check(ours, "check", "metrics");
-        assertThat(answer.said()).isEmpty();
+        ChildProcess answer = Promtool.check(ours, "check", "metrics");
+        assertThat(answer.stdout()).isEmpty();
         assertThat(answer.code()).isZero();
     }
 
@@ -183,16 +183,16 @@ class DashboardTest {
         Path file = Files.createTempFile("dashboard", ".yml");
         try {
             Files.writeString(file, rules);
-            Child answer = Promtool.check("", "check", "rules", file.toString());
-            assertThat(answer.code()).as(answer.said()).isZero();
-            assertThat(answer.said()).contains(k + " rules found");
+            ChildProcess answer = Promtool.check("", "check", "rules", file.toString());
+            assertThat(answer.code()).as(answer.stdout()).isZero();
+            assertThat(answer.stdout()).contains(k + " rules found");
         } finally {
             Files.delete(file);
         }
     }
 
     @Test
-    void operatorsAreToldWhatEveryAlertMeans() throws Exception {
+    void everyAlertIsDocumented() throws Exception {
         String page = Files.readString(Path.of("docs", "operations.md"));
         List<String> names = Files.readAllLines(DIRECTORY.resolve("alerts.yml")).stream()
                 .filter(line -> line.contains("- alert: "))
@@ -203,16 +203,16 @@ class DashboardTest {
 
     @Test
     void alertsFireWhenTheyShould() throws Exception {
-        Child rules = Promtool.check("", "check", "rules", "dashboards/alerts.yml");
-        assertThat(rules.code()).as(rules.said()).isZero();
-        Child answer = Promtool.check("", "test", "rules", "dashboards/alerts-test.yml");
-        assertThat(answer.code()).as(answer.said()).isZero();
+        ChildProcess rules = Promtool.check("", "check", "rules", "dashboards/alerts.yml");
+        assertThat(rules.code()).as(rules.stdout()).isZero();
+        ChildProcess answer = Promtool.check("", "test", "rules", "dashboards/alerts-test.yml");
+        assertThat(answer.code()).as(answer.stdout()).isZero();
     }
 
     @Test
     void prometheusTakesTheScrapeConfiguration() throws Exception {
-        Child answer = Promtool.check("", "check", "config", "dashboards/prometheus.yml");
-        assertThat(answer.code()).as(answer.said()).isZero();
+        ChildProcess answer = Promtool.check("", "check", "config", "dashboards/prometheus.yml");
+        assertThat(answer.code()).as(answer.stdout()).isZero();
     }
 
     /** Debian's Prometheus is built without Kubernetes, so all but the discovery itself is checked. */
@@ -226,8 +226,8 @@ class DashboardTest {
         Path file = Files.createTempFile(Path.of("dashboards"), "kubernetes", ".yml");
         try {
             Files.writeString(file, without);
-            Child answer = Promtool.check("", "check", "config", file.toString());
-            assertThat(answer.code()).as(answer.said()).isZero();
+            ChildProcess answer = Promtool.check("", "check", "config", file.toString());
+            assertThat(answer.code()).as(answer.stdout()).isZero();
         } finally {
             Files.delete(file);
         }

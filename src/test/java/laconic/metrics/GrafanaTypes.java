@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import laconic.Child;
+import laconic.ChildProcess;
 
 /**
  * Type-checks dashboards against npm's {@code @grafana/schema} with the TypeScript compiler. Tests skip where the two packages are in
@@ -54,7 +54,7 @@ final class GrafanaTypes {
             append(text, "stats", "Stat", stats);
             Files.writeString(directory.resolve("check.ts"), text);
             Files.createSymbolicLink(directory.resolve("node_modules"), modules.toAbsolutePath());
-            Child compiler = Child.run(new ProcessBuilder(
+            ChildProcess compiler = ChildProcess.run(new ProcessBuilder(
                             modules.resolve(".bin/tsc").toAbsolutePath().toString(),
                             "--noEmit",
                             "--strict",
@@ -66,9 +66,9 @@ final class GrafanaTypes {
                             "check.ts")
                     .directory(directory.toFile())
                     .redirectErrorStream(true));
-            return compiler.code() == 0 && compiler.said().isBlank()
+            return compiler.code() == 0 && compiler.stdout().isBlank()
                     ? ""
-                    : "exit " + compiler.code() + "\n" + compiler.said();
+                    : "exit " + compiler.code() + "\n" + compiler.stdout();
         } finally {
             for (File file : directory.toFile().listFiles()) {
                 Files.delete(file.toPath());

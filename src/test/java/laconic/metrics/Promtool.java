@@ -9,7 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import laconic.Child;
+import laconic.ChildProcess;
 
 /** Runs Prometheus' checker, from the system property {@code promtool} or the PATH. Tests skip where there is none. */
 final class Promtool {
@@ -17,7 +17,7 @@ final class Promtool {
     private Promtool() {}
 
     /** Runs the checker on the input and returns both output streams. */
-    static Child check(String input, String... arguments) throws IOException, InterruptedException {
+    static ChildProcess check(String input, String... arguments) throws IOException, InterruptedException {
         Optional<Path> promtool = Stream.concat(
                         Stream.ofNullable(System.getProperty("promtool")).map(Path::of),
                         Arrays.stream(System.getenv().getOrDefault("PATH", "").split(":"))
@@ -30,7 +30,7 @@ final class Promtool {
         Path file = Files.createTempFile("promtool", ".in");
         try {
             Files.writeString(file, input);
-            return Child.run(
+            return ChildProcess.run(
                     new ProcessBuilder(command).redirectInput(file.toFile()).redirectErrorStream(true));
         } finally {
             Files.delete(file);

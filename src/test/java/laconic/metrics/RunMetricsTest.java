@@ -89,7 +89,7 @@ class RunMetricsTest {
     }
 
     @Test
-    void stretchOfTicksCountsEveryTick() {
+    void aGrantOfSeveralTicksCountsEveryTick() {
         metrics.accept(new Report.Evaluated(row(0, 0.69, 0, 0)));
         now += TimeUnit.SECONDS.toNanos(5);
         metrics.accept(new Report.RoundClosed(99, 2, new int[] {0, 1}, 0, 0, 320));
@@ -101,7 +101,7 @@ class RunMetricsTest {
     }
 
     @Test
-    void countersGoOnFromRunToRun() {
+    void countersContinueFromRunToRun() {
         for (int k = 0; k < 2; k++) {
             run(metrics, () -> now += 1);
             metrics.accept(new Report.Finished(Report.Outcome.STOPPED, "rounds", new double[1]));
@@ -116,11 +116,11 @@ class RunMetricsTest {
     /** Nobody is to be woken for it. */
     @Test
     void aRunThatSomebodyEndedHasNotFailed() {
-        Consumer<Report> told = metrics.follow(RunOutline.unknown(4, false));
-        told.accept(new Report.RoundClosed(0, 2, new int[] {0, 1}, 0, 0, 320));
+        Consumer<Report> listener = metrics.follow(RunOutline.unknown(4, false));
+        listener.accept(new Report.RoundClosed(0, 2, new int[] {0, 1}, 0, 0, 320));
         assertThat(value("laconic_run_active")).isEqualTo(1);
-        told.accept(new Report.Finished(Report.Outcome.FAILED, Report.Finished.CANCELLED, new double[0]));
-        told.accept(new Report.RoundClosed(1, 2, new int[] {0, 1}, 0, 0, 640)); // it was under way
+        listener.accept(new Report.Finished(Report.Outcome.FAILED, Report.Finished.CANCELLED, new double[0]));
+        listener.accept(new Report.RoundClosed(1, 2, new int[] {0, 1}, 0, 0, 640)); // it was under way
         assertThat(value("laconic_run_active")).isZero();
         assertThat(value("laconic_runs_total{outcome=\"cancelled\"}")).isEqualTo(1);
         assertThat(value("laconic_runs_total{outcome=\"failed\"}")).isZero();

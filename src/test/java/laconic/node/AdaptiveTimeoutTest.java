@@ -46,7 +46,7 @@ class AdaptiveTimeoutTest {
     }
 
     @Test
-    void givesAQuestionThatIsMuchLargerTheTimeOfAFirstOne() {
+    void givesAMuchLargerRequestTheInitialTimeout() {
         timeout.onRequest(0, 0);
         timeout.onReply(1);
         assertThat(waits(0)).isEqualTo(10);
@@ -72,7 +72,7 @@ class AdaptiveTimeoutTest {
 
     /** A reply to a repeated request is ambiguous: it may be late for the first or early for the second. */
     @Test
-    void learnsNothingFromARepeatedQuestion() {
+    void learnsNothingFromARepeatedRequest() {
         timeout.onRequest(0);
         timeout.onReply(5);
         assertThat(waits(0)).isEqualTo(20);

@@ -66,7 +66,7 @@ class HubTest {
 
     /** The final evaluation needs a node that is still present: the hub waits for none that has left. */
     @Test
-    void endsWhereNobodyIsLeftToLook() {
+    void endsWhereNobodyIsLeftToEvaluate() {
         Hub hub = new Hub(plan(), new Schedule(null, 5, Double.NaN, Stop.after(10)), () -> Ranges.of(model), List::of);
         hub.end("all have left");
 
@@ -83,7 +83,7 @@ class HubTest {
 
     /** The best of these losses is that of round 2, and a hub that takes the run up after round 3 knows it. */
     @Test
-    void stopsWhenNothingHasGotBetterForAsLongAsItHasPatience() {
+    void stopsAfterPatienceEvaluationsWithoutImprovement() {
         double[] losses = {5, 4, 2, 3, 2, 2.5, 1};
         Stop stop = new Stop(
                 100,
@@ -106,10 +106,10 @@ class HubTest {
         next.restoreRows(out.of(Report.Evaluated.class).stream()
                 .map(Report.Evaluated::row)
                 .toList());
-        boolean goesOn = true;
-        for (int round = 4; goesOn; round++) {
+        boolean running = true;
+        for (int round = 4; running; round++) {
             model[0] = losses[round];
-            goesOn = next.continues(round, new Row(), nodes(), out);
+            running = next.continues(round, new Row(), nodes(), out);
         }
 
         assertThat(out.of(Report.Finished.class)).singleElement().satisfies(end -> assertThat(end.reason())

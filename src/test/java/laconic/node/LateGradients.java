@@ -11,7 +11,7 @@ import laconic.math.SeededRandomness;
  */
 public final class LateGradients implements WatchedGradients {
 
-    private static final int IN_VAIN_MAX = 2;
+    private static final int EMPTY_POLLS_MAX = 2;
 
     private record Answer(double[] x, double[] gradient) {}
 
@@ -19,7 +19,7 @@ public final class LateGradients implements WatchedGradients {
     private final long seed;
     private final List<Answer> answers = new ArrayList<>();
     private long round;
-    private int inVain;
+    private int emptyPolls;
     private boolean open;
 
     public LateGradients(Gradients source, long seed) {
@@ -51,25 +51,25 @@ public final class LateGradients implements WatchedGradients {
         open = true;
         round = next;
         answers.clear();
-        inVain = 0;
+        emptyPolls = 0;
         source.begin(next);
     }
 
     @Override
     public boolean gradient(double[] x, double[] into) {
         if (answers.stream().noneMatch(answer -> Arrays.equals(answer.x, x))) {
-            if (inVain > 0) {
+            if (emptyPolls > 0) {
                 throw new AssertionError("in round " + round + ", another point than the one that is waited for");
             }
             source.gradient(x, into);
             answers.add(new Answer(x.clone(), into.clone()));
             long address = SeededRandomness.mix(seed + SeededRandomness.mix(round * 31 + answers.size()));
-            inVain = (int) Math.floorMod(address, IN_VAIN_MAX + 1L);
+            emptyPolls = (int) Math.floorMod(address, EMPTY_POLLS_MAX + 1L);
         }
         Arrays.fill(into, Double.NaN);
         Answer newest = answers.get(answers.size() - 1);
-        if (inVain > 0 && Arrays.equals(newest.x, x)) {
-            inVain--;
+        if (emptyPolls > 0 && Arrays.equals(newest.x, x)) {
+            emptyPolls--;
             return false;
         }
         Answer answer = answers.stream()

@@ -11,7 +11,7 @@ public final class Recorder implements Outbox {
 
     public final ArrayDeque<Sent> sent = new ArrayDeque<>();
     public final List<Report> reports = new ArrayList<>();
-    public final List<Durable> kept = new ArrayList<>();
+    public final List<Durable> persisted = new ArrayList<>();
     public final List<Timer> timers = new ArrayList<>();
     public final List<Long> delays = new ArrayList<>();
     public final List<Timer> awaited = new ArrayList<>();
@@ -45,7 +45,7 @@ public final class Recorder implements Outbox {
 
     @Override
     public void persist(Durable part) {
-        kept.add(part);
+        persisted.add(part);
     }
 
     @Override

@@ -85,13 +85,13 @@ class ModelProcessTest {
             assertThat(model.layers()).containsExactly(new Layer("x", 0, 1, 4));
             assertThat(model.rows()).containsExactly(500, 500);
             assertThat(model.test()).isZero();
-            Map<String, Double> look = process.ask(
+            Map<String, Double> evaluation = process.ask(
                             new ScriptRequest.Evaluate(ScriptRequest.Evaluate.Part.TRAIN, OptionalInt.of(1), 10),
                             model.start(),
                             NONE,
                             NONE)
                     .join();
-            assertThat(look).containsEntry("rows", 10.0).containsKey("loss");
+            assertThat(evaluation).containsEntry("rows", 10.0).containsKey("loss");
         }
     }
 
@@ -137,7 +137,7 @@ class ModelProcessTest {
                 "14 | train.py was killed by signal 9 (was there enough memory?), 4 times in a row when asked for the"
                         + " gradient of worker 1 in round 7",
             })
-    void aQuestionFailsInOneSentenceAndTheNextIsAnswered(int misfortune, String sentence) throws IOException {
+    void aRequestFailsInOneSentenceAndTheNextIsAnswered(int misfortune, String sentence) throws IOException {
         try (ModelProcess process = start(PythonScripts.SERVING, ModelProcess.TIMEOUT)) {
             float[] x = {misfortune, 2, 3, 4};
             assertThat(sentence(process.ask(new ScriptRequest.Gradient(1, 7), Parameters.of(x), NONE, new float[4])))
@@ -164,11 +164,11 @@ class ModelProcessTest {
                         + " train=(inputs, targets)",
             })
     void aScriptThatDoesNotServeIsNamed(String script, String sentence) throws IOException {
-        String said = sentence.replace("PYTHON;", String.join(" ", PythonScripts.PYTHON) + ";");
+        String expectedMessage = sentence.replace("PYTHON;", String.join(" ", PythonScripts.PYTHON) + ";");
         try (ModelProcess process = start(script, Duration.ofSeconds(3))) {
-            assertThat(sentence(process.begun())).isEqualTo(said);
+            assertThat(sentence(process.begun())).isEqualTo(expectedMessage);
             assertThat(sentence(process.ask(new ScriptRequest.Gradient(0, 0), Parameters.of(NONE), NONE, NONE)))
-                    .isEqualTo(said);
+                    .isEqualTo(expectedMessage);
         }
     }
 
@@ -195,7 +195,7 @@ class ModelProcessTest {
     }
 
     @Test
-    void everyQuestionIsUnderstood() throws IOException {
+    void everyRequestIsUnderstood() throws IOException {
         try (ModelProcess process = start(PythonScripts.SERVING, ModelProcess.TIMEOUT)) {
             float[] x = {0, 2, 3, 4};
             for (ScriptRequest.Evaluate.Part part : ScriptRequest.Evaluate.Part.values()) {
@@ -283,10 +283,10 @@ class ModelProcessTest {
 
     @Test
     void whatNobodyKeepsIsDeletedAtTheEnd() throws IOException {
-        Script kept = PythonScripts.write(
+        Script outputScript = PythonScripts.write(
                 directory,
                 "import os\nopen('where', 'x').write(os.readlink('/proc/self/fd/1'))\n" + PythonScripts.SERVING);
-        Script script = new Script(kept.python(), kept.file(), List.of(), directory, Map.of(), null);
+        Script script = new Script(outputScript.python(), outputScript.file(), List.of(), directory, Map.of(), null);
         try (ModelProcess process = ModelProcess.start(script, SETUP, ModelProcess.TIMEOUT)) {
             process.begun().join();
             assertThat(Path.of(Files.readString(directory.resolve("where")))).exists();
@@ -332,7 +332,7 @@ class ModelProcessTest {
     }
 
     @Test
-    void nobodyAtTheNamedSocketIsSaid() throws IOException {
+    void nobodyAtTheNamedSocketIsReported() throws IOException {
         Path socket = directory.resolve("socket");
         try (ModelProcess process = ModelProcess.attach(socket, SETUP, Duration.ofMillis(1))) {
             assertThat(sentence(process.begun()))

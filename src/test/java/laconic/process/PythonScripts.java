@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import laconic.Child;
+import laconic.ChildProcess;
 
 /** Provides Python scripts that play a user's script in tests. They need python3 with NumPy. */
 public final class PythonScripts {
@@ -94,12 +94,13 @@ public final class PythonScripts {
         }
         String reason;
         try {
-            Child child = Child.run(new ProcessBuilder(command).redirectErrorStream(true));
+            ChildProcess child = ChildProcess.run(new ProcessBuilder(command).redirectErrorStream(true));
             if (child.code() == 0) {
                 IMPORTED.add(command.toString());
                 return;
             }
-            reason = python + " cannot " + imports + ": " + child.said().lines().reduce("", (line, next) -> next);
+            reason = python + " cannot " + imports + ": "
+                    + child.stdout().lines().reduce("", (line, next) -> next);
         } catch (IOException e) {
             reason = "there is no Python: " + e.getMessage();
         }

@@ -25,7 +25,7 @@ class PythonTest {
         ProcessBuilder pytest = new ProcessBuilder(command);
         pytest.environment().put("PYTHONDONTWRITEBYTECODE", "1");
         Process process = pytest.redirectErrorStream(true).start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(said).isZero();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(output).isZero();
     }
 }

@@ -23,17 +23,17 @@ class RemoteCallsTest {
     private static final int HUB = 2;
     private static final Plan PLAN = new Plan(HUB, new SeededRandomness(1, HUB), Wire.FLOAT32, SECOND);
 
-    private record Letter(int from, int to, Message message) {}
+    private record Envelope(int from, int to, Message message) {}
 
     private final List<RemoteCalls> nodes = new ArrayList<>();
     private final List<Recorder> boxes = new ArrayList<>();
-    private final List<Letter> letters = new ArrayList<>();
+    private final List<Envelope> envelopes = new ArrayList<>();
     private final List<String> asked = new ArrayList<>();
     private CompletableFuture<byte[]> result;
 
     private void begin(CompletableFuture<byte[]> answer) {
         result = answer;
-        List.of(nodes, boxes, letters, asked).forEach(List::clear);
+        List.of(nodes, boxes, envelopes, asked).forEach(List::clear);
         for (int node = 0; node <= HUB; node++) {
             int self = node;
             nodes.add(new RemoteCalls(PLAN, node, node, (topic, argument) -> {
@@ -57,14 +57,14 @@ class RemoteCallsTest {
                 }
                 flush(node);
             }
-            while (!letters.isEmpty() && random.nextDouble() >= faults / 4) {
-                Letter letter = letters.remove(random.nextInt(letters.size()));
+            while (!envelopes.isEmpty() && random.nextDouble() >= faults / 4) {
+                Envelope envelope = envelopes.remove(random.nextInt(envelopes.size()));
                 if (random.nextDouble() < faults / 4) {
-                    letters.add(letter);
+                    envelopes.add(envelope);
                 }
                 if (random.nextDouble() >= faults) {
-                    nodes.get(letter.to).onMessage(letter.from, letter.message, boxes.get(letter.to));
-                    flush(letter.to);
+                    nodes.get(envelope.to).onMessage(envelope.from, envelope.message, boxes.get(envelope.to));
+                    flush(envelope.to);
                 }
             }
         }
@@ -73,7 +73,7 @@ class RemoteCallsTest {
     private void flush(int node) {
         Recorder out = boxes.get(node);
         nodes.get(node).flush(out);
-        out.sent.forEach(sent -> letters.add(new Letter(node, sent.to(), sent.message())));
+        out.sent.forEach(sent -> envelopes.add(new Envelope(node, sent.to(), sent.message())));
         out.sent.clear();
     }
 

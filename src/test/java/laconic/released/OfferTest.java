@@ -14,7 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import laconic.Child;
+import laconic.ChildProcess;
 import laconic.process.PythonScripts;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -93,12 +93,12 @@ class OfferTest {
 
     @Test
     void outputs() throws IOException {
-        check("output", Outputs.lines(directory));
+        check("output", CommandOutputs.lines(directory));
     }
 
     @Test
     void whatIsServed() throws Exception {
-        check("served", Served.lines());
+        check("served", HttpResponses.lines());
     }
 
     @Test
@@ -106,9 +106,10 @@ class OfferTest {
         PythonScripts.assumePython("ast");
         List<String> command = new ArrayList<>(PythonScripts.PYTHON);
         command.addAll(List.of(MEMBERS.toString(), "src/main/python/laconic"));
-        Child python = Child.run(new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT));
+        ChildProcess python =
+                ChildProcess.run(new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT));
         assertThat(python.code()).isZero();
-        check("python", python.said().lines().collect(Collectors.toSet()));
+        check("python", python.stdout().lines().collect(Collectors.toSet()));
     }
 
     /** The lines of one kind, without its name. */

@@ -12,7 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import laconic.Child;
+import laconic.ChildProcess;
 import laconic.Laconic;
 import laconic.Sources;
 import laconic.compress.Compressor;
@@ -46,12 +46,14 @@ class ProgramsTest {
     @Test
     void aUsersProgramSaysTheSame() throws IOException, InterruptedException {
         String out = classes.resolve("run").toString();
-        assertThat(said("OldUser", PROGRAMS.resolve("e.conf").toString(), out)).startsWith(expected("OldUser"));
+        assertThat(outputOf("OldUser", PROGRAMS.resolve("e.conf").toString(), out))
+                .startsWith(expected("OldUser"));
     }
 
     @Test
     void rowsHaveTheirComponents() throws IOException, InterruptedException {
-        assertThat(said("OldRows", PROGRAMS.resolve("half.conf").toString())).isEqualTo(expected("OldRows"));
+        assertThat(outputOf("OldRows", PROGRAMS.resolve("half.conf").toString()))
+                .isEqualTo(expected("OldRows"));
     }
 
     /** A row of numbers that all differ, in the order of its old components. */
@@ -111,7 +113,7 @@ class ProgramsTest {
         Sources.compile(OF_467F363, extension);
         Path run = directory.resolve("run");
 
-        said(extension, MAIN, "simulate", OF_467F363.resolve("clag.conf").toString(), "--out", run.toString());
+        outputOf(extension, MAIN, "simulate", OF_467F363.resolve("clag.conf").toString(), "--out", run.toString());
 
         assertThat(summary(run).get("digest").asText()).isEqualTo("02f10ebe8f41c710");
     }
@@ -123,7 +125,16 @@ class ProgramsTest {
         Path script = Files.copy(OF_467F363.resolve("repeats.py"), directory.resolve("repeats.py"));
         Path run = directory.resolve("run");
 
-        said(MAIN, "run", "--set", "workers=2", "--set", "stop.rounds=30", "--out", run.toString(), script.toString());
+        outputOf(
+                MAIN,
+                "run",
+                "--set",
+                "workers=2",
+                "--set",
+                "stop.rounds=30",
+                "--out",
+                run.toString(),
+                script.toString());
 
         assertThat(summary(run).get("round").asLong()).isEqualTo(30);
     }
@@ -136,22 +147,22 @@ class ProgramsTest {
         return Files.readString(PROGRAMS.resolve(program + ".txt"));
     }
 
-    private static String said(String program, String... arguments) throws IOException, InterruptedException {
-        return said(classes, program, arguments);
+    private static String outputOf(String program, String... arguments) throws IOException, InterruptedException {
+        return outputOf(classes, program, arguments);
     }
 
-    private static String said(Path classes, String program, String... arguments)
+    private static String outputOf(Path classes, String program, String... arguments)
             throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(
-                Child.java(),
+                ChildProcess.java(),
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
                 classes + File.pathSeparator + System.getProperty("java.class.path"),
                 program));
         command.addAll(List.of(arguments));
         Path errors = classes.resolve(program + ".errors");
-        Child child = Child.run(new ProcessBuilder(command).redirectError(errors.toFile()));
+        ChildProcess child = ChildProcess.run(new ProcessBuilder(command).redirectError(errors.toFile()));
         assertThat(child.code()).as(Files.readString(errors)).isZero();
-        return child.said();
+        return child.stdout();
     }
 }

@@ -85,9 +85,9 @@ class ReplicaTest {
     }
 
     private static double[] before(Replica replica) {
-        double[][] seen = new double[1][];
-        replica.before(held -> seen[0] = held.clone());
-        return seen[0];
+        double[][] observed = new double[1][];
+        replica.before(held -> observed[0] = held.clone());
+        return observed[0];
     }
 
     /** A reader that gets random subsets of offers, some twice, some old, ends where the writer is, bit for bit. */

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import laconic.Child;
+import laconic.ChildProcess;
 import laconic.node.Column;
 import laconic.report.directory.IncidentMark;
 import laconic.report.directory.Run;
@@ -49,7 +49,7 @@ class ChromiumTest {
     /** The page's elements after its script ran; fails on any message of the console. */
     private String opened(Path page, String fragment) throws IOException, InterruptedException {
         Path log = directory.resolve("log.txt");
-        Child child = Child.run(new ProcessBuilder(
+        ChildProcess child = ChildProcess.run(new ProcessBuilder(
                         browser.toString(),
                         "--headless",
                         "--no-sandbox",
@@ -66,7 +66,7 @@ class ChromiumTest {
                         page.toUri() + fragment)
                 .redirectError(log.toFile()));
         assertThat(Files.readAllLines(log)).noneMatch(line -> line.contains("CONSOLE"));
-        return child.said().replaceAll("(?s)<script.*?</script>", "");
+        return child.stdout().replaceAll("(?s)<script.*?</script>", "");
     }
 
     /** The number of points of each chart, in page order. */

@@ -89,7 +89,7 @@ class EventFileTest {
 
     /** TensorBoard drops what it has from the step of a session's start on: event.proto has its field 7, with status START = 1. */
     @Test
-    void aRunThatGoesOnBeginsASessionAtItsFirstRound() throws IOException {
+    void aRunThatContinuesBeginsASessionAtItsFirstRound() throws IOException {
         try (EventFile events = EventFile.create(directory, at(1_700_000_100L))) {
             events.append(row(200, 2.5, 0.5, 0.125));
             events.append(row(300, 3.5, 0.25, 0.125));

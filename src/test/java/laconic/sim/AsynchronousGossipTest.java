@@ -122,7 +122,7 @@ class AsynchronousGossipTest {
 
     /** Four of ten peers die and come back, and reach the same gap. */
     @Test
-    void goesOnWithNewProcesses() {
+    void continuesWithNewProcesses() {
         double target = 0.001 * (problem.copy().value(problem.start()) - optimum);
         List<Crash> crashes = new ArrayList<>();
         for (int i = 3; i < 7; i++) {
@@ -137,24 +137,24 @@ class AsynchronousGossipTest {
 
     /** Averaging only: a flow that one end of an edge had applied at a snapshot, and the other not, would shift the mean for ever. */
     @Test
-    void goesOnFromEveryCutWithTheSameMean() throws DecodeException {
+    void resumesFromEverySnapshotWithTheSameMean() throws DecodeException {
         Trial trial = Trial.of(Experiment.parse(AVERAGING, "averaging", null, List.of()))
                 .withSnapshots()
                 .retryingAfter(1_000 * MILLI);
-        List<GlobalSnapshot> cuts = new ArrayList<>();
+        List<GlobalSnapshot> snapshots = new ArrayList<>();
         STRAGGLER
                 .simulator(trial.n(), List.of(), 1, trial, this::take)
-                .onSnapshot(cuts::add)
+                .onSnapshot(snapshots::add)
                 .run();
         double[] mean = finished.model();
         double distance = rows.get(rows.size() - 1).consensusDistance();
-        assertThat(cuts).hasSize(4);
-        for (GlobalSnapshot cut : cuts) {
+        assertThat(snapshots).hasSize(4);
+        for (GlobalSnapshot snapshot : snapshots) {
             finished = null;
             STRAGGLER
                     .withFaults(0.2, 0.2, 0.2)
                     .simulator(trial.n(), List.of(), 2, trial, this::take)
-                    .from(cut)
+                    .from(snapshot)
                     .run();
             assertThat(finished.model()).containsExactly(mean, within(1e-12));
             assertThat(rows.get(rows.size() - 1).consensusDistance()).isLessThan(10 * distance);

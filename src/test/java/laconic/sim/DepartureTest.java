@@ -82,7 +82,7 @@ class DepartureTest {
                 "method { type = choco-sgd, step = 0.1, gossip { type = top-k, k = 2 } }, mode { type = asynchronous }",
                 "method { type = d-psgd, step = 0.1 }, topology { type = complete }",
             })
-    void othersGoOn(String method) {
+    void othersContinue(String method) {
         for (long seed = 1; seed <= SEEDS; seed++) {
             String faults = seed % 2 == 0
                     ? ", faults { loss = 0.1, duplicate = 0.1, reorder = 0.2 }"
@@ -117,7 +117,7 @@ class DepartureTest {
     }
 
     @Test
-    void aWorkerThatHasMissedRoundsDoesNotGoOnAlone() {
+    void aWorkerThatHasMissedRoundsDoesNotContinueAlone() {
         String crash = ", faults.crash = [{ node = worker-4, at = 60ms, back = 2s }], network.compute = 500ms";
         run("method { type = sgd, step = 0.1 }" + crash, 1, Map.of(0, 20L, 1, 20L, 2, 20L, 3, 20L));
 
@@ -128,7 +128,7 @@ class DepartureTest {
     }
 
     @Test
-    void aWorkerThatHasMissedNoRoundGoesOn() {
+    void aWorkerThatHasMissedNoRoundContinues() {
         run(
                 "method { type = sgd, step = 0.1 }, faults.reorder = 0.01, participation.quorum = 0.2",
                 1,
@@ -193,7 +193,7 @@ class DepartureTest {
 
     /** The slices' hub crashes at any moment around their stop; its successor is notified too. */
     @Test
-    void nextHubOfSlicesHearsOfIt() {
+    void nextHubOfSlicesIsNotified() {
         Trial trial = Trial.of(Experiment.parse(
                         COMMON + "method { type = sgd, step = 0.1 }, slices = 3", "test", Path.of(""), List.of()))
                 .withLog()
@@ -234,7 +234,7 @@ class DepartureTest {
     /** A server that resumes the run asks again and is notified again. */
     @ParameterizedTest
     @ValueSource(strings = {"strict", "relaxed"})
-    void nextServerHearsOfIt(String mode) {
+    void nextServerIsNotified(String mode) {
         run(
                 "method { type = diana }, durability { mode = " + mode + ", every = 5 }"
                         + ", faults.crash = [{ node = server, at = 400ms, back = 500ms }]",

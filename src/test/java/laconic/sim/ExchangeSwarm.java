@@ -66,9 +66,9 @@ final class ExchangeSwarm {
     private final boolean late;
     private final boolean losing;
     /** Whether peers measure the model, and not the coordinator. */
-    private final boolean seen;
+    private final boolean peersEvaluate;
 
-    private int cut;
+    private int partitionCount;
     private final Quadratics problem;
     private final AsynchronousPeerNode[] peers;
     private Report.Finished finished;
@@ -81,7 +81,7 @@ final class ExchangeSwarm {
         lagMax = 1 + random.nextInt(random.nextBoolean() ? 3 : 40);
         late = LateGradients.drawn(seed);
         losing = seed % 2 == 0;
-        seen = Math.floorMod(SeededRandomness.mix(seed + 5), 3) == 0;
+        peersEvaluate = Math.floorMod(SeededRandomness.mix(seed + 5), 3) == 0;
         problem = new Quadratics(n, 6, 0.1, seed);
         peers = new AsynchronousPeerNode[n];
     }
@@ -146,7 +146,7 @@ final class ExchangeSwarm {
         if (oneEnded > (crashed + absent.cardinality()) * n) {
             return oneEnded + " flows were taken at one end only, after " + crashed + " crashes";
         }
-        if (crashed + cut > 0) {
+        if (crashed + partitionCount > 0) {
             return incidents.stream()
                     .filter(incident -> incident.kind() == Report.Incident.Kind.UNDECODABLE)
                     .map(Report.Incident::toString)
@@ -154,9 +154,9 @@ final class ExchangeSwarm {
                     .orElseGet(() -> sum(plain));
         }
         long lag = log.events.stream().mapToLong(ExchangeLog.Event::lag).max().orElse(0);
-        int told = rows.get(rows.size() - 1).stalenessMax();
-        if (lag > lagMax || told > lagMax || told < lag) {
-            return "a lag of " + lag + ", told " + told + ", where " + lagMax + " is allowed";
+        int reportedLag = rows.get(rows.size() - 1).stalenessMax();
+        if (lag > lagMax || reportedLag > lagMax || reportedLag < lag) {
+            return "a lag of " + lag + ", told " + reportedLag + ", where " + lagMax + " is allowed";
         }
         if (!faults && (!incidents.isEmpty() || rows.get(rows.size() - 1).resyncBits() > 0)) {
             return "a repair without a fault: " + incidents;
@@ -208,7 +208,7 @@ final class ExchangeSwarm {
         MixingMatrix mixing = MixingMatrix.metropolis(graph);
         Evaluator evaluator = at -> new Evaluator.Evaluation(problem.loss(at), Double.NaN, Double.NaN);
         Schedule schedule = new Schedule(
-                seen ? null : evaluator,
+                peersEvaluate ? null : evaluator,
                 1 + random.nextInt(random.nextBoolean() ? 3 : 20),
                 Double.NaN,
                 Stop.after(60),
@@ -216,7 +216,7 @@ final class ExchangeSwarm {
         simulator = network.simulator(
                 n,
                 crashes(),
-                cuts(),
+                partitions(),
                 3000 * MILLI,
                 new FaultsConfig.Disk(random.nextInt(3) * MILLI, 0.5),
                 seed,
@@ -231,7 +231,7 @@ final class ExchangeSwarm {
                                         i,
                                         watch.apply(data(i)),
                                         returning ? process : Epoch.FIRST),
-                                LateLooks.at(problem::loss),
+                                LateEvaluators.at(problem::loss),
                                 plan),
                 this::take);
         simulator.lateFutures(late ? 10 * MILLI : 0).giveUpAfter(60_000 * MILLI).run();
@@ -259,8 +259,8 @@ final class ExchangeSwarm {
         return crashes;
     }
 
-    private List<Partition> cuts() {
-        List<Partition> cuts = new ArrayList<>();
+    private List<Partition> partitions() {
+        List<Partition> partitions = new ArrayList<>();
         for (int k = losing ? random.nextInt(3) : 0; k > 0; k--) {
             List<Integer> side = new ArrayList<>();
             for (int i = 0; i < n; i++) {
@@ -270,10 +270,10 @@ final class ExchangeSwarm {
             }
             long at = (long) (random.nextDouble() * 300 * MILLI);
             Way way = Way.values()[random.nextInt(3)];
-            cuts.add(new Partition(side, way, at, at + (long) (random.nextDouble() * 3000 * MILLI)));
+            partitions.add(new Partition(side, way, at, at + (long) (random.nextDouble() * 3000 * MILLI)));
         }
-        cut = cuts.size();
-        return cuts;
+        partitionCount = partitions.size();
+        return partitions;
     }
 
     private Gradients data(int i) {

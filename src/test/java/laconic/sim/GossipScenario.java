@@ -95,7 +95,7 @@ final class GossipScenario {
     GossipScenario run(
             Network network,
             List<Crash> crashes,
-            List<Partition> cuts,
+            List<Partition> partitions,
             long calmFrom,
             long seed,
             long ticks,
@@ -103,12 +103,12 @@ final class GossipScenario {
         double[][] starts = new double[problem.n][];
         java.util.Arrays.fill(starts, problem.start());
         Evaluator evaluator = x -> new Evaluator.Evaluation(problem.loss(x), Double.NaN, Double.NaN);
-        Schedule looks = new Schedule(evaluator, evaluateEvery, Double.NaN, Stop.after(ticks));
-        coordinator = new CoordinatorNode(plan, looks, schedule, mixing, divided, starts);
+        Schedule evaluations = new Schedule(evaluator, evaluateEvery, Double.NaN, Stop.after(ticks));
+        coordinator = new CoordinatorNode(plan, evaluations, schedule, mixing, divided, starts);
         simulator = network.simulator(
                         problem.n,
                         crashes,
-                        cuts,
+                        partitions,
                         calmFrom,
                         FaultsConfig.Disk.FAST,
                         seed,

@@ -49,7 +49,7 @@ class HeldModelTest {
             "type = double-squeeze, step = 0.5, up { type = top-k, ratio = 0.4 }, down { type = top-k, ratio = 0.4 }";
 
     /** What a run has reported and sent. */
-    private static final class Course {
+    private static final class History {
         private final List<Row> rows = new ArrayList<>();
         private final Map<Long, String> files = new TreeMap<>();
 
@@ -87,15 +87,15 @@ class HeldModelTest {
                 Experiment.parse(COMMON + "method { " + method + " }\n" + more, "test", Path.of(""), List.of()));
     }
 
-    private static Course byServer(Trial trial) {
-        Course history = new Course();
+    private static History byServer(Trial trial) {
+        History history = new History();
         Simulation.of(trial).run(trial, history::take);
         return history;
     }
 
-    private static Course byWorkers(Trial trial, UnaryOperator<Gradients> gradients) {
-        Course history = new Course();
-        Trial patient = Simulation.of(trial).withRetryTimeout(trial);
+    private static History byWorkers(Trial trial, UnaryOperator<Gradients> gradients) {
+        History history = new History();
+        Trial withTimeout = Simulation.of(trial).withRetryTimeout(trial);
         Experiment experiment = trial.experiment();
         RemoteEvaluation remote =
                 new RemoteEvaluation(false, RemoteEvaluation.Files.KEPT, false, InMemory::new, () -> false);
@@ -104,7 +104,7 @@ class HeldModelTest {
                 experiment.evaluateEvery(),
                 trial.optimum(),
                 experiment.stop(),
-                patient.withCheckpoints().durability(),
+                withTimeout.withCheckpoints().durability(),
                 experiment.keep(),
                 remote);
         Barrier barrier = new Barrier(
@@ -115,19 +115,19 @@ class HeldModelTest {
                 trial.n());
         NodeFactory processes = (number, process, returning, watch) -> number == trial.n()
                 ? new CountingHub(new ServerNode(
-                        (ServerMethod) trial.method(), patient.plan(), barrier, schedule, Math.toIntExact(process)))
+                        (ServerMethod) trial.method(), withTimeout.plan(), barrier, schedule, Math.toIntExact(process)))
                 : watched(
                         new EvaluatingNode(
-                                patient.start(
+                                withTimeout.start(
                                         number, process, returning, source -> watch.apply(gradients.apply(source))),
-                                LateLooks.at(trial.problem()::value),
-                                patient.plan()),
+                                LateEvaluators.at(trial.problem()::value),
+                                withTimeout.plan()),
                         history);
         Simulation.of(trial).run(trial, processes, history::take);
         return history;
     }
 
-    private static Node watched(Node worker, Course history) {
+    private static Node watched(Node worker, History history) {
         return new Node() {
             @Override
             public void onStart(Outbox out) {
@@ -148,7 +148,7 @@ class HeldModelTest {
         };
     }
 
-    private static void assertFileIsTheModel(Course history, Trial trial) {
+    private static void assertFileIsTheModel(History history, Trial trial) {
         Row last = history.rows.get(history.rows.size() - 1);
         double[] file = Arrays.stream(history.files.get(last.round()).split(" "))
                 .mapToDouble(Double::parseDouble)
@@ -172,8 +172,8 @@ class HeldModelTest {
             })
     void runAndCountsAreTheSame(int modelsSent, String method, String more) {
         Trial trial = trial(method, more);
-        Course expected = byServer(trial);
-        Course history = byWorkers(trial, UnaryOperator.identity());
+        History expected = byServer(trial);
+        History history = byWorkers(trial, UnaryOperator.identity());
 
         assertThat(history.end.digest()).isEqualTo(expected.end.digest());
         assertThat(history.modelsSent).isEqualTo(modelsSent);
@@ -202,8 +202,8 @@ class HeldModelTest {
     }
 
     @Test
-    void keptModelsAreFetched() {
-        Course history = byWorkers(trial("type = sgd, step = 0.5", "keep.every = 9"), UnaryOperator.identity());
+    void retainedModelsAreFetched() {
+        History history = byWorkers(trial("type = sgd, step = 0.5", "keep.every = 9"), UnaryOperator.identity());
 
         assertThat(history.files).containsOnlyKeys(9L, 18L, 20L);
     }
@@ -213,7 +213,7 @@ class HeldModelTest {
     @ValueSource(longs = {8, 9})
     void theLastModelIsFetchedWhenWorkersHaveLeft(long rounds) {
         Trial trial = trial(TOP_K, "range = 3");
-        Course history = byWorkers(trial, source -> new EndingGradients(rounds, source));
+        History history = byWorkers(trial, source -> new EndingGradients(rounds, source));
 
         assertThat(history.rows).extracting(Row::round).containsExactly(0L, 3L, 6L, rounds);
         assertThat(history.modelsSent).isZero();
@@ -231,7 +231,7 @@ class HeldModelTest {
                     common + "faults { loss = 0.2, duplicate = 0.2, reorder = 0.2, crash = [{ node = server, at = "
                             + (5 + 37 * seed) + "ms, back = 3s }] }");
 
-            Course history = byWorkers(trial, UnaryOperator.identity());
+            History history = byWorkers(trial, UnaryOperator.identity());
 
             assertThat(history.end.digest())
                     .as("seed %d", seed)
@@ -250,7 +250,7 @@ class HeldModelTest {
                             + "faults { loss = 0.1, duplicate = 0.1, reorder = 0.2, crash = [{ node = worker-0, at = "
                             + (1 + 13 * seed) + "ms, back = " + (100 + 29 * seed) + "ms }] }");
 
-            Course history = byWorkers(trial, UnaryOperator.identity());
+            History history = byWorkers(trial, UnaryOperator.identity());
 
             assertThat(history.end.reason()).as("seed %d", seed).isEqualTo("rounds");
             assertFileIsTheModel(history, trial);

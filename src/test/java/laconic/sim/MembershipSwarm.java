@@ -78,7 +78,7 @@ final class MembershipSwarm {
             long retry = (random.nextBoolean() ? 200 : 40) * MILLI;
             scenario = new GossipScenario(method, mixing, problem, retry, seed).divided(divided);
             scenario.late(LateGradients.drawn(seed) ? 20 * MILLI : 0);
-            scenario.run(network(), crashes(), cuts(), 4000 * MILLI, seed, TICKS, 1 + random.nextInt(20));
+            scenario.run(network(), crashes(), partitions(), 4000 * MILLI, seed, TICKS, 1 + random.nextInt(20));
             if (scenario.finished == null || scenario.finished.outcome() != Report.Outcome.STOPPED) {
                 return "the run ended with " + scenario.finished;
             }
@@ -193,8 +193,8 @@ final class MembershipSwarm {
         return crashes;
     }
 
-    private List<Partition> cuts() {
-        List<Partition> cuts = new ArrayList<>();
+    private List<Partition> partitions() {
+        List<Partition> partitions = new ArrayList<>();
         for (int k = random.nextInt(3); k > 0; k--) {
             List<Integer> side = new ArrayList<>();
             for (int i = 0; i < n; i++) {
@@ -204,8 +204,8 @@ final class MembershipSwarm {
             }
             Way way = Way.values()[random.nextInt(3)];
             long at = (long) (random.nextDouble() * 1500 * MILLI);
-            cuts.add(new Partition(side, way, at, at + (long) (random.nextDouble() * 4000 * MILLI)));
+            partitions.add(new Partition(side, way, at, at + (long) (random.nextDouble() * 4000 * MILLI)));
         }
-        return cuts;
+        return partitions;
     }
 }

@@ -26,7 +26,7 @@ enum Mutant {
     STALE_DOWNLINK_TAKEN("node/server/WorkerNode.java", " || downlink.round() < Math.max(round, caughtUp)", ""),
     COIN_NOT_READ("node/server/WorkerNode.java", "streams.setCoins(downlink.coins());", ""),
     LOCALS_NOT_ROLLED_BACK("node/server/WorkerNode.java", "local.settle(counts);", "local.settle(true);"),
-    LOCALS_NEVER_KEPT("node/server/WorkerNode.java", "local.settle(counts);", "local.settle(false);"),
+    LOCALS_NEVER_SAVED("node/server/WorkerNode.java", "local.settle(counts);", "local.settle(false);"),
     FOLD_AT_ONCE(
             new Change(
                     "replica/Proposal.java",
@@ -35,7 +35,7 @@ enum Mutant {
             new Change("replica/Proposal.java", "fold(pending, pendingPayload);", "")),
     UNACKNOWLEDGED_PROPOSAL_FOLDED("replica/Proposal.java", "if (counts && pending", "if (pending"),
     RETURN_WITHOUT_JOINING("node/server/WorkerNode.java", "joining = returning;", "joining = false;"),
-    STATE_KEPT_ON_JOINING(
+    STATE_RETAINED_ON_JOINING(
             "node/server/WorkerNode.java", "        reset();\n        joining = true;", "        joining = true;"),
     WELCOME_OF_ANOTHER_PROCESS_TAKEN(
             "node/server/WorkerNode.java", "joining && welcome.nonce() == nonce &&", "joining &&"),
@@ -77,7 +77,7 @@ enum Mutant {
             return "no gap follows from messages, and the digest of the same downlink shows one that a defect leaves";
         }
     },
-    ACK_KEPT_OVER_A_JOIN(
+    ACK_RETAINED_OVER_A_JOIN(
             "node/server/WorkerLink.java",
             "        replyOutstanding = false;\n        applied = Message.Downlink.NONE;",
             "        replyOutstanding = false;") {
@@ -98,38 +98,38 @@ enum Mutant {
     STEP_THAT_DID_NOT_COUNT_KEPT_BY_ITS_GRADIENTS(
             "node/server/WorkerNode.java", "gradients.settle(counted);", "gradients.settle(true);") {
         @Override
-        Prey prey() {
-            return Prey.CUTS;
+        Target target() {
+            return Target.SNAPSHOTS;
         }
     },
     INCARNATION_IGNORED_WITHOUT_A_BARRIER(
             "node/server/Uplinks.java", "uplink.incarnation() != link.incarnation()", "false") {
         @Override
-        Prey prey() {
-            return Prey.ASYNCHRONOUS;
+        Target target() {
+            return Target.ASYNCHRONOUS;
         }
     },
     UPLINK_OF_THE_DEAD_COUNTED_WITHOUT_A_BARRIER("node/server/Uplinks.java", "forget(worker);", "") {
         @Override
-        Prey prey() {
-            return Prey.ASYNCHRONOUS;
+        Target target() {
+            return Target.ASYNCHRONOUS;
         }
     },
     NO_FENCE_WITHOUT_A_BARRIER(
-            Prey.ASYNCHRONOUS,
+            Target.ASYNCHRONOUS,
             "node/server/ServerNode.java",
             "uplink, expected, waited",
             "uplink, uplink.round(), waited"),
     NO_DEDUPE_WITHOUT_A_BARRIER(
-            Prey.ASYNCHRONOUS, "node/server/ServerNode.java", "uplink, expected, waited", "uplink, expected, true"),
-    SAME_EXCHANGE_FOR_EVER(Prey.ASYNCHRONOUS, "node/server/RoundHistory.java", "numbers[worker]++;", ""),
+            Target.ASYNCHRONOUS, "node/server/ServerNode.java", "uplink, expected, waited", "uplink, expected, true"),
+    SAME_EXCHANGE_FOR_EVER(Target.ASYNCHRONOUS, "node/server/RoundHistory.java", "numbers[worker]++;", ""),
     NEVER_ASKED_AGAIN_WITHOUT_A_BARRIER(
-            Prey.ASYNCHRONOUS, "node/server/ServerNode.java", "askAll(late.stream(), true, out);", ""),
+            Target.ASYNCHRONOUS, "node/server/ServerNode.java", "askAll(late.stream(), true, out);", ""),
     CLOSED_BEFORE_THE_BUFFER_IS_FULL(
             "node/server/BufferedRounds.java", "round.counted() < size", "round.counted() < 1"),
-    STALENESS_FROM_THE_BEGINNING(Prey.ASYNCHRONOUS, "node/server/RoundHistory.java", "askedAt[worker] = round;", ""),
+    STALENESS_FROM_THE_BEGINNING(Target.ASYNCHRONOUS, "node/server/RoundHistory.java", "askedAt[worker] = round;", ""),
     STALENESS_NOT_COUNTED(
-            Prey.ASYNCHRONOUS,
+            Target.ASYNCHRONOUS,
             "node/server/RoundHistory.java",
             "stalenessMax = Math.max(stalenessMax, (int) (round - askedAt[i]));",
             ""),
@@ -146,7 +146,7 @@ enum Mutant {
             "node/server/WorkerLink.java",
             "Math.max(incarnation, Math.min(term, TERMS_MAX) * INCARNATIONS_PER_TERM) + 1",
             "incarnation + 1"),
-    LOST_FOR_EVER(Prey.ASYNCHRONOUS, "node/server/Attendance.java", "lost.clear(i);", ""),
+    LOST_FOR_EVER(Target.ASYNCHRONOUS, "node/server/Attendance.java", "lost.clear(i);", ""),
     ANSWERS_NOT_LOGGED(
             "node/server/Uplinks.java",
             "payloads ? each : new Increment(each.round(), new byte[0])",
@@ -157,19 +157,19 @@ enum Mutant {
             "new WorkerLink(in.worker(links.length), ends, laconic.node.RetryBounds.fixed(1)).load(in);"),
     ACK_SENT_BEFORE_THE_LOG_IS_DURABLE("sim/Simulator.java", "self == n && disk.free() > now", "false"),
     TORN_TAIL_TAKEN("sim/Disk.java", "checksum(parts.get(last).saved) != parts.get(last).checksum", "false"),
-    LOCALS_KEPT_AS_UNKNOWN("replica/Local.java", "known = in.flag();", "known = in.flag() && false;") {
+    LOCALS_SAVED_AS_UNKNOWN("replica/Local.java", "known = in.flag();", "known = in.flag() && false;") {
         @Override
-        Prey prey() {
-            return Prey.CUTS;
+        Target target() {
+            return Target.SNAPSHOTS;
         }
     },
     DIGEST_NEVER_COUNTED_ANEW("replica/Replica.java", "(version + 1) % VERSIONS_PER_RECOUNT == 0", "false") {
         @Override
-        Prey prey() {
-            return Prey.FLIPS;
+        Target target() {
+            return Target.FLIPS;
         }
     },
-    VECTORS_NOT_KEPT("node/server/ServerStreams.java", "in.vector(vector);", "in.vector(vector.clone());"),
+    VECTORS_NOT_SAVED("node/server/ServerStreams.java", "in.vector(vector);", "in.vector(vector.clone());"),
     EDGE_FLOW_WITH_THE_CURRENT_COPY(
             "node/gossip/TickingEdge.java", "while (theirs.version() <= tick) {", "while (!arrived.isEmpty()) {"),
     EXCHANGE_NOT_DEDUPED("node/gossip/TickingEdge.java", "long k = received - replay.from()", "long k = 0"),
@@ -198,7 +198,7 @@ enum Mutant {
             "node/gossip/PeerNode.java", " || edge.suspended()) {\n            return;", ") {\n            return;"),
     SUSPENDED_EDGE_WAITED_FOR(
             "node/gossip/TickingEdge.java", "received <= tick && !suspended && ", "received <= tick && "),
-    LOST_NOT_TOLD("node/gossip/PeerNode.java", "grant.lost().get(edge.neighbour)", "false"),
+    LOST_NOT_REPORTED("node/gossip/PeerNode.java", "grant.lost().get(edge.neighbour)", "false"),
     WEIGHTS_NOT_RENEWED("node/Epoch.java", "number == 0 ? whole : whole.among(members())", "whole"),
     SCALE_NOT_TAKEN("node/gossip/TickingEdge.java", "epoch.scale() * mixing", "mixing"),
     OLD_PROCESS_COUNTS("node/gossip/Coordinator.java", "newest[peer] = process;", ""),
@@ -225,7 +225,7 @@ enum Mutant {
             "node/gossip/TickingEdge.java", "acknowledged = held ? firstTick : NOTHING;", "acknowledged = firstTick;"),
     RECALL_NOT_REPEATED("node/gossip/PeerNode.java", "            recall(out);\n            proceed(out);\n", ""),
     JOIN_OF_A_PEER_NOT_REPEATED("node/gossip/PeerNode.java", "            onStart(out);\n", ""),
-    EPOCH_BEFORE_ALL_STAND(
+    EPOCH_BEFORE_ALL_PAUSE(
             "node/gossip/CoordinatorNode.java", "live.isEmpty() || !live.equals(paused)", "live.isEmpty()"),
     FLOW_WITH_THE_CURRENT_OWN_VECTOR("node/gossip/AsynchronousPeerNode.java", "edge.mine(), edge", "own.now(), edge"),
     EXCHANGE_TAKEN_FOR_ANOTHER(
@@ -250,14 +250,14 @@ enum Mutant {
             "node/gossip/AsynchronousCoordinatorNode.java",
             "reported[i].exchanges()[e] != reported[neighbours[e]].exchanges()[back]",
             "false"),
-    EARLIER_PROCESS_HEARD(
+    EARLIER_PROCESS_ACCEPTED(
             "node/gossip/AsynchronousPeerNode.java", "if (gossip.epoch() < edge.epoch) {", "if (false) {"),
-    LATER_PROCESS_UNHEARD(
+    LATER_PROCESS_IGNORED(
             "node/gossip/AsynchronousPeerNode.java", "if (gossip.epoch() > edge.epoch) {", "if (false) {"),
     ASK_OF_AN_EARLIER_PROCESS_TAKEN(
             "node/gossip/AsynchronousPeerNode.java", "ask.grant().epoch().processes()[peer] == process && ", ""),
     RETURN_TO_THE_FIRST_STEP("node/gossip/AsynchronousPeerNode.java", "        tick = own.version();\n", ""),
-    HALF_KEPT_OVER_A_RETURN(
+    HALF_RETAINED_OVER_A_RETURN(
             "node/gossip/AsynchronousEdge.java", "epoch = since;\n        sentHalf = null;", "epoch = since;"),
     INCREMENTS_FOR_WHO_HAS_LOST_ALL("node/gossip/AsynchronousEdge.java", "        sentVersion = NOTHING;\n", ""),
     LOST_NEIGHBOUR_WAITED_FOR(
@@ -279,17 +279,17 @@ enum Mutant {
             "cluster/rules/Placement.java",
             "number == process(member)) {\n            lost",
             "false) {\n            lost"),
-    ONLY_THE_RETURNING_PEER_TOLD(
+    ONLY_THE_RETURNING_PEER_NOTIFIED(
             "cluster/rules/Placement.java",
             "terms.gossip ? roster.confirmedHosts()",
             "false ? roster.confirmedHosts()"),
     PROCESSES_OF_TWO_SERVERS_NUMBERED_ALIKE("cluster/rules/Placement.java", "(long) terms.term << Integer.SIZE", "0"),
-    HOSTED_ONCE_AND_NEVER_SAID_AGAIN(
+    HOSTED_REPLY_NEVER_REPEATED(
             "cluster/rules/Hosting.java",
             "if (known.nodes != null) {\n                effects.hosted",
             "if (false) {\n                effects.hosted"),
     EARLIER_TABLE_TAKEN("cluster/rules/Hosting.java", "table > known.table", "true"),
-    RELEASE_NOT_SAID(
+    RELEASE_NOT_SENT(
             "cluster/rules/Hosting.java",
             "            effects.released(deployment, process);\n            return false;",
             "            return false;"),
@@ -309,22 +309,22 @@ enum Mutant {
     record Change(String file, String from, String to) {}
 
     private final List<Change> changes;
-    private final Prey prey;
+    private final Target target;
 
     Mutant(String file, String from, String to) {
         this(new Change(file, from, to));
     }
 
-    Mutant(Prey prey, String file, String from, String to) {
-        this(prey, new Change(file, from, to));
+    Mutant(Target target, String file, String from, String to) {
+        this(target, new Change(file, from, to));
     }
 
     Mutant(Change... changes) {
         this(null, changes);
     }
 
-    Mutant(Prey prey, Change... changes) {
-        this.prey = prey;
+    Mutant(Target target, Change... changes) {
+        this.target = target;
         this.changes = List.of(changes);
     }
 
@@ -338,24 +338,24 @@ enum Mutant {
     }
 
     /** What it is hunted in: by the file that it changes, unless it says otherwise. */
-    Prey prey() {
-        if (prey != null) {
-            return prey;
+    Target target() {
+        if (target != null) {
+            return target;
         }
         String file = changes.get(0).file();
         if (file.startsWith("node/gossip/")) {
-            return file.startsWith("node/gossip/Asynchronous") ? Prey.EDGES : Prey.PEERS;
+            return file.startsWith("node/gossip/Asynchronous") ? Target.EDGES : Target.PEERS;
         }
         return switch (file) {
-            case "node/Epoch.java" -> Prey.PEERS;
-            case "node/server/BufferedRounds.java" -> Prey.ASYNCHRONOUS;
-            case "cluster/rules/Placement.java", "cluster/rules/Hosting.java" -> Prey.PLACEMENT;
-            default -> Prey.ROUNDS;
+            case "node/Epoch.java" -> Target.PEERS;
+            case "node/server/BufferedRounds.java" -> Target.ASYNCHRONOUS;
+            case "cluster/rules/Placement.java", "cluster/rules/Hosting.java" -> Target.PLACEMENT;
+            default -> Target.ROUNDS;
         };
     }
 
     /** Kinds of runs. */
-    enum Prey {
+    enum Target {
         /** Rounds of a server. */
         ROUNDS,
         /** Updates of a server without a barrier. */
@@ -365,7 +365,7 @@ enum Mutant {
         /** Exchanges of peers without ticks. */
         EDGES,
         /** Runs that resume from a snapshot. */
-        CUTS,
+        SNAPSHOTS,
         /** Rounds with a memory fault. */
         FLIPS,
         /** The placement of slots on members. */

@@ -31,12 +31,12 @@ class MutationGateTest {
     @EnumSource(Mutant.class)
     void isKilled(Mutant mutant) throws ReflectiveOperationException, IOException {
         Constructor<?> hunt = new MutatedSystem(mutant.changes())
-                .loadClass(Hunt.class.getName())
+                .loadClass(ViolationSearch.class.getName())
                 .getDeclaredConstructor(String.class);
         hunt.setAccessible(true);
         @SuppressWarnings("unchecked")
         LongFunction<String> mutated =
-                (LongFunction<String>) hunt.newInstance(mutant.prey().name());
+                (LongFunction<String>) hunt.newInstance(mutant.target().name());
         String violation = null;
         long seed = 0;
         while (violation == null && seed < SEEDS) {

@@ -38,7 +38,7 @@ public record Network(
     public Simulator simulator(
             int n,
             List<FaultsConfig.Crash> crashes,
-            List<FaultsConfig.Partition> cuts,
+            List<FaultsConfig.Partition> partitions,
             long calmFrom,
             FaultsConfig.Disk disk,
             long seed,
@@ -47,7 +47,7 @@ public record Network(
         return new Simulator(
                 n,
                 new NetworkConfig(latencyNanos, up, down, computeNanos, stragglerFraction, stragglerSlowdown),
-                new FaultsConfig(odds, 0, crashes, cuts, List.of(), List.of(), List.of(), disk, calmFrom),
+                new FaultsConfig(odds, 0, crashes, partitions, List.of(), List.of(), List.of(), disk, calmFrom),
                 seed,
                 processes,
                 reports);

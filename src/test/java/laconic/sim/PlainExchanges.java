@@ -145,7 +145,7 @@ final class PlainExchanges {
         int[] degrees = graph.degrees();
         double weight = 1.0 / (1 + Math.max(degrees[i], degrees[k]));
         double[] mine = newest(i).vectors.get(event.mine());
-        double[] theirs = seen(k, (int) (event.number() >>> Integer.SIZE), event.theirs());
+        double[] theirs = sentVector(k, (int) (event.number() >>> Integer.SIZE), event.theirs());
         double[] to = mixFirst ? mix[i] : x[i];
         for (int j = 0; j < plain.d; j++) {
             taken[j] = consensusStep * (weight * (theirs[j] - mine[j]));
@@ -154,7 +154,7 @@ final class PlainExchanges {
     }
 
     /** What the newest process of a peer showed that had begun in an epoch. */
-    private double[] seen(int k, int epoch, long version) {
+    private double[] sentVector(int k, int epoch, long version) {
         double[] vector = null;
         for (Shown each : shown.get(k)) {
             vector = each.epoch <= epoch || vector == null ? each.vectors.get(version) : vector;

@@ -74,9 +74,9 @@ final class Scenario {
     private final Set<Long> stale = new HashSet<>();
     private List<Integer> joined = new ArrayList<>();
     private final Set<Integer> lost = new HashSet<>();
-    private final Map<Integer, Integer> heard = new HashMap<>();
+    private final Map<Integer, Integer> uplinkIncarnations = new HashMap<>();
     private BitFlip flip = BitFlip.at(0);
-    private List<Partition> cuts = List.of();
+    private List<Partition> partitions = List.of();
     private Durable.Policy durability = Durable.Policy.NONE;
     private long diskNanos;
     private long lateNanos;
@@ -131,15 +131,16 @@ final class Scenario {
         return this;
     }
 
-    Scenario cut(List<Partition> how) {
-        cuts = how;
+    Scenario partitioned(List<Partition> how) {
+        partitions = how;
         return this;
     }
 
     Scenario run(Network network, List<Crash> crashes, long seed, long rounds) {
         stop = Stop.after(rounds);
         FaultsConfig.Disk disk = new FaultsConfig.Disk(diskNanos, 0.9);
-        simulator = network.simulator(problem.n, crashes, cuts, Long.MAX_VALUE, disk, seed, this::start, this::take)
+        simulator = network.simulator(
+                        problem.n, crashes, partitions, Long.MAX_VALUE, disk, seed, this::start, this::take)
                 .lateFutures(lateNanos);
         simulator.run();
         return this;
@@ -152,8 +153,8 @@ final class Scenario {
             Schedule schedule = new Schedule(evaluator, 10, Double.NaN, stop, durability);
             server = new ServerNode(method, plan, new Barrier(participation, problem.n), schedule, term);
             digests.forEach(Map::clear);
-            heard.clear();
-            return new Door(server);
+            uplinkIncarnations.clear();
+            return new WatchedServer(server);
         }
         Gradients data = new RoundGradients((round, x, into) -> {
             problem.gradient(number, round, x, into);
@@ -293,7 +294,7 @@ final class Scenario {
 
         /** The outbox, which notes this process's join: a worker's newest is the one that may be answered. */
         private Outbox noting(Outbox out) {
-            return new Noted(out, (to, message) -> {
+            return new ObservedOutbox(out, (to, message) -> {
                 if (message instanceof Message.Join join) {
                     newestJoin.put(number, join.nonce());
                 }
@@ -305,11 +306,11 @@ final class Scenario {
     }
 
     /** The server, with a count of the joins that reach it from processes that are dead or have joined anew. */
-    private final class Door implements Node {
+    private final class WatchedServer implements Node {
 
         private final ServerNode node;
 
-        Door(ServerNode node) {
+        WatchedServer(ServerNode node) {
             this.node = node;
         }
 
@@ -324,7 +325,7 @@ final class Scenario {
             known = Long.MIN_VALUE;
             forgottenJoins += joined.size();
             joined = new ArrayList<>();
-            node.onStart(new Noted(out, this::check));
+            node.onStart(new ObservedOutbox(out, this::check));
             starting = false;
             forgetAfter(known);
         }
@@ -335,24 +336,25 @@ final class Scenario {
                 stale.add(SeededRandomness.mix(join.nonce() + from));
                 staleJoins = stale.size();
             } else if (message instanceof Message.Uplink uplink) {
-                heard.merge(from, uplink.incarnation(), Math::max);
+                uplinkIncarnations.merge(from, uplink.incarnation(), Math::max);
             }
-            node.onMessage(from, message, new Noted(out, this::check));
+            node.onMessage(from, message, new ObservedOutbox(out, this::check));
         }
 
         @Override
         public void onTimer(Timer timer, Outbox out) {
-            node.onTimer(timer, new Noted(out, this::check));
+            node.onTimer(timer, new ObservedOutbox(out, this::check));
         }
 
         @Override
         public void onPeers(BitSet reachable, Outbox out) {
-            node.onPeers(reachable, new Noted(out, this::check));
+            node.onPeers(reachable, new ObservedOutbox(out, this::check));
         }
 
         /** I6: nobody is sent a whole memory of its own once it has answered in its incarnation. */
         private void check(int to, Message message) {
-            if (message instanceof Message.Downlink downlink && heard.getOrDefault(to, -1) == downlink.incarnation()) {
+            if (message instanceof Message.Downlink downlink
+                    && uplinkIncarnations.getOrDefault(to, -1) == downlink.incarnation()) {
                 for (int s = 0; s < method.streams().size(); s++) {
                     if (method.streams().get(s).way() == Stream.Way.UP
                             && downlink.offers().get(s) instanceof CatchUp.Snapshot) {

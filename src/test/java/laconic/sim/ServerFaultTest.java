@@ -110,7 +110,7 @@ class ServerFaultTest {
     /** I21: while all workers are lost the run waits, and it continues when they return. */
     @ParameterizedTest
     @EnumSource(Waiting.class)
-    void goesOnWhenEverybodyIsBack(Waiting waiting) {
+    void continuesWhenEverybodyIsBack(Waiting waiting) {
         Quadratics problem = new Quadratics(4, 8, 0.1, 5);
         for (MethodCase method : MethodCase.values()) {
             List<Crash> crashes = new ArrayList<>();
@@ -142,7 +142,7 @@ class ServerFaultTest {
 
     /** A worker that never returns loses its rounds: the detector gives it up, and the others continue. */
     @Test
-    void goesOnWithoutOneThatStaysAway() {
+    void continuesWithoutOneThatStaysAway() {
         Quadratics problem = new Quadratics(4, 8, 0.1, 5);
         List<Crash> crashes = List.of(new Crash(2, 100 * MILLI, Long.MAX_VALUE));
         for (Waiting waiting : Waiting.values()) {
@@ -156,7 +156,7 @@ class ServerFaultTest {
     /** Nor does a run end where a round asks only some, and draws those that stay away, or nobody else. */
     @ParameterizedTest
     @EnumSource(Waiting.class)
-    void goesOnWhereTheDrawMeetsThoseThatStayAway(Waiting waiting) {
+    void continuesWhereTheDrawMeetsThoseThatStayAway(Waiting waiting) {
         for (long seed = 1; seed <= 10; seed++) {
             Quadratics problem = new Quadratics(4, 8, 0.1, seed);
             double fraction = seed % 2 == 0 ? 0.25 : 0.6;
@@ -179,13 +179,13 @@ class ServerFaultTest {
     @Tag("long")
     @ParameterizedTest
     @EnumSource(Way.class)
-    void goesOnThroughAPartition(Way way) {
-        List<Partition> cuts = List.of(new Partition(List.of(1, 2), way, 100 * MILLI, 4000 * MILLI));
+    void continuesThroughAPartition(Way way) {
+        List<Partition> partitions = List.of(new Partition(List.of(1, 2), way, 100 * MILLI, 4000 * MILLI));
         for (Waiting waiting : Waiting.values()) {
             for (MethodCase method : MethodCase.patient()) {
                 Quadratics problem = new Quadratics(4, 8, 0.1, 5);
                 Scenario scenario = full(method, problem, waiting.deadline, 200 * MILLI, 5)
-                        .cut(cuts)
+                        .partitioned(partitions)
                         .run(CALM, List.of(), 5, 400);
                 assertThat(scenario.schedule).anyMatch(round -> round.responders().length == 2);
                 assertThat(scenario.schedule.get(399).responders()).containsExactly(0, 1, 2, 3);

@@ -34,10 +34,10 @@ class ShrinkingTest {
     void aFailureIsShrunkToItsCauseAndReplays() throws Exception {
         MutatedSystem wrong = new MutatedSystem(Mutant.NO_FENCE.changes());
 
-        String said = simulate(wrong, 1, "--seeds", "1..20", "--swarm", "--set", "method={ type = ef-sgd }");
+        String output = simulate(wrong, 1, "--seeds", "1..20", "--swarm", "--set", "method={ type = ef-sgd }");
 
-        Matcher found = FILE.matcher(said);
-        assertThat(found.find()).as(said).isTrue();
+        Matcher found = FILE.matcher(output);
+        assertThat(found.find()).as(output).isTrue();
         file = Path.of(found.group(1));
         String seeds = found.group(2) + ".." + found.group(2);
         assertThat(simulate(wrong, 1, file.toString(), "--seeds", seeds)).contains("seed " + found.group(2));
@@ -59,13 +59,13 @@ class ShrinkingTest {
         Method execute = system.loadClass("laconic.app.Main")
                 .getDeclaredMethod("execute", PrintWriter.class, PrintWriter.class, String[].class);
         execute.setAccessible(true);
-        StringWriter said = new StringWriter();
-        PrintWriter out = new PrintWriter(said);
+        StringWriter output = new StringWriter();
+        PrintWriter out = new PrintWriter(output);
         String[] all = new String[words.length + 1];
         all[0] = "simulate";
         System.arraycopy(words, 0, all, 1, words.length);
         int code = (int) execute.invoke(null, out, out, all);
-        assertThat(code).as(said.toString()).isEqualTo(expected);
-        return said.toString();
+        assertThat(code).as(output.toString()).isEqualTo(expected);
+        return output.toString();
     }
 }

@@ -48,7 +48,7 @@ class SlowAnswersTest {
     private static final int N = 6;
     private static final long SECOND = 1_000_000_000L;
     private static final double INSTANT = Double.POSITIVE_INFINITY;
-    private static final RetryBounds PATIENT = new RetryBounds(2 * SECOND, 600 * SECOND, 600 * SECOND);
+    private static final RetryBounds LONG_TIMEOUTS = new RetryBounds(2 * SECOND, 600 * SECOND, 600 * SECOND);
     private static final RetryBounds UNPREPARED = new RetryBounds(2 * SECOND, 2 * SECOND, 600 * SECOND);
 
     /** The last two compute three times as long as the others. */
@@ -70,7 +70,7 @@ class SlowAnswersTest {
     void aServerRepeatsNothing(MethodCase method) {
         for (Network network : List.of(FAR, NARROW)) {
             for (long late : new long[] {0, 30 * SECOND}) {
-                Scenario scenario = server(method, PATIENT).late(late).run(network, List.of(), 3, 10);
+                Scenario scenario = server(method, LONG_TIMEOUTS).late(late).run(network, List.of(), 3, 10);
                 assertThat(scenario.finished.outcome()).isEqualTo(Report.Outcome.STOPPED);
                 assertThat(scenario.incidents).isEmpty();
                 assertThat(scenario.last().resyncBits()).isZero();
@@ -110,7 +110,7 @@ class SlowAnswersTest {
     @ParameterizedTest
     @EnumSource
     void peersRepeatNothing(Peers peers) {
-        run(peers, PATIENT, FAR);
+        run(peers, LONG_TIMEOUTS, FAR);
         assertThat(finished.outcome()).isEqualTo(Report.Outcome.STOPPED);
         assertThat(incidents).isEmpty();
         assertThat(rows.get(rows.size() - 1).resyncBits()).isZero();
@@ -124,7 +124,7 @@ class SlowAnswersTest {
     void lostMessagesStopNobody(double loss) {
         Network lossy = new Network(SECOND, INSTANT, INSTANT, SECOND / 2, 0.3, 3, new Odds(loss, 0, 0, 0, 0));
         RetryBounds retry = new RetryBounds(SECOND, 20 * SECOND, 60 * SECOND);
-        double[] calm = server(MethodCase.MCM, PATIENT)
+        double[] calm = server(MethodCase.MCM, LONG_TIMEOUTS)
                 .run(FAR, List.of(), 3, 10)
                 .finished
                 .model();
@@ -132,7 +132,7 @@ class SlowAnswersTest {
         assertThat(scenario.count(Report.Incident.Kind.ASKED_AGAIN)).isPositive();
         assertThat(scenario.finished.model()).isEqualTo(calm);
         for (Peers peers : List.of(Peers.COPIES, Peers.SUM)) {
-            run(peers, PATIENT, FAR);
+            run(peers, LONG_TIMEOUTS, FAR);
             double[] expected = finished.model();
             run(peers, retry, lossy);
             assertThat(incidents).isNotEmpty();

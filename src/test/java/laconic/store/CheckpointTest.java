@@ -50,7 +50,7 @@ class CheckpointTest {
     }
 
     @Test
-    void givesBackTheNewestWholeCut() throws IOException {
+    void returnsTheNewestCompleteSnapshot() throws IOException {
         assertThat(newest()).isNull();
         keep(7);
         keep(9);
@@ -65,7 +65,7 @@ class CheckpointTest {
     }
 
     @Test
-    void whoWaitsGetsACutThatBeganLater() throws IOException {
+    void aWaitingCallerGetsASnapshotThatBeganLater() throws IOException {
         try (Checkpoint checkpoint = open(directory())) {
             checkpoint.begin(0, 5);
             CompletableFuture<Void> waits = CompletableFuture.runAsync(() -> checkpoint.awaitNext(60));
@@ -164,7 +164,7 @@ class CheckpointTest {
 
     /** While a snapshot is being written, the next is skipped. */
     @Test
-    void writesOneCutAtATime() throws IOException {
+    void writesOneSnapshotAtATime() throws IOException {
         try (Checkpoint checkpoint = open(directory())) {
             assertThat(checkpoint.begin(1, 0)).isTrue();
             assertThat(checkpoint.begin(2, 0)).isFalse();
@@ -172,21 +172,21 @@ class CheckpointTest {
     }
 
     @Test
-    void tellsOfADiskThatFails() throws IOException {
-        List<IOException> told = new ArrayList<>();
+    void reportsADiskFailure() throws IOException {
+        List<IOException> failures = new ArrayList<>();
         keep(7);
         try (Checkpoint checkpoint = open(directory())) {
             checkpoint.after(() -> {
                 throw new java.io.UncheckedIOException(new IOException("No space left on device"));
             });
-            checkpoint.onFailure(told::add);
+            checkpoint.onFailure(failures::add);
             checkpoint.begin(8, 0);
             for (int i = 0; i < 3; i++) {
                 checkpoint.put(i, STATES.get(i));
             }
         }
-        assertThat(told).hasSize(1);
-        assertThat(told.get(0)).hasMessageContaining("could not be written").hasMessageContaining("No space left");
+        assertThat(failures).hasSize(1);
+        assertThat(failures.get(0)).hasMessageContaining("could not be written").hasMessageContaining("No space left");
         assertThat(newest().round()).isEqualTo(7);
     }
 }

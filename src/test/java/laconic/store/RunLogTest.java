@@ -81,12 +81,12 @@ class RunLogTest {
         log.report(new RunLog.LogRecord(done, bytes((int) done, 2)));
     }
 
-    private static List<Long> told(RunLog log) {
+    private static List<Long> reported(RunLog log) {
         return log.takeReports().stream().map(RunLog.LogRecord::done).toList();
     }
 
     /** A state after round 1, entries of rounds 2 … 4, and a report of each round. */
-    private void keepFour() throws IOException {
+    private void storeFourRounds() throws IOException {
         try (RunLog log = create()) {
             report(log, 0);
             state(log, 1, 5);
@@ -99,7 +99,7 @@ class RunLogTest {
     }
 
     @Test
-    void aServerThatCannotKeepRunsDoesNotStart() throws Exception {
+    void aServerThatCannotStoreRunsDoesNotStart() throws Exception {
         Path inTheWay = Files.writeString(temporary.resolve("file"), "");
         Path settings = Files.writeString(
                 temporary.resolve("server.conf"),
@@ -114,8 +114,8 @@ class RunLogTest {
     }
 
     @Test
-    void givesBackWhatWasKept() throws IOException {
-        keepFour();
+    void returnsWhatWasStored() throws IOException {
+        storeFourRounds();
         for (int term = 1; term <= 3; term++) {
             try (RunLog log = open()) {
                 assertThat(log.term()).isEqualTo(term);
@@ -123,30 +123,30 @@ class RunLogTest {
                 assertThat(log.head().secret()).containsExactly(1, 2, 3);
                 assertThat(log.head().contract()).containsEntry("data", "42");
                 assertThat(log.head().membersMin()).isEqualTo(4);
-                RunLog.Recovered kept = log.takeRecovered();
-                assertThat(kept.state()).isEqualTo(saved(1, 5));
-                assertThat(kept.entries()).containsExactly(saved(2, 3), saved(3, 3), saved(4, 3));
-                assertThat(List.of(kept.round(), kept.nanos(), kept.wireBytes()))
+                RunLog.Recovered recovered = log.takeRecovered();
+                assertThat(recovered.state()).isEqualTo(saved(1, 5));
+                assertThat(recovered.entries()).containsExactly(saved(2, 3), saved(3, 3), saved(4, 3));
+                assertThat(List.of(recovered.round(), recovered.nanos(), recovered.wireBytes()))
                         .containsExactly(4L, 40L, 400L);
-                assertThat(told(log)).containsExactly(0L, 1L, 2L, 3L, 4L);
+                assertThat(reported(log)).containsExactly(0L, 1L, 2L, 3L, 4L);
                 assertThat(log.repaired()).isZero();
             }
         }
     }
 
     @Test
-    void goesOnBehindWhatItTookUp() throws IOException {
-        keepFour();
+    void appendsAfterWhatItRecovered() throws IOException {
+        storeFourRounds();
         try (RunLog log = open()) {
             state(log, 4, 6);
             entry(log, 5);
             report(log, 5);
         }
         try (RunLog log = open()) {
-            RunLog.Recovered kept = log.takeRecovered();
-            assertThat(kept.state()).isEqualTo(saved(4, 6));
-            assertThat(kept.entries()).containsExactly(saved(5, 3));
-            assertThat(told(log)).containsExactly(0L, 1L, 2L, 3L, 4L, 5L);
+            RunLog.Recovered recovered = log.takeRecovered();
+            assertThat(recovered.state()).isEqualTo(saved(4, 6));
+            assertThat(recovered.entries()).containsExactly(saved(5, 3));
+            assertThat(reported(log)).containsExactly(0L, 1L, 2L, 3L, 4L, 5L);
         }
     }
 
@@ -164,10 +164,10 @@ class RunLogTest {
             entry(log, 7);
         }
         try (RunLog log = open()) {
-            RunLog.Recovered kept = log.takeRecovered();
-            assertThat(kept.state()).isEqualTo(saved(6, large));
-            assertThat(kept.round()).isEqualTo(7);
-            assertThat(told(log)).containsExactly(1L, 2L, 3L, 4L, 5L, 6L, 7L);
+            RunLog.Recovered recovered = log.takeRecovered();
+            assertThat(recovered.state()).isEqualTo(saved(6, large));
+            assertThat(recovered.round()).isEqualTo(7);
+            assertThat(reported(log)).containsExactly(1L, 2L, 3L, 4L, 5L, 6L, 7L);
         }
     }
 
@@ -182,7 +182,7 @@ class RunLogTest {
         for (int k = 0; k < 2; k++) {
             try (RunLog log = open().inBackground()) {
                 assertThat(log.takeRecovered().round()).isEqualTo(1);
-                assertThat(told(log)).containsExactly(0L);
+                assertThat(reported(log)).containsExactly(0L);
                 report(log, 2);
             }
         }
@@ -199,7 +199,7 @@ class RunLogTest {
 
     @Test
     void somethingElseBesideTheRunsIsNoneOfThem() throws IOException {
-        keepFour();
+        storeFourRounds();
         Path copy = Files.createDirectory(states().resolve("123456789abcdef0.bak"));
         Files.copy(file("run"), copy.resolve("run"));
         assertThat(new RunLogs(states()).sessions()).containsOnlyKeys(SESSION);
@@ -208,19 +208,19 @@ class RunLogTest {
     /** After a power failure at any byte, the complete records remain and the rest is truncated. */
     @Test
     void repairsATornTail() throws IOException {
-        keepFour();
+        storeFourRounds();
         byte[] whole = Files.readAllBytes(file("log"));
         int before = -1;
         for (int length = FORMAT_BYTES; length < whole.length; length++) {
             for (int zeros : new int[] {0, 5, 100}) {
                 Files.write(file("log"), Arrays.copyOf(Arrays.copyOf(whole, length), length + zeros));
                 try (RunLog log = open()) {
-                    RunLog.Recovered kept = log.takeRecovered();
-                    int entries = kept == null ? 0 : kept.entries().size();
+                    RunLog.Recovered recovered = log.takeRecovered();
+                    int entries = recovered == null ? 0 : recovered.entries().size();
                     assertThat(entries).isGreaterThanOrEqualTo(before);
                     before = entries;
                     for (int k = 0; k < entries; k++) {
-                        assertThat(kept.entries().get(k)).isEqualTo(saved(k + 2, 3));
+                        assertThat(recovered.entries().get(k)).isEqualTo(saved(k + 2, 3));
                     }
                     assertThat(log.repaired()).isGreaterThanOrEqualTo(zeros);
                 }
@@ -232,7 +232,7 @@ class RunLogTest {
     /** A changed bit is refused by name; in the last record it is what a crash may leave, and that record is cut off. */
     @Test
     void refusesDamageBeforeTheTail() throws IOException {
-        keepFour();
+        storeFourRounds();
         byte[] whole = Files.readAllBytes(file("log"));
         int last = lastRecord(whole);
         for (int bit = 0; bit < 8 * whole.length; bit++) {
@@ -262,7 +262,7 @@ class RunLogTest {
 
     @Test
     void takesUpATermOfTheFirstFormat() throws IOException {
-        keepFour();
+        storeFourRounds();
         Files.write(file("term"), HexFormat.of().parseHex("01000000e51f25f600a368e5bb"));
         try (RunLog log = open()) {
             assertThat(log.term()).isEqualTo(1);
@@ -313,7 +313,7 @@ class RunLogTest {
 
     /** On a full disk the error is named, writing stops, and the stored records remain. */
     @Test
-    void tellsOfADiskThatFails() throws IOException {
+    void reportsADiskFailure() throws IOException {
         List<Long> sizes = new ArrayList<>();
         try (RunLog log = create()) {
             log.onDurable(sizes::add);
@@ -335,7 +335,7 @@ class RunLogTest {
 
     /** Whatever the failure, no caller continues as if the state had been stored. */
     @Test
-    void tellsOfWhatNoDiskIsToBlameFor() throws IOException {
+    void reportsOtherFailures() throws IOException {
         try (RunLog log = create()) {
             state(log, 1, 5);
             log.onDurable(bytes -> {
@@ -349,17 +349,17 @@ class RunLogTest {
 
     /** The end is written in the background, after a state that cannot be stored. */
     @Test
-    void aRunWhoseEndCouldNotBeKeptHasItsState() throws IOException {
-        CompletableFuture<Void> told = new CompletableFuture<>();
+    void aRunWhoseEndCouldNotBeStoredHasItsState() throws IOException {
+        CompletableFuture<Void> reported = new CompletableFuture<>();
         try (RunLog log = create().inBackground()) {
             state(log, 1, 5);
             log.onDurable(bytes -> {
-                told.join();
+                reported.join();
                 throw new IllegalStateException("the disk is full");
             });
             state(log, 2, 5);
             report(log, RunLog.END);
-            told.complete(null);
+            reported.complete(null);
 
             assertThatThrownBy(log::finish).hasMessageContaining("the disk is full");
         }
@@ -371,7 +371,7 @@ class RunLogTest {
 
     @Test
     void anyBytesAreAStateOrAnError() throws IOException {
-        keepFour();
+        storeFourRounds();
         byte[] whole = Files.readAllBytes(file("log"));
         Random random = new Random(1);
         for (int k = 0; k < 2000; k++) {
@@ -381,8 +381,8 @@ class RunLogTest {
             }
             Files.write(file("log"), other);
             try (RunLog log = open()) {
-                RunLog.Recovered kept = log.takeRecovered();
-                assertThat(kept == null || kept.state().length() == 5).isTrue();
+                RunLog.Recovered recovered = log.takeRecovered();
+                assertThat(recovered == null || recovered.state().length() == 5).isTrue();
             } catch (CheckpointException e) {
                 assertThat(e).hasMessageContaining("/log");
             }
@@ -403,7 +403,7 @@ class RunLogTest {
     /** The directory of a run that is being created resembles the remains of a removed one. */
     @Tag("long")
     @Test
-    void runsThatBeginTogetherAreAllKept() throws Exception {
+    void runsThatBeginTogetherAreAllStored() throws Exception {
         RunLogs logs = new RunLogs(states());
         logs.prepare();
         ExecutorService threads = Executors.newFixedThreadPool(16);

@@ -35,7 +35,7 @@ class LocalStepsTest {
             """;
 
     /** The most gradients that a node asks for over one mini-batch. */
-    private static final class Questions {
+    private static final class RequestCounter {
 
         private final AtomicInteger most = new AtomicInteger();
 
@@ -79,25 +79,25 @@ class LocalStepsTest {
     @ParameterizedTest
     @MethodSource("methods")
     void suitMethodsThatAskOnce(Entry<MethodMaker> method) {
-        Questions questions = new Questions();
-        run(trial(Catalogue.exampleOverrides(method.name())), questions);
+        RequestCounter requestCounter = new RequestCounter();
+        run(trial(Catalogue.exampleOverrides(method.name())), requestCounter);
 
         boolean needsGradients = List.of("agd", "scaffnew", "beer", "motef").contains(method.name());
-        assertThat(questions.most).hasPositiveValue();
-        assertThat(LocalConfig.suits(method)).isEqualTo(questions.most.get() == 1 && !needsGradients);
+        assertThat(requestCounter.most).hasPositiveValue();
+        assertThat(LocalConfig.suits(method)).isEqualTo(requestCounter.most.get() == 1 && !needsGradients);
     }
 
     /** With one local step and no other step size a method is itself, here to the bit. */
     @Test
     void oneStepIsTheGradientTimesItsSize() {
-        double[] local = run(trial(List.of("local={ steps = 1, step = 0.05 }")), new Questions());
+        double[] local = run(trial(List.of("local={ steps = 1, step = 0.05 }")), new RequestCounter());
 
-        assertThat(local).isEqualTo(run(trial(List.of("method.step=0.05")), new Questions()));
+        assertThat(local).isEqualTo(run(trial(List.of("method.step=0.05")), new RequestCounter()));
     }
 
     /** A step of 0.1 is usual for gradients. With momentum 0.9 it adds up to 1, and Adam's is no share of the way. */
     @Test
-    void aMethodThatHardlyFollowsThemIsSaid() {
+    void aMethodThatHardlyFollowsThemIsReported() {
         String local = "local={ steps = 8, step = 0.05 }";
 
         assertThat(trial(List.of(local, "method={ type = gd, step = 0.1 }")).warnings())
@@ -134,10 +134,10 @@ class LocalStepsTest {
     }
 
     /** The model that a plain loop ends with. */
-    private static double[] run(Trial trial, Questions questions) {
+    private static double[] run(Trial trial, RequestCounter requestCounter) {
         List<Report> reports = new ArrayList<>();
         List<Node> nodes = IntStream.rangeClosed(0, trial.n())
-                .mapToObj(i -> trial.start(i, 0, false, questions::counting))
+                .mapToObj(i -> trial.start(i, 0, false, requestCounter::counting))
                 .toList();
         new PlainLoop(nodes, reports::add).run();
         return ((Report.Finished) reports.get(reports.size() - 1)).model();

@@ -43,7 +43,7 @@ class MemoryPlanTest {
     }
 
     @Test
-    void aSmallHeapIsToldItsOption() {
+    void refusalOfASmallHeapNamesTheOption() {
         assertThatThrownBy(() -> PLAN.check(true, 2, true, MemoryPlan.Scripts.NONE, 4 * GB, 64 * GB))
                 .hasMessage(
                         "100000000 parameters need 5.7 GB here for the server and 2 workers, but Java may take 4.0 GB: "
@@ -51,7 +51,7 @@ class MemoryPlanTest {
     }
 
     @Test
-    void aSmallMachineIsToldWhatFits() {
+    void refusalOfASmallMachineNamesWhatFits() {
         assertThatThrownBy(() -> PLAN.check(false, 8, false, new MemoryPlan.Scripts(8, 3 * GB / 2), 13 * GB, 16 * GB))
                 .hasMessage(
                         "100000000 parameters need 17.6 GB here for 8 workers, and 8.0 GB for the scripts, but this machine has 16.0 GB; now "

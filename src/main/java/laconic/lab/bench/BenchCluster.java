@@ -84,12 +84,12 @@ final class BenchCluster implements AutoCloseable {
     }
 
     /** The nanoseconds of each stage between two marks, of all members together. */
-    Map<Stages.Stage, Double> stages() throws IOException {
+    Map<CpuProfile.Stage, Double> stages() throws IOException {
         order(BenchMember.REPORT);
-        Map<Stages.Stage, Double> nanos = new EnumMap<>(Stages.Stage.class);
+        Map<CpuProfile.Stage, Double> nanos = new EnumMap<>(CpuProfile.Stage.class);
         for (Process member : members) {
             String[] words = answer(member).split(" ");
-            for (Stages.Stage stage : Stages.Stage.values()) {
+            for (CpuProfile.Stage stage : CpuProfile.Stage.values()) {
                 nanos.merge(stage, Double.valueOf(words[1 + stage.ordinal()]), Double::sum);
             }
         }

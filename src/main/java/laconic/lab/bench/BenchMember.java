@@ -31,15 +31,15 @@ public final class BenchMember {
 
     private static void listen(PrintStream out) {
         try {
-            Stages stages = null;
+            CpuProfile stages = null;
             for (int order = System.in.read(); order >= 0; order = System.in.read()) {
                 if (order == RECORD) {
-                    stages = new Stages();
+                    stages = new CpuProfile();
                 } else if (order == MARK) {
                     stages.mark();
                 } else {
-                    Map<Stages.Stage, Double> nanos = stages.close();
-                    out.println(Arrays.stream(Stages.Stage.values())
+                    Map<CpuProfile.Stage, Double> nanos = stages.close();
+                    out.println(Arrays.stream(CpuProfile.Stage.values())
                             .map(stage -> nanos.getOrDefault(stage, 0.0).toString())
                             .collect(Collectors.joining(" ", ANSWER, "")));
                 }

@@ -128,8 +128,8 @@ public final class LargeBench {
     private static void embedded(Case each, int d, double copy, boolean json, PrintStream out)
             throws InterruptedException, IOException {
         int rounds = rounds(d);
-        Stages stages = new Stages();
-        Stopwatch watch = new Stopwatch(rounds, Stages::processorTime, stages::mark);
+        CpuProfile stages = new CpuProfile();
+        Stopwatch watch = new Stopwatch(rounds, CpuProfile::processorTime, stages::mark);
         Trial trial = trial(each, vectors(d), rounds);
         double[] bytes = {0};
         EmbeddedRun.run(trial.n(), trial, report -> {
@@ -150,7 +150,7 @@ public final class LargeBench {
             int d,
             Stopwatch watch,
             double bytes,
-            Map<Stages.Stage, Double> shares,
+            Map<CpuProfile.Stage, Double> shares,
             double copy,
             boolean json,
             PrintStream out) {

@@ -39,12 +39,12 @@ class ClusterSubmissionTest {
 
     @BeforeEach
     void submit() {
-        BlockingClient inquiry = new BlockingClient(notices::add);
-        KIT.spawn(inquiry.actor(List.of(contact.getRef())));
+        BlockingClient blockingClient = new BlockingClient(notices::add);
+        KIT.spawn(blockingClient.actor(List.of(contact.getRef())));
         begun = CompletableFuture.supplyAsync(() -> {
             try {
                 return ClusterSubmission.begun(
-                        inquiry,
+                        blockingClient,
                         false,
                         client -> new Control.Submit("x", 1, false, FrameVersions.OURS, client),
                         notices::add);
@@ -71,11 +71,11 @@ class ClusterSubmissionTest {
     }
 
     @Test
-    void asksUntilItHearsThatItsRunHasStarted() {
+    void retriesUntilItsRunHasStarted() {
         Control.Submit lost = server.expectMessageClass(Control.Submit.class, LIMIT);
-        Control.Submit heard = server.expectMessageClass(Control.Submit.class, LIMIT);
-        assertThat(heard).isEqualTo(lost);
-        heard.client().tell(started());
+        Control.Submit received = server.expectMessageClass(Control.Submit.class, LIMIT);
+        assertThat(received).isEqualTo(lost);
+        received.client().tell(started());
         assertThat(begun.join().session()).isEqualTo(SESSION);
     }
 
@@ -84,8 +84,9 @@ class ClusterSubmissionTest {
         ActorRef<Commands.Submit> client =
                 server.expectMessageClass(Control.Submit.class, LIMIT).client();
         Report.Finished end = new Report.Finished(Report.Outcome.STOPPED, "rounds", new double[] {1});
-        FrameSender lane = new FrameSender(0, true, 10, message -> client.tell((TransportMessage.Piece) message));
-        lane.send(new FrameCodec(SESSION, 0).encode(0, end), 0);
+        FrameSender frameSender =
+                new FrameSender(0, true, 10, message -> client.tell((TransportMessage.Piece) message));
+        frameSender.send(new FrameCodec(SESSION, 0).encode(0, end), 0);
         client.tell(new Control.Notice("it waits for its turn"));
         client.tell(started());
         List<Report> reports = new ArrayList<>();

@@ -9,14 +9,14 @@ class PauseDetectorTest {
 
     private static final long SECOND = 1_000_000_000L;
 
-    private final PauseDetector standstill = new PauseDetector(-7 * SECOND);
+    private final PauseDetector detector = new PauseDetector(-7 * SECOND);
 
     private long at(long second) {
-        return standstill.check(second * SECOND);
+        return detector.check(second * SECOND);
     }
 
     @Test
-    void isSaidWhileItMayBeWhySomebodyIsSilent() {
+    void aPauseIsReportedWhileItMayExplainAMissingReply() {
         for (long second = -6; second < 20; second++) {
             assertThat(at(second)).isZero();
         }

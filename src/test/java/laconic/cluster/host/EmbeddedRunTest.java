@@ -81,9 +81,9 @@ public class EmbeddedRunTest {
         }
 
         @Override
-        public void whenDone(Runnable news) {
+        public void whenDone(Runnable callback) {
             synchronized (atWork) {
-                atWork.add(news);
+                atWork.add(callback);
                 if (atWork.size() == all) {
                     atWork.forEach(Runnable::run);
                     atWork.clear();

@@ -41,19 +41,19 @@ class NodeActorTest {
 
     private final TestProbe<Commands.Node> neighbour = KIT.createTestProbe();
     private final TestProbe<Commands.Node> hub = KIT.createTestProbe();
-    private final TestProbe<Object> told = KIT.createTestProbe();
+    private final TestProbe<Object> events = KIT.createTestProbe();
 
     /** A node that reports its events to the probe and acts as each message directs. */
     private class Scripted implements Node {
 
         @Override
         public void onStart(Outbox out) {
-            told.getRef().tell("start");
+            events.getRef().tell("start");
         }
 
         @Override
         public void onMessage(int from, Message message, Outbox out) {
-            told.getRef().tell(message);
+            events.getRef().tell(message);
             if (message instanceof Message.Grant grant) {
                 out.wakeAfter(Duration.ofSeconds(grant.tick()).toNanos(), new Timer(Timer.Cause.RETRY, grant.tick()));
             } else if (message instanceof Message.NodeFailure broken) {
@@ -66,12 +66,12 @@ class NodeActorTest {
 
         @Override
         public void onTimer(Timer timer, Outbox out) {
-            told.getRef().tell(timer);
+            events.getRef().tell(timer);
         }
 
         @Override
         public void onPeers(BitSet reachable, Outbox out) {
-            told.getRef().tell(reachable);
+            events.getRef().tell(reachable);
         }
     }
 
@@ -82,15 +82,15 @@ class NodeActorTest {
                 new Scripted(),
                 Router.local(number, HUB, new FrameCodec(9, HUB)),
                 NodeActor.StateStore.NONE,
-                told.getRef()::tell,
-                e -> told.getRef().tell(e.getMessage()),
+                events.getRef()::tell,
+                e -> events.getRef().tell(e.getMessage()),
                 null,
                 null);
         ActorRef<Commands.Node> actor = KIT.spawn(NodeActor.create(hosting));
         actor.tell(new NodeActor.Connect(Map.of(0, actor, 1, neighbour.getRef(), HUB, hub.getRef())));
-        told.expectNoMessage(Duration.ZERO);
+        events.expectNoMessage(Duration.ZERO);
         actor.tell(new NodeActor.Begin());
-        told.expectMessage("start");
+        events.expectMessage("start");
         return actor;
     }
 
@@ -99,7 +99,7 @@ class NodeActorTest {
         ActorRef<Commands.Node> actor = started(0);
         Message join = new Message.Join(7);
         actor.tell(new NodeActor.Deliver(1, join));
-        told.expectMessage(join);
+        events.expectMessage(join);
         NodeActor.Deliver sent = neighbour.expectMessageClass(NodeActor.Deliver.class);
         assertThat(sent.from()).isZero();
         assertThat(sent.message()).as("by reference").isSameAs(join);
@@ -110,10 +110,10 @@ class NodeActorTest {
         Report echo = new Report.Incident(Report.Incident.Kind.LATE, 1, 0, "echo");
         started(0).tell(new NodeActor.Deliver(1, new Message.Join(7)));
         hub.expectMessage(new NodeActor.Reported(echo));
-        told.expectMessage(new Message.Join(7));
+        events.expectMessage(new Message.Join(7));
 
         started(HUB).tell(new NodeActor.Reported(echo));
-        Report.Incident passed = told.expectMessageClass(Report.Incident.class);
+        Report.Incident passed = events.expectMessageClass(Report.Incident.class);
         assertThat(passed.nanos()).as("the hub's clock").isPositive();
         assertThat(passed.detail()).isEqualTo("echo");
     }
@@ -123,30 +123,30 @@ class NodeActorTest {
         ActorRef<Commands.Node> actor = started(0);
         actor.tell(new NodeActor.Deliver(1, new Message.Grant(30, Epoch.first(1), new BitSet())));
         actor.tell(new NodeActor.Deliver(1, new Message.Grant(10, Epoch.first(1), new BitSet())));
-        told.expectMessage(new Message.Grant(30, Epoch.first(1), new BitSet()));
-        told.expectMessage(new Message.Grant(10, Epoch.first(1), new BitSet()));
+        events.expectMessage(new Message.Grant(30, Epoch.first(1), new BitSet()));
+        events.expectMessage(new Message.Grant(10, Epoch.first(1), new BitSet()));
         TIME.timePasses(Duration.ofSeconds(9));
-        told.expectNoMessage(Duration.ZERO);
+        events.expectNoMessage(Duration.ZERO);
         TIME.timePasses(Duration.ofSeconds(1));
-        told.expectMessage(new Timer(Timer.Cause.RETRY, 10));
+        events.expectMessage(new Timer(Timer.Cause.RETRY, 10));
         TIME.timePasses(Duration.ofSeconds(20));
-        told.expectMessage(new Timer(Timer.Cause.RETRY, 30));
+        events.expectMessage(new Timer(Timer.Cause.RETRY, 30));
     }
 
     @Test
     void changedReachabilityGoesToTheNode() {
         BitSet reachable = BitSet.valueOf(new long[] {0b101});
         started(0).tell(new NodeActor.Reachable(reachable));
-        told.expectMessage(reachable);
+        events.expectMessage(reachable);
     }
 
     @Test
-    void whatANodeThrowsIsToldAndStopsTheActor() {
+    void aNodesExceptionIsReportedAndStopsTheActor() {
         ActorRef<Commands.Node> actor = started(0);
         actor.tell(new NodeActor.Deliver(1, new Message.NodeFailure(Report.Outcome.FAILED, "no more")));
-        told.expectMessage(new Message.NodeFailure(Report.Outcome.FAILED, "no more"));
-        told.expectMessage("no more");
-        told.expectTerminated(actor);
+        events.expectMessage(new Message.NodeFailure(Report.Outcome.FAILED, "no more"));
+        events.expectMessage("no more");
+        events.expectTerminated(actor);
     }
 
     @Test
@@ -155,28 +155,28 @@ class NodeActorTest {
         Message join = new Message.Join(7);
         byte[] frame = new FrameCodec(9, HUB).encode(1, join).toBytes();
         actor.tell(new TransportMessage.Frame(frame));
-        told.expectMessage(join);
+        events.expectMessage(join);
         assertThat(neighbour.expectMessageClass(NodeActor.Deliver.class).message())
                 .isEqualTo(join);
-        assertThat(told.expectMessageClass(Report.Incident.class).detail()).isEqualTo("echo");
+        assertThat(events.expectMessageClass(Report.Incident.class).detail()).isEqualTo("echo");
 
         byte[] otherSession = new FrameCodec(8, HUB).encode(1, join).toBytes();
         for (byte[] bad : List.of(otherSession, new byte[0], new byte[300])) {
             actor.tell(new TransportMessage.Frame(bad));
-            Report.Incident incident = told.expectMessageClass(Report.Incident.class);
+            Report.Incident incident = events.expectMessageClass(Report.Incident.class);
             assertThat(incident.kind()).isEqualTo(Report.Incident.Kind.UNDECODABLE);
             assertThat(incident.node()).isEqualTo(HUB);
         }
     }
 
     @Test
-    void piecesAndCreditsOfStrangersAreIgnored() {
+    void piecesAndCreditsOfUnknownSendersAreIgnored() {
         ActorRef<Commands.Node> actor = started(0);
         actor.tell(new TransportMessage.Piece(1, 0, true, true, new byte[10]));
         actor.tell(new TransportMessage.Piece(77, 0, true, true, new byte[10]));
         actor.tell(new TransportMessage.Credit(77, 4));
         actor.tell(new TransportMessage.Credit(1, 4));
         actor.tell(new NodeActor.Deliver(1, new Message.Join(7)));
-        told.expectMessage(new Message.Join(7));
+        events.expectMessage(new Message.Join(7));
     }
 }

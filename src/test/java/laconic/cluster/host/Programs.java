@@ -197,7 +197,7 @@ public final class Programs {
     }
 
     /** The same, with a hub that persists its state. */
-    public static Ending kept(long rounds, int every, Durable.Policy policy) {
+    public static Ending persistent(long rounds, int every, Durable.Policy policy) {
         return evaluator -> new Schedule(evaluator, every, 0, Stop.after(rounds), policy);
     }
 

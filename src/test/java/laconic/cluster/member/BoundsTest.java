@@ -70,19 +70,19 @@ class BoundsTest {
     }
 
     @Test
-    void paceAdmitsABurstAndThenSoManyASecond() {
-        RateLimiter pace = new RateLimiter(3, 2);
+    void rateLimiterAdmitsABurstAndThenItsRate() {
+        RateLimiter limiter = new RateLimiter(3, 2);
         long now = 7_000_000_000L;
         for (boolean admitted : new boolean[] {true, true, true, false, false}) {
-            assertThat(pace.tryAcquire(now)).isEqualTo(admitted);
+            assertThat(limiter.tryAcquire(now)).isEqualTo(admitted);
         }
-        assertThat(pace.tryAcquire(now + 500_000_000L)).isTrue();
-        assertThat(pace.tryAcquire(now + 600_000_000L)).isFalse();
-        assertThat(pace.tryAcquire(now + 100_000_000_000L)).isTrue();
+        assertThat(limiter.tryAcquire(now + 500_000_000L)).isTrue();
+        assertThat(limiter.tryAcquire(now + 600_000_000L)).isFalse();
+        assertThat(limiter.tryAcquire(now + 100_000_000_000L)).isTrue();
     }
 
     @Test
-    void submissionsBeyondThePaceAreRefused() {
+    void submissionsBeyondTheRateLimitAreRefused() {
         ActorRef<Commands.Server> server = KIT.spawn(ServerActor.create(new RunActor.Host(
                 text -> {
                     throw new IllegalStateException("no");
@@ -119,25 +119,34 @@ class BoundsTest {
                 metrics,
                 new LivePage("worker", "0"),
                 FrameVersions.OURS,
-                Members.NOTHING_KEPT));
+                Members.NO_RECOVERY));
         for (int session = 0; session < 8; session++) {
-            TestProbe<Commands.Deployment> stage = KIT.createTestProbe();
-            member.tell(host(session, stage));
-            stage.expectMessageClass(Control.Hosted.class);
+            TestProbe<Commands.Deployment> deployment = KIT.createTestProbe();
+            member.tell(host(session, deployment));
+            deployment.expectMessageClass(Control.Hosted.class);
         }
-        TestProbe<Commands.Deployment> stage = KIT.createTestProbe();
-        member.tell(host(8, stage));
-        assertThat(stage.expectMessageClass(Control.Declined.class).reason())
+        TestProbe<Commands.Deployment> deployment = KIT.createTestProbe();
+        member.tell(host(8, deployment));
+        assertThat(deployment.expectMessageClass(Control.Declined.class).reason())
                 .isEqualTo("it hosts nodes of 8 runs already");
         assertThat(reached("sessions")).isEqualTo(1);
         member.tell(new Control.End(3));
-        member.tell(host(8, stage));
-        stage.expectMessageClass(Control.Hosted.class);
+        member.tell(host(8, deployment));
+        deployment.expectMessageClass(Control.Hosted.class);
     }
 
-    private static Control.Host host(long session, TestProbe<Commands.Deployment> stage) {
+    private static Control.Host host(long session, TestProbe<Commands.Deployment> deployment) {
         return new Control.Host(
-                session, "x", List.of(0), List.of(1L), 0, false, false, Map.of(), FrameVersions.OURS, stage.getRef());
+                session,
+                "x",
+                List.of(0),
+                List.of(1L),
+                0,
+                false,
+                false,
+                Map.of(),
+                FrameVersions.OURS,
+                deployment.getRef());
     }
 
     /** A node that takes no notice of anything. */

@@ -155,7 +155,7 @@ class ClusterFaultTest {
     @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"choco", "asynchronous choco"})
-    void gossipGoesOnWithoutLostPeersAndWithThemAgain(String text) throws Exception {
+    void gossipContinuesWithoutLostPeersAndWithThemAgain(String text) throws Exception {
         List<Report> reports = new ArrayList<>();
         List<String> notices = new ArrayList<>();
         AtomicBoolean left = new AtomicBoolean();
@@ -306,7 +306,7 @@ class ClusterFaultTest {
                 Duration.ofMillis(500),
                 Duration.ofMillis(500),
                 Members.metrics(-1),
-                Members.NOTHING_KEPT,
+                Members.NO_RECOVERY,
                 null,
                 ConfigFactory.empty());
         assertThatThrownBy(() -> ClusterMember.start(lonely, "test", this::assemble))

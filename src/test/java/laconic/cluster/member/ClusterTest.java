@@ -51,7 +51,7 @@ class ClusterTest {
                     }
                     return program;
                 },
-                Members.NOTHING_KEPT,
+                Members.NO_RECOVERY,
                 ConfigFactory.empty());
     }
 
@@ -149,7 +149,7 @@ class ClusterTest {
                         MemberConfig.Role.WORKER,
                         port,
                         ClusterTest::assemble,
-                        Members.NOTHING_KEPT,
+                        Members.NO_RECOVERY,
                         ConfigFactory.empty()))
                 .isInstanceOf(ClusterException.class)
                 .hasMessage("cannot listen for the cluster on 127.0.0.1:" + port + ": Address already in use");

@@ -77,9 +77,9 @@ class JoiningTest {
                         joinTimeout,
                         TIMEOUT,
                         Members.metrics(0),
-                        Members.NOTHING_KEPT,
+                        Members.NO_RECOVERY,
                         null,
-                        settings.withFallback(Members.PATIENT)),
+                        settings.withFallback(Members.LONG_FAILURE_TIMEOUT)),
                 "test",
                 text -> null);
     }
@@ -137,7 +137,11 @@ class JoiningTest {
         ActorSystem<Void> remover = ActorSystems.create(
                 removingTheFirst(removed),
                 AkkaSettings.member(
-                        ALL_AT_ONCE.withFallback(Members.PATIENT), "server", "127.0.0.1", port, List.of(seed)));
+                        ALL_AT_ONCE.withFallback(Members.LONG_FAILURE_TIMEOUT),
+                        "server",
+                        "127.0.0.1",
+                        port,
+                        List.of(seed)));
         CompletableFuture<ClusterMember> first = starting(seed);
         assertThat(removed).succeedsWithin(TIMEOUT);
         CompletableFuture<ClusterMember> second = starting(seed);

@@ -10,11 +10,11 @@ import org.junit.jupiter.api.Test;
 /** Tests which unreachable members are removed from the cluster, and when. Times are in seconds. */
 class KeepServerTest {
 
-    private final KeepServer.Unreachability<String> silence =
+    private final KeepServer.Unreachability<String> unreachability =
             new KeepServer.Unreachability<>(Duration.ofSeconds(3), Duration.ofSeconds(60));
 
     private List<String> overdue(int second, boolean served, String... silent) {
-        return silence.overdue(Duration.ofSeconds(second).toNanos(), List.of(silent), Set.of("server"), served);
+        return unreachability.overdue(Duration.ofSeconds(second).toNanos(), List.of(silent), Set.of("server"), served);
     }
 
     @Test
@@ -35,7 +35,7 @@ class KeepServerTest {
     }
 
     @Test
-    void workersAreMorePatientWithTheLastServerThanWithEachOther() {
+    void workersWaitLongerForTheLastServerThanForEachOther() {
         assertThat(overdue(0, false, "server", "a")).isEmpty();
         assertThat(overdue(3, false, "server", "a")).containsExactly("a");
         assertThat(overdue(59, false, "server")).isEmpty();

@@ -104,7 +104,7 @@ class ManyRunsTest {
                     .pollDelay(Duration.ZERO)
                     .until(
                             () -> client.send(submission, HttpResponse.BodyHandlers.ofString()),
-                            said -> said.statusCode() != HttpURLConnection.HTTP_UNAVAILABLE)
+                            reply -> reply.statusCode() != HttpURLConnection.HTTP_UNAVAILABLE)
                     .body();
             String run = new ObjectMapper().readTree(answer).get("run").asText();
             URI one = URI.create(runs + "/" + run);

@@ -42,7 +42,7 @@ class MemberConfigTest {
     }
 
     @Test
-    void serverKeepsItsRunsUnlessItIsToldNotTo() throws Exception {
+    void serverStoresItsRunsByDefault() throws Exception {
         String least = ", port = 2552, seeds = [\"10.0.0.1:2551\"]";
         MemberConfig.Recovery server = read("role = server" + least).recovery();
         assertThat(server.states()).isEqualTo(Path.of("laconic-state"));
@@ -112,7 +112,7 @@ class MemberConfigTest {
     }
 
     @Test
-    void discoveryStandsForSeeds() throws Exception {
+    void discoveryReplacesSeeds() throws Exception {
         String least = "role = worker, port = 0, host = 10.0.0.7\n";
         String discovery =
                 "discovery { method = kubernetes-api, service = laconic, contact-points = 2, port = 8558 }\n";

@@ -20,11 +20,11 @@ public final class Members {
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     /** Nobody is lost because the machine is busy. A test in which a member dies without a word says otherwise. */
-    public static final Config PATIENT =
+    public static final Config LONG_FAILURE_TIMEOUT =
             ConfigFactory.parseString("akka.cluster.failure-detector.acceptable-heartbeat-pause = 5m");
 
     /** Nothing outlives the server. */
-    public static final MemberConfig.Recovery NOTHING_KEPT = new MemberConfig.Recovery(null, Duration.ZERO);
+    public static final MemberConfig.Recovery NO_RECOVERY = new MemberConfig.Recovery(null, Duration.ZERO);
 
     /** A client without TLS. */
     public static final ClusterSubmission.Client PLAIN = new ClusterSubmission.Client(null, null);
@@ -83,7 +83,7 @@ public final class Members {
 
     /** @param settings of Akka, before the others */
     ClusterMember server(Config settings) throws Exception {
-        return start(MemberConfig.Role.SERVER, seedPort(0), assembler, NOTHING_KEPT, settings);
+        return start(MemberConfig.Role.SERVER, seedPort(0), assembler, NO_RECOVERY, settings);
     }
 
     /** A member that hosts workers and peers. */
@@ -93,12 +93,12 @@ public final class Members {
 
     /** The same, with an assembler of its own. */
     public ClusterMember worker(Program.Assembler own) throws Exception {
-        return start(MemberConfig.Role.WORKER, 0, own, NOTHING_KEPT, ConfigFactory.empty());
+        return start(MemberConfig.Role.WORKER, 0, own, NO_RECOVERY, ConfigFactory.empty());
     }
 
     /** @param settings of Akka, before the others */
     ClusterMember worker(Config settings) throws Exception {
-        return start(MemberConfig.Role.WORKER, 0, assembler, NOTHING_KEPT, settings);
+        return start(MemberConfig.Role.WORKER, 0, assembler, NO_RECOVERY, settings);
     }
 
     ClusterMember start(
@@ -115,7 +115,7 @@ public final class Members {
                         metrics(0),
                         recovery,
                         null,
-                        settings.withFallback(PATIENT)),
+                        settings.withFallback(LONG_FAILURE_TIMEOUT)),
                 "test",
                 own);
         synchronized (running) {

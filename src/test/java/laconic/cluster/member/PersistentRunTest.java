@@ -60,7 +60,7 @@ class PersistentRunTest {
     }
 
     @Test
-    void keptModelsOutliveTheServerAndOthersAreRemoved() throws Exception {
+    void retainedModelsOutliveTheServerAndOthersAreRemoved() throws Exception {
         PersistentRun first = made(PersistentRun.create(SESSION, "name = test", 1, states));
         for (int round = 0; round < LOSSES.length; round++) {
             first.report(model(round));

@@ -33,12 +33,12 @@ class RendezvousTest {
                 timeout,
                 timeout,
                 Members.metrics(-1),
-                Members.NOTHING_KEPT,
+                Members.NO_RECOVERY,
                 null,
                 AkkaSettings.discovery("config", "laconic", 2, "127.0.0.1", contact)
                         .withFallback(ConfigFactory.parseString(
                                 quick + "akka.discovery.config.services.laconic.endpoints = " + endpoints))
-                        .withFallback(Members.PATIENT));
+                        .withFallback(Members.LONG_FAILURE_TIMEOUT));
     }
 
     private static ClusterMember start(MemberConfig config) throws Exception {

@@ -77,7 +77,7 @@ class RunsTest {
     private NodeFactory processes(String text) {
         Programs.Ending ending = text.contains("long")
                 ? Programs.untilGap(1, stop)
-                : Programs.kept(200, 10, new Durable.Policy(Durable.Mode.STRICT, 1));
+                : Programs.persistent(200, 10, new Durable.Policy(Durable.Mode.STRICT, 1));
         return Programs.mcm(PROBLEM, 5, ending, Participation.full(N));
     }
 

@@ -58,7 +58,7 @@ class ServerReturnTest {
     private static final int EVERY = 10;
     private static final Problem PROBLEM = Programs.logistic(Programs.synthetic(), N);
     /** The loss is highest at the start, and so many evaluations later the run ends, whichever server counts them. */
-    private static final Stop IMPATIENT = new Stop(
+    private static final Stop EARLY_STOP = new Stop(
             ROUNDS,
             Double.NEGATIVE_INFINITY,
             Long.MAX_VALUE,
@@ -134,8 +134,8 @@ class ServerReturnTest {
 
     private static NodeFactory processes(String text, Durable.Policy policy) {
         Programs.Ending ending = text.startsWith("impatient")
-                ? evaluator -> new Schedule(evaluator, EVERY, 0, IMPATIENT, policy)
-                : Programs.kept(ROUNDS, EVERY, policy);
+                ? evaluator -> new Schedule(evaluator, EVERY, 0, EARLY_STOP, policy)
+                : Programs.persistent(ROUNDS, EVERY, policy);
         if (text.startsWith("asynchronous")) {
             return Programs.asynchronousChoco(PROBLEM, ending);
         }
@@ -247,7 +247,7 @@ class ServerReturnTest {
     @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"mcm", "choco", "impatient mcm"})
-    void nobodyCouldTellThatItWasGone(String text) throws Exception {
+    void theRestartLeavesNoTrace(String text) throws Exception {
         long[] session = new long[1];
         List<Report> reports = untilKilled(text, DEATH, session);
         reports = resumed(reports, session[0]);
@@ -256,10 +256,10 @@ class ServerReturnTest {
         assertThat(rows(reports)).containsExactlyElementsOf(rows(whole));
         assertThat(notices.toString()).doesNotContain("hosts nodes");
         // The server retains the reports of a finished run, but not its state.
-        Path kept = states.resolve(HexFormat.of().toHexDigits(session[0]));
+        Path stateFolder = states.resolve(HexFormat.of().toHexDigits(session[0]));
         Awaitility.await()
                 .atMost(Duration.ofMinutes(5))
-                .until(() -> !Files.exists(kept.resolve("log")) && Files.exists(kept.resolve("reports")));
+                .until(() -> !Files.exists(stateFolder.resolve("log")) && Files.exists(stateFolder.resolve("reports")));
         List<Report> again = resumed(List.of(), session[0]);
         assertThat(rows(again)).containsExactlyElementsOf(rows(whole));
         assertThat(metricsAtDeath)
@@ -270,7 +270,7 @@ class ServerReturnTest {
     /** Asynchronous peers continue for a while without the server, and report their progress. */
     @Tag("long")
     @Test
-    void coordinatorOfEdgesThatAdvanceEachOnItsOwnGoesOnWhereItsPeersAre() throws Exception {
+    void coordinatorOfEdgesThatAdvanceEachOnItsOwnContinuesWhereItsPeersAre() throws Exception {
         long[] session = new long[1];
         List<Report> reports = resumed(untilKilled("asynchronous choco", DEATH, session), session[0]);
 

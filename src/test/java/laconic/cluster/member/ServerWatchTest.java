@@ -68,15 +68,15 @@ class ServerWatchTest {
     /** A server that was started again two minutes ago is not why the next one is given no time. */
     @Test
     void aServerThatCameEndsTheWait() {
-        ServerWatch.ForeignListener strangers = new ServerWatch.ForeignListener(20);
-        assertThat(strangers.isOverdue(true, 100, false)).isFalse();
-        assertThat(strangers.isOverdue(true, 119, false)).isFalse();
-        assertThat(strangers.isOverdue(false, 120, false)).isFalse();
-        assertThat(strangers.isOverdue(true, 300, false)).isFalse();
-        assertThat(strangers.isOverdue(true, 319, false)).isFalse();
-        assertThat(strangers.isOverdue(true, 320, true)).isFalse();
-        assertThat(strangers.isOverdue(true, 320, false)).isTrue();
-        assertThat(strangers.isOverdue(true, 360, true)).isTrue();
+        ServerWatch.ForeignListener foreignListener = new ServerWatch.ForeignListener(20);
+        assertThat(foreignListener.isOverdue(true, 100, false)).isFalse();
+        assertThat(foreignListener.isOverdue(true, 119, false)).isFalse();
+        assertThat(foreignListener.isOverdue(false, 120, false)).isFalse();
+        assertThat(foreignListener.isOverdue(true, 300, false)).isFalse();
+        assertThat(foreignListener.isOverdue(true, 319, false)).isFalse();
+        assertThat(foreignListener.isOverdue(true, 320, true)).isFalse();
+        assertThat(foreignListener.isOverdue(true, 320, false)).isTrue();
+        assertThat(foreignListener.isOverdue(true, 360, true)).isTrue();
     }
 
     private static void becomes(ClusterMember member, int status) {

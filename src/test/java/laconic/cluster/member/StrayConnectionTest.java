@@ -98,7 +98,7 @@ class StrayConnectionTest {
     void connectionsThatAreNoneOfAMemberAreEnded() throws IOException {
         for (byte[] sent : noMember()) {
             try (Socket socket = send(sent)) {
-                assertThat(OtherEnd.says(socket))
+                assertThat(RemoteEnd.firstByte(socket))
                         .as(HexFormat.of().formatHex(sent))
                         .isEqualTo(-1);
             }
@@ -114,8 +114,8 @@ class StrayConnectionTest {
             random.nextBytes(sent);
             // Every other one begins as a member does, with a head of any length.
             byte[] head = frame(1 + random.nextInt(3), 28 + random.nextInt(200), 0);
-            int kept = random.nextBoolean() ? head.length : random.nextInt(head.length);
-            System.arraycopy(head, 0, sent, 0, Math.min(kept, sent.length));
+            int prefixLength = random.nextBoolean() ? head.length : random.nextInt(head.length);
+            System.arraycopy(head, 0, sent, 0, Math.min(prefixLength, sent.length));
             Socket socket = send(sent);
             if (random.nextBoolean()) {
                 socket.close();

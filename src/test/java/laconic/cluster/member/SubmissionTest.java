@@ -36,7 +36,7 @@ class SubmissionTest {
     }
 
     @Test
-    void serverTellsItsClientAgainAndStartsNothing() {
+    void serverRepeatsItsReplyAndStartsNothing() {
         AtomicInteger assembled = new AtomicInteger();
         NodeMetrics metrics = new NodeMetrics("server", "test", NodeMetrics.Limits.DEFAULT);
         ActorRef<Commands.Server> server = KIT.spawn(ServerActor.create(new RunActor.Host(

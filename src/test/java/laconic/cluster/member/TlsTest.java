@@ -160,7 +160,7 @@ class TlsTest {
     private static void assertRefused(SSLContext context) throws IOException {
         for (String protocol : List.of("TLSv1.2", "TLSv1.3")) {
             try (SSLSocket socket = connect(context, protocol)) {
-                assertThat(OtherEnd.says(socket)).as(protocol).isEqualTo(-1);
+                assertThat(RemoteEnd.firstByte(socket)).as(protocol).isEqualTo(-1);
             }
         }
     }
@@ -205,7 +205,7 @@ class TlsTest {
 
     private static void answerOnce(ServerSocket peer) {
         try (Socket socket = peer.accept()) {
-            OtherEnd.says(socket);
+            RemoteEnd.firstByte(socket);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -236,19 +236,19 @@ class TlsTest {
     /** It listens where a member dials, and its certificate is of the same authority, but for another host. */
     @Test
     void peerWithTheCertificateOfAnotherHostIsRefused() throws Exception {
-        assertThat(saidByAMemberTo(good)).isEqualTo('A');
-        assertThat(saidByAMemberTo(wrongHost)).isEqualTo(-1);
+        assertThat(firstByteFromAMemberTo(good)).isEqualTo('A');
+        assertThat(firstByteFromAMemberTo(wrongHost)).isEqualTo(-1);
     }
 
     /** What a member says first to a peer with these credentials: the A of AKKA, or nothing (−1). */
-    private static int saidByAMemberTo(Path credentials) throws Exception {
+    private static int firstByteFromAMemberTo(Path credentials) throws Exception {
         try (ServerSocket peer = TlsCredentials.read(credentials)
                 .context()
                 .getServerSocketFactory()
                 .createServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
             ActorSystem<Void> member = dialling("127.0.0.1:" + peer.getLocalPort());
             try (Socket socket = peer.accept()) {
-                return OtherEnd.says(socket);
+                return RemoteEnd.firstByte(socket);
             } finally {
                 member.terminate();
                 assertThat(member.getWhenTerminated()).succeedsWithin(TIMEOUT);
@@ -257,7 +257,7 @@ class TlsTest {
     }
 
     private static ActorSystem<Void> dialling(String seed) throws ClusterException {
-        Config settings = AkkaSettings.tls(other).withFallback(Members.PATIENT);
+        Config settings = AkkaSettings.tls(other).withFallback(Members.LONG_FAILURE_TIMEOUT);
         return ActorSystems.create(
                 Behaviors.empty(), AkkaSettings.member(settings, "worker", "127.0.0.1", 0, List.of(seed)));
     }
@@ -268,7 +268,7 @@ class TlsTest {
             // What artery says first on a connection without TLS, and the length of a frame.
             socket.getOutputStream().write("AKKA\1\50\0\0\0".getBytes(StandardCharsets.ISO_8859_1));
             int alert = 21;
-            assertThat(OtherEnd.says(socket)).isIn(alert, -1);
+            assertThat(RemoteEnd.firstByte(socket)).isIn(alert, -1);
         }
     }
 
@@ -375,9 +375,9 @@ class TlsTest {
                 .hasMessageStartingWith("host = 0.0.0.0 is not the loopback and there is no tls.directory")
                 .extracting(e -> ((ClusterException) e).exitCode())
                 .isEqualTo(ClusterException.BAD_INPUT);
-        Config said = AkkaSettings.plaintext().withFallback(anywhere);
-        ActorSystem<Void> system =
-                ActorSystems.create(Behaviors.empty(), AkkaSettings.member(said, "worker", "127.0.0.1", 0, List.of()));
+        Config configured = AkkaSettings.plaintext().withFallback(anywhere);
+        ActorSystem<Void> system = ActorSystems.create(
+                Behaviors.empty(), AkkaSettings.member(configured, "worker", "127.0.0.1", 0, List.of()));
         system.terminate();
         assertThat(system.getWhenTerminated()).succeedsWithin(TIMEOUT);
     }

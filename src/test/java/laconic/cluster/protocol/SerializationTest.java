@@ -61,7 +61,7 @@ class SerializationTest {
     private static List<Control> control() {
         ActorRef<Commands.Submit> client = ref();
         ActorRef<Commands.Run> run = ref();
-        ActorRef<Commands.Deployment> stage = ref();
+        ActorRef<Commands.Deployment> deployment = ref();
         ActorRef<Commands.Member> member = ref();
         ActorRef<Commands.Link> link = ref();
         Map<Integer, ActorRef<Commands.Node>> nodes = Map.of(3, ref(), 4, ref());
@@ -86,13 +86,13 @@ class SerializationTest {
                         false,
                         Map.of("data", "77"),
                         new FrameVersions(1, 2),
-                        stage),
+                        deployment),
                 new Control.Hosted(member, 5, nodes, new FrameVersions(1, 1)),
-                new Control.Recall(9, stage),
+                new Control.Recall(9, deployment),
                 new Control.Held(member, 5, nodes, new FrameVersions(2, 2)),
                 new Control.Declined(member, 5, "data differs"),
-                new Control.Begin(7, 5, 1L << 40, 2, nodes, stage),
-                new Control.RunStatus(7, 5, "{\"round\":7}", stage),
+                new Control.Begin(7, 5, 1L << 40, 2, nodes, deployment),
+                new Control.RunStatus(7, 5, "{\"round\":7}", deployment),
                 new Control.Released(member, 5),
                 new Control.Begun(member, 8),
                 new Control.Broken(3, "java.lang.IllegalStateException: no"),

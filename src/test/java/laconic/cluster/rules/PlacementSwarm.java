@@ -88,7 +88,7 @@ public final class PlacementSwarm {
             new Member();
         }
         server = new Server(0, random.nextBoolean() ? 0 : first, new BitSet());
-        strike();
+        injectFault();
         while (!events.isEmpty() && events.peek().at < faultsEnd + 60 * SECOND) {
             Event next = events.remove();
             now = next.at;
@@ -97,7 +97,7 @@ public final class PlacementSwarm {
         return server.ended == null ? judge() : null;
     }
 
-    private void strike() {
+    private void injectFault() {
         at(now + random.nextLong(4 * SECOND), () -> {
             if (now < deathsEnd) {
                 List<Member> here = List.copyOf(members.values());
@@ -121,7 +121,7 @@ public final class PlacementSwarm {
                         }
                     }
                 }
-                strike();
+                injectFault();
             }
         });
         if (members.isEmpty()) {
@@ -175,17 +175,17 @@ public final class PlacementSwarm {
 
         private void join() {
             if (server != null) {
-                server.see();
+                server.updateMembers();
             }
         }
 
         void die() {
             members.remove(name);
-            server.see();
+            server.updateMembers();
         }
 
         /** Delivers the server's message if this member is alive. */
-        void hear(Consumer<Hosting<Server, Nodes>> message) {
+        void receive(Consumer<Hosting<Server, Nodes>> message) {
             deliver(() -> {
                 if (members.containsKey(name)) {
                     message.accept(hosting);
@@ -202,36 +202,36 @@ public final class PlacementSwarm {
         }
 
         void begin(Server asking, Placement.Begin begin, Map<Integer, String> table) {
-            hosting.begin(SESSION, begin.process(), begin.table(), asking, told -> told.known.putAll(table));
+            hosting.begin(SESSION, begin.process(), begin.table(), asking, notified -> notified.known.putAll(table));
         }
 
         void recall(Server asking) {
             Nodes nodes = hosting.recall(SESSION, asking);
             if (nodes == null) {
-                asking.hear(it -> it.held(this, -1, Map.of(), WIRES));
+                asking.receive(it -> it.held(this, -1, Map.of(), WIRES));
             } else {
-                asking.hear(it -> it.held(this, nodes.process, nodes.own, WIRES));
+                asking.receive(it -> it.held(this, nodes.process, nodes.own, WIRES));
             }
         }
 
         @Override
-        public void hosted(Server stage, long process, Nodes nodes) {
-            stage.hear(it -> it.hosted(this, process, nodes.own, WIRES));
+        public void hosted(Server deployment, long process, Nodes nodes) {
+            deployment.receive(it -> it.hosted(this, process, nodes.own, WIRES));
         }
 
         @Override
-        public void declined(Server stage, long process, String reason) {
-            stage.hear(it -> it.declined(this, process, reason));
+        public void declined(Server deployment, long process, String reason) {
+            deployment.receive(it -> it.declined(this, process, reason));
         }
 
         @Override
-        public void begun(Server stage, long table) {
-            stage.hear(it -> it.begun(this, table));
+        public void begun(Server deployment, long table) {
+            deployment.receive(it -> it.begun(this, table));
         }
 
         @Override
-        public void released(Server stage, long process) {
-            stage.hear(it -> it.released(this, process));
+        public void released(Server deployment, long process) {
+            deployment.receive(it -> it.released(this, process));
         }
 
         @Override
@@ -241,15 +241,15 @@ public final class PlacementSwarm {
         public void stop(Nodes nodes) {}
 
         @Override
-        public void watch(long session, Server before, Server stage) {
-            if (stage != null) {
-                stage.watchers.add(this);
+        public void watch(long session, Server before, Server deployment) {
+            if (deployment != null) {
+                deployment.watchers.add(this);
             }
         }
 
         @Override
-        public void hold(long session, Server stage, Nodes nodes) {
-            at(now + 600 * SECOND, () -> hosting.forget(session, stage));
+        public void hold(long session, Server deployment, Nodes nodes) {
+            at(now + 600 * SECOND, () -> hosting.forget(session, deployment));
         }
 
         @Override
@@ -289,7 +289,7 @@ public final class PlacementSwarm {
                     this,
                     now);
             tick();
-            see();
+            updateMembers();
         }
 
         private void tick() {
@@ -298,7 +298,7 @@ public final class PlacementSwarm {
                     placement
                             .hosts()
                             .forEach((member, process) ->
-                                    member.hear(hosting -> hosting.acceptsStatus(SESSION, process, this)));
+                                    member.receive(hosting -> hosting.acceptsStatus(SESSION, process, this)));
                     placement.tick(now);
                     tick();
                 }
@@ -306,7 +306,7 @@ public final class PlacementSwarm {
         }
 
         /** Delivers the cluster's membership after a random delay. */
-        void see() {
+        void updateMembers() {
             at(now + random.nextLong(3 * SECOND), () -> {
                 if (!dead && ended == null) {
                     Set<Member> all = Set.copyOf(members.values());
@@ -335,7 +335,7 @@ public final class PlacementSwarm {
             return lost;
         }
 
-        void hear(Consumer<Placement<Member, String>> message) {
+        void receive(Consumer<Placement<Member, String>> message) {
             deliver(() -> {
                 if (!dead && ended == null) {
                     message.accept(placement);
@@ -344,21 +344,21 @@ public final class PlacementSwarm {
         }
 
         @Override
-        public void ask(Member member, Placement.Request question) {
-            if (question instanceof Placement.Host host) {
-                member.hear(it -> it.host(SESSION, host.process(), true, this, () -> member.make(this, host)));
-            } else if (question instanceof Placement.Begin begin) {
+        public void ask(Member member, Placement.Request request) {
+            if (request instanceof Placement.Host host) {
+                member.receive(it -> it.host(SESSION, host.process(), true, this, () -> member.make(this, host)));
+            } else if (request instanceof Placement.Begin begin) {
                 Map<Integer, String> table = new LinkedHashMap<>(gossip ? placement.nodes() : Map.of());
                 table.put(n, name);
-                member.hear(it -> member.begin(this, begin, table));
+                member.receive(it -> member.begin(this, begin, table));
             } else {
-                member.hear(it -> member.recall(this));
+                member.receive(it -> member.recall(this));
             }
         }
 
         @Override
         public void release(Member member) {
-            member.hear(it -> it.end(SESSION));
+            member.receive(it -> it.end(SESSION));
         }
 
         @Override

@@ -11,7 +11,7 @@ class PlacementTest {
     private static final int SEEDS = 1000;
 
     @Test
-    void everyRunGoesOnOrEndsByName() {
+    void everyRunContinuesOrEndsByName() {
         assertThat(LongStream.rangeClosed(1, SEEDS)
                         .mapToObj(seed -> {
                             String violation = PlacementSwarm.violation(seed);
@@ -23,7 +23,7 @@ class PlacementTest {
 
     /** Seeds that only ever ended would show nothing. */
     @Test
-    void mostRunsGoOn() {
+    void mostRunsContinue() {
         assertThat(PlacementSwarm.ends(200).getOrDefault("runs", 0)).isGreaterThan(100);
     }
 }

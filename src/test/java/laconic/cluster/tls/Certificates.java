@@ -10,7 +10,7 @@ import java.security.cert.Certificate;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import laconic.Child;
+import laconic.ChildProcess;
 
 /** Creates certificate authorities and certificates for tests in one directory, with the JDK's keytool. */
 public final class Certificates {
@@ -99,9 +99,9 @@ public final class Certificates {
                 "-storepass",
                 PASSWORD));
         command.addAll(more);
-        Child keytool = Child.run(new ProcessBuilder(command).redirectErrorStream(true));
+        ChildProcess keytool = ChildProcess.run(new ProcessBuilder(command).redirectErrorStream(true));
         if (keytool.code() != 0) {
-            throw new IOException(String.join(" ", command) + ": " + keytool.said());
+            throw new IOException(String.join(" ", command) + ": " + keytool.stdout());
         }
     }
 }

@@ -72,7 +72,7 @@ class MemberPagesTest {
     }
 
     @Test
-    void isAliveAtOnceAndReadyWhenTold() throws Exception {
+    void isAliveAtOnceAndReadyWhenMarkedReady() throws Exception {
         assertThat(request("GET", "/alive").statusCode()).isEqualTo(200);
         assertThat(request("GET", "/ready").statusCode()).isEqualTo(503);
         ready.set(true);

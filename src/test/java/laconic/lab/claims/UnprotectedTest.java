@@ -47,7 +47,7 @@ class UnprotectedTest {
     }
 
     @Test
-    void oneFaultInAHundredIsSeen() {
+    void oneFaultInAHundredChangesTheResult() {
         Trial trial = trial("diana, step = 0.3, up { type = rand-k, k = 3 }");
         double clean = end(trial, Unprotected.Faults.NONE);
 

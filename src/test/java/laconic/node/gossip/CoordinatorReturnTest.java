@@ -49,7 +49,7 @@ class CoordinatorReturnTest {
         return coordinator;
     }
 
-    private void stand(CoordinatorNode coordinator, long tick, int... peers) {
+    private void reportPaused(CoordinatorNode coordinator, long tick, int... peers) {
         for (int peer : peers) {
             coordinator.onMessage(
                     peer, new Message.PeerStatus(tick, new double[] {peer, tick}, BITS, 0, 0, 0, 0, 0), out);
@@ -64,14 +64,14 @@ class CoordinatorReturnTest {
     }
 
     private CoordinatorNode successor() throws DecodeException {
-        int last = out.kept.size() - 1;
-        while (!out.kept.get(last).isCheckpoint()) {
+        int last = out.persisted.size() - 1;
+        while (!out.persisted.get(last).isCheckpoint()) {
             last--;
         }
         CoordinatorNode successor = coordinator();
         successor.restore(
-                out.kept.get(last).saved(),
-                out.kept.subList(last + 1, out.kept.size()).stream()
+                out.persisted.get(last).saved(),
+                out.persisted.subList(last + 1, out.persisted.size()).stream()
                         .map(Durable::saved)
                         .toList());
         return successor;
@@ -80,26 +80,26 @@ class CoordinatorReturnTest {
     @Test
     void grantsAgainWhatWasGranted() throws DecodeException {
         CoordinatorNode first = begun();
-        stand(first, 10, 0, 1, 2);
+        reportPaused(first, 10, 0, 1, 2);
         assertThat(granted()).containsExactly(10L, 10L, 10L, 20L, 20L, 20L);
         out.sent.clear();
 
         CoordinatorNode second = successor();
         second.onStart(out);
         assertThat(granted()).containsExactly(20L, 20L, 20L);
-        stand(second, 20, 0, 1, 2);
+        reportPaused(second, 20, 0, 1, 2);
         assertThat(second.model()).containsExactly(1, 20);
     }
 
     /** It knows the epoch, whose processes take part in it, and what those sent that are away. */
     @Test
-    void goesOnInALaterEpoch() throws DecodeException {
+    void continuesInALaterEpoch() throws DecodeException {
         CoordinatorNode first = begun();
-        stand(first, 10, 0, 1, 2);
+        reportPaused(first, 10, 0, 1, 2);
         BitSet without = new BitSet();
         without.set(0, 2);
         first.onPeers(without, out);
-        stand(first, 20, 0, 1);
+        reportPaused(first, 20, 0, 1);
         first.onMessage(2, new Message.Join(9), out);
         assertThat(first.epoch().number()).isEqualTo(1);
 
@@ -112,7 +112,7 @@ class CoordinatorReturnTest {
 
         second.onPeers(everybody(), out);
         second.onMessage(2, new Message.Join(9), out);
-        stand(second, 30, 0, 1);
+        reportPaused(second, 30, 0, 1);
         assertThat(second.epoch().number()).isEqualTo(2);
         assertThat(second.epoch().processes()).containsExactly(0, 0, 9);
         assertThat(successor().epoch()).isEqualTo(second.epoch());
@@ -125,15 +125,15 @@ class CoordinatorReturnTest {
         BitSet without = everybody();
         without.clear(2);
         CoordinatorNode first = begun();
-        stand(first, 10, 0, 1, 2);
+        reportPaused(first, 10, 0, 1, 2);
         first.onPeers(without, out);
-        stand(first, 20, 0, 1);
+        reportPaused(first, 20, 0, 1);
 
         CoordinatorNode second = successor();
         second.onPeers(without, out);
         second.onStart(out);
         for (long tick = 30; tick <= 100; tick += 10) {
-            stand(second, tick, 0, 1);
+            reportPaused(second, tick, 0, 1);
         }
         assertThat(out.of(Report.Finished.class).get(0).absent()).containsExactly(new Report.Absent(2, 10));
     }

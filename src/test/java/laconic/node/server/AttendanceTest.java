@@ -22,45 +22,45 @@ class AttendanceTest {
         return set;
     }
 
-    private static List<Report.Absent> absent(Hall hall) {
-        return hall.out.of(Report.Finished.class).get(0).absent();
+    private static List<Report.Absent> absent(ServerFixture fixture) {
+        return fixture.out.of(Report.Finished.class).get(0).absent();
     }
 
-    private static List<Report.Incident> of(Hall hall, Kind kind) {
-        return hall.out.incidents().stream().filter(it -> it.kind() == kind).toList();
+    private static List<Report.Incident> of(ServerFixture fixture, Kind kind) {
+        return fixture.out.incidents().stream().filter(it -> it.kind() == kind).toList();
     }
 
     @Test
     void namesWhoIsLostForGood() {
-        Hall hall = new Hall(Hall.gradientDescent(N), Participation.full(N), N, 6);
-        hall.round();
-        hall.round();
-        hall.server.onPeers(reachable(0, 1, N), hall.out);
-        hall.out.sent.removeIf(sent -> sent.to() == 2);
+        ServerFixture fixture = new ServerFixture(ServerFixture.gradientDescent(N), Participation.full(N), N, 6);
+        fixture.round();
+        fixture.round();
+        fixture.server.onPeers(reachable(0, 1, N), fixture.out);
+        fixture.out.sent.removeIf(sent -> sent.to() == 2);
         for (int round = 2; round < 6; round++) {
-            hall.round();
+            fixture.round();
         }
-        assertThat(absent(hall)).containsExactly(new Report.Absent(2, 2));
-        assertThat(of(hall, Kind.WORKER_LOST))
+        assertThat(absent(fixture)).containsExactly(new Report.Absent(2, 2));
+        assertThat(of(fixture, Kind.WORKER_LOST))
                 .extracting(Report.Incident::round)
                 .containsExactly(2L);
     }
 
     @Test
     void doesNotNameWhoIsBack() {
-        Hall hall = new Hall(Hall.gradientDescent(N), Participation.full(N), N, 4);
-        hall.server.onPeers(reachable(0, 1, N), hall.out);
-        hall.out.sent.removeIf(sent -> sent.to() == 2);
-        hall.round();
-        hall.server.onPeers(reachable(0, 1, 2, N), hall.out);
+        ServerFixture fixture = new ServerFixture(ServerFixture.gradientDescent(N), Participation.full(N), N, 4);
+        fixture.server.onPeers(reachable(0, 1, N), fixture.out);
+        fixture.out.sent.removeIf(sent -> sent.to() == 2);
+        fixture.round();
+        fixture.server.onPeers(reachable(0, 1, 2, N), fixture.out);
         for (int round = 1; round < 4; round++) {
-            hall.round();
+            fixture.round();
         }
-        assertThat(absent(hall)).isEmpty();
-        assertThat(of(hall, Kind.WORKER_LOST))
+        assertThat(absent(fixture)).isEmpty();
+        assertThat(of(fixture, Kind.WORKER_LOST))
                 .extracting(Report.Incident::round)
                 .containsExactly(0L);
-        assertThat(of(hall, Kind.WORKER_RETURNED))
+        assertThat(of(fixture, Kind.WORKER_RETURNED))
                 .extracting(Report.Incident::round)
                 .containsExactly(1L);
     }
@@ -76,17 +76,17 @@ class AttendanceTest {
     }
 
     /** Rounds of which the last worker answers only those before {@code first} by the deadline. */
-    private static Hall lateFrom(int first, int rounds) {
+    private static ServerFixture lateFrom(int first, int rounds) {
         Participation half = new Participation(Sampling.everyone(N), 0.5, new Participation.Deadline(100));
-        Hall hall = new Hall(Hall.gradientDescent(N), half, N, rounds);
+        ServerFixture fixture = new ServerFixture(ServerFixture.gradientDescent(N), half, N, rounds);
         for (int round = 0; round < rounds; round++) {
             if (round >= first) {
-                hall.out.sent.removeIf(sent -> sent.to() == 2);
+                fixture.out.sent.removeIf(sent -> sent.to() == 2);
             }
-            hall.round();
-            hall.server.onTimer(new Timer(Timer.Cause.DEADLINE, round), hall.out);
+            fixture.round();
+            fixture.server.onTimer(new Timer(Timer.Cause.DEADLINE, round), fixture.out);
         }
-        return hall;
+        return fixture;
     }
 
     /** Who was not drawn has missed nothing. */
@@ -104,10 +104,10 @@ class AttendanceTest {
             }
         };
         Participation some = new Participation(others, 1, Participation.Deadline.NONE);
-        Hall hall = new Hall(Hall.gradientDescent(N), some, N, 100);
+        ServerFixture fixture = new ServerFixture(ServerFixture.gradientDescent(N), some, N, 100);
         for (int round = 0; round < 100; round++) {
-            hall.round();
+            fixture.round();
         }
-        assertThat(absent(hall)).isEmpty();
+        assertThat(absent(fixture)).isEmpty();
     }
 }

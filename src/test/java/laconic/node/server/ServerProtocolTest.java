@@ -28,125 +28,127 @@ class ServerProtocolTest {
 
     @Test
     void countsWhatItSends() {
-        Hall hall = Hall.gd(2);
-        long bits = 8L * uplinkOf(hall).increments().get(0).bytes().length;
-        hall.round();
-        hall.round();
-        Report.RoundClosed second = hall.out.closed().get(1);
+        ServerFixture fixture = ServerFixture.gd(2);
+        long bits = 8L * uplinkOf(fixture).increments().get(0).bytes().length;
+        fixture.round();
+        fixture.round();
+        Report.RoundClosed second = fixture.out.closed().get(1);
         assertThat(second.responders()).containsExactly(0, 1);
         assertThat(second.participants()).isEqualTo(2);
         assertThat(second.upBits()).isEqualTo(4 * bits);
         // Round 0 goes out without an increment, round 1 with one, to two workers.
         assertThat(second.downBits()).isEqualTo(2 * bits);
         // γ = ½, mean gradient x − 1.5: 0, 0.75, 1.125, all exact in float32.
-        assertThat(hall.server.model()).containsExactly(1.125, 1.125);
+        assertThat(fixture.server.model()).containsExactly(1.125, 1.125);
     }
 
-    private static Message.Uplink uplinkOf(Hall hall) {
-        Hall other = Hall.gd(hall.n);
+    private static Message.Uplink uplinkOf(ServerFixture fixture) {
+        ServerFixture other = ServerFixture.gd(fixture.n);
         return other.answer(0, other.out.next(Message.Downlink.class));
     }
 
     @Test
     void countsARepeatedUplinkOnce() {
-        Hall hall = Hall.gd(2);
-        Message.Uplink first = hall.answer(0, hall.out.next(Message.Downlink.class));
-        hall.server.onMessage(0, first, hall.out);
-        hall.server.onMessage(0, first, hall.out);
-        assertThat(hall.out.closed()).isEmpty();
-        assertThat(hall.out.lastIncident().kind()).isEqualTo(Kind.LATE);
+        ServerFixture fixture = ServerFixture.gd(2);
+        Message.Uplink first = fixture.answer(0, fixture.out.next(Message.Downlink.class));
+        fixture.server.onMessage(0, first, fixture.out);
+        fixture.server.onMessage(0, first, fixture.out);
+        assertThat(fixture.out.closed()).isEmpty();
+        assertThat(fixture.out.lastIncident().kind()).isEqualTo(Kind.LATE);
     }
 
     /** What a process has sent again counts once, also when it has joined anew since. */
     @Test
     void countsRepeatsOnceAcrossAJoin() {
-        Hall hall = Hall.gd(1);
-        WorkerNode worker = hall.workers.get(0);
-        Message.Downlink first = hall.out.next(Message.Downlink.class);
-        long bits = hall.answer(0, first).payloadBits();
-        hall.server.onMessage(0, hall.answer(0, first), hall.out);
-        hall.round();
-        Message.Downlink third = hall.out.next(Message.Downlink.class);
+        ServerFixture fixture = ServerFixture.gd(1);
+        WorkerNode worker = fixture.workers.get(0);
+        Message.Downlink first = fixture.out.next(Message.Downlink.class);
+        long bits = fixture.answer(0, first).payloadBits();
+        fixture.server.onMessage(0, fixture.answer(0, first), fixture.out);
+        fixture.round();
+        Message.Downlink third = fixture.out.next(Message.Downlink.class);
         worker.onMessage(
                 1,
                 new Message.Downlink(third.term(), 0, third.round(), 0, third.acknowledged(), third.offers(), 4711),
-                hall.outs.get(0));
-        hall.server.onMessage(0, hall.outs.get(0).next(Message.Join.class), hall.out);
-        worker.onMessage(1, hall.out.next(Message.Welcome.class), hall.outs.get(0));
-        hall.round();
-        assertThat(hall.out.closed()).hasSize(3);
-        assertThat(hall.out.closed().get(2).upBits()).isEqualTo(4 * bits);
+                fixture.outs.get(0));
+        fixture.server.onMessage(0, fixture.outs.get(0).next(Message.Join.class), fixture.out);
+        worker.onMessage(1, fixture.out.next(Message.Welcome.class), fixture.outs.get(0));
+        fixture.round();
+        assertThat(fixture.out.closed()).hasSize(3);
+        assertThat(fixture.out.closed().get(2).upBits()).isEqualTo(4 * bits);
     }
 
     /** I8: what an earlier process sent does not count any more once its successor has joined. */
     @Test
     void dropsUplinksOfAnOldIncarnation() {
-        Hall hall = Hall.diana(2);
-        Message.Uplink old = hall.answer(0, hall.out.next(Message.Downlink.class));
-        hall.server.onMessage(0, hall.restart(0, 1), hall.out);
-        hall.server.onMessage(0, old, hall.out);
-        assertThat(hall.out.lastIncident().kind()).isEqualTo(Kind.LATE);
-        Message.Downlink toSecond = hall.out.next(Message.Downlink.class);
-        hall.server.onMessage(1, hall.answer(1, toSecond), hall.out);
-        assertThat(hall.out.closed()).as("the round waits for the new process").isEmpty();
+        ServerFixture fixture = ServerFixture.diana(2);
+        Message.Uplink old = fixture.answer(0, fixture.out.next(Message.Downlink.class));
+        fixture.server.onMessage(0, fixture.restart(0, 1), fixture.out);
+        fixture.server.onMessage(0, old, fixture.out);
+        assertThat(fixture.out.lastIncident().kind()).isEqualTo(Kind.LATE);
+        Message.Downlink toSecond = fixture.out.next(Message.Downlink.class);
+        fixture.server.onMessage(1, fixture.answer(1, toSecond), fixture.out);
+        assertThat(fixture.out.closed())
+                .as("the round waits for the new process")
+                .isEmpty();
     }
 
     /** A buffered uplink of a process that died before the round closed is taken back: its successor answers anew. */
     @Test
     void takesBackABufferedUplinkWhenItsWorkerJoins() {
-        Hall hall = Hall.diana(2);
-        hall.server.onMessage(0, hall.answer(0, hall.out.next(Message.Downlink.class)), hall.out);
-        Message.Downlink toSecond = hall.out.next(Message.Downlink.class);
-        hall.server.onMessage(0, hall.restart(0, 1), hall.out);
-        hall.server.onMessage(1, hall.answer(1, toSecond), hall.out);
-        assertThat(hall.out.closed()).isEmpty();
-        hall.workers.get(0).onMessage(2, hall.out.next(Message.Welcome.class), hall.outs.get(0));
-        hall.server.onMessage(0, hall.answer(0, hall.out.next(Message.Downlink.class)), hall.out);
-        assertThat(hall.out.closed()).hasSize(1);
-        assertThat(hall.server.shared(1, 0).version()).isEqualTo(1);
+        ServerFixture fixture = ServerFixture.diana(2);
+        fixture.server.onMessage(0, fixture.answer(0, fixture.out.next(Message.Downlink.class)), fixture.out);
+        Message.Downlink toSecond = fixture.out.next(Message.Downlink.class);
+        fixture.server.onMessage(0, fixture.restart(0, 1), fixture.out);
+        fixture.server.onMessage(1, fixture.answer(1, toSecond), fixture.out);
+        assertThat(fixture.out.closed()).isEmpty();
+        fixture.workers.get(0).onMessage(2, fixture.out.next(Message.Welcome.class), fixture.outs.get(0));
+        fixture.server.onMessage(0, fixture.answer(0, fixture.out.next(Message.Downlink.class)), fixture.out);
+        assertThat(fixture.out.closed()).hasSize(1);
+        assertThat(fixture.server.shared(1, 0).version()).isEqualTo(1);
     }
 
     /** A process that dies over and over in one round, answering each time, while another worker is slow. */
     @Test
     void bearsAnyNumberOfReturnsInOneRound() {
-        Hall hall = Hall.diana(2);
-        Message.Downlink first = hall.out.next(Message.Downlink.class);
-        Message.Downlink toSecond = hall.out.next(Message.Downlink.class);
-        List<Message.Uplink> answers = new ArrayList<>(List.of(hall.answer(0, first)));
-        hall.server.onMessage(0, answers.get(0), hall.out);
+        ServerFixture fixture = ServerFixture.diana(2);
+        Message.Downlink first = fixture.out.next(Message.Downlink.class);
+        Message.Downlink toSecond = fixture.out.next(Message.Downlink.class);
+        List<Message.Uplink> answers = new ArrayList<>(List.of(fixture.answer(0, first)));
+        fixture.server.onMessage(0, answers.get(0), fixture.out);
         for (int process = 1; process < 20; process++) {
-            hall.server.onMessage(0, hall.restart(0, process), hall.out);
-            hall.workers.get(0).onMessage(2, hall.out.next(Message.Welcome.class), hall.outs.get(0));
-            answers.add(hall.answer(0, hall.out.next(Message.Downlink.class)));
-            hall.server.onMessage(0, answers.get(process), hall.out);
+            fixture.server.onMessage(0, fixture.restart(0, process), fixture.out);
+            fixture.workers.get(0).onMessage(2, fixture.out.next(Message.Welcome.class), fixture.outs.get(0));
+            answers.add(fixture.answer(0, fixture.out.next(Message.Downlink.class)));
+            fixture.server.onMessage(0, answers.get(process), fixture.out);
         }
-        answers.add(hall.answer(1, toSecond));
-        hall.server.onMessage(1, answers.get(20), hall.out);
-        assertThat(hall.out.closed()).hasSize(1);
-        assertThat(hall.out.closed().get(0).upBits())
+        answers.add(fixture.answer(1, toSecond));
+        fixture.server.onMessage(1, answers.get(20), fixture.out);
+        assertThat(fixture.out.closed()).hasSize(1);
+        assertThat(fixture.out.closed().get(0).upBits())
                 .as("all have been sent")
                 .isEqualTo(
                         answers.stream().mapToLong(Message.Uplink::payloadBits).sum());
-        assertThat(hall.server.shared(1, 0).version()).isEqualTo(1);
+        assertThat(fixture.server.shared(1, 0).version()).isEqualTo(1);
     }
 
     /** A join may come many times: it is one incarnation, and every copy is answered, for the welcome may be lost. */
     @Test
     void takesARepeatedJoinForOne() {
-        Hall hall = Hall.gd(2);
-        Message.Join join = hall.restart(0, 7);
-        hall.out.sent.clear();
+        ServerFixture fixture = ServerFixture.gd(2);
+        Message.Join join = fixture.restart(0, 7);
+        fixture.out.sent.clear();
         for (int k = 0; k < 5; k++) {
-            hall.server.onMessage(0, join, hall.out);
+            fixture.server.onMessage(0, join, fixture.out);
         }
-        assertThat(hall.out.incidents())
+        assertThat(fixture.out.incidents())
                 .filteredOn(i -> i.kind() == Kind.JOINED)
                 .hasSize(1);
-        assertThat(hall.out.sent)
+        assertThat(fixture.out.sent)
                 .filteredOn(sent -> sent.message() instanceof Message.Welcome)
                 .hasSize(5)
                 .allMatch(sent -> ((Message.Welcome) sent.message()).incarnation() == (1 << 16) + 1);
-        assertThat(hall.out.sent)
+        assertThat(fixture.out.sent)
                 .filteredOn(sent -> sent.message() instanceof Message.Downlink)
                 .hasSize(1);
     }
@@ -154,16 +156,16 @@ class ServerProtocolTest {
     /** Two processes of one worker never share a join's name, however often each has joined. */
     @Test
     void namesEveryJoinDifferently() {
-        Hall hall = Hall.gd(1);
+        ServerFixture fixture = ServerFixture.gd(1);
         Set<Long> names = new HashSet<>();
         for (int process = 0; process < 20; process++) {
-            long name = hall.restart(0, process).nonce();
+            long name = fixture.restart(0, process).nonce();
             names.add(name);
             for (int again = 1; again < 20; again++) {
-                Recorder out = hall.outs.get(0);
-                hall.workers.get(0).onMessage(1, new Message.Welcome(name, 1, again), out);
+                Recorder out = fixture.outs.get(0);
+                fixture.workers.get(0).onMessage(1, new Message.Welcome(name, 1, again), out);
                 Message.Downlink newer = new Message.Downlink(1, again + 1, 0, 0, Message.Downlink.NONE, List.of(), 0);
-                hall.workers.get(0).onMessage(1, newer, out);
+                fixture.workers.get(0).onMessage(1, newer, out);
                 name = out.next(Message.Join.class).nonce();
                 names.add(name);
             }
@@ -173,8 +175,8 @@ class ServerProtocolTest {
 
     @Test
     void refusesUplinksThatNoWorkerSends() {
-        Hall hall = Hall.diana(2);
-        Message.Uplink good = hall.answer(0, hall.out.next(Message.Downlink.class));
+        ServerFixture fixture = ServerFixture.diana(2);
+        Message.Uplink good = fixture.answer(0, fixture.out.next(Message.Downlink.class));
         byte[] garbage = {1, 2, 3, 4, 5};
         long[] versions = good.versions();
         List<Message.Uplink> bad = List.of(
@@ -188,13 +190,13 @@ class ServerProtocolTest {
                 with(good, new long[] {-5, 0}, good.increments()),
                 with(good, new long[] {0, 1}, good.increments()));
         for (Message.Uplink uplink : bad) {
-            hall.server.onMessage(0, uplink, hall.out);
-            assertThat(hall.out.lastIncident().kind()).isEqualTo(Kind.UNDECODABLE);
+            fixture.server.onMessage(0, uplink, fixture.out);
+            assertThat(fixture.out.lastIncident().kind()).isEqualTo(Kind.UNDECODABLE);
         }
-        assertThat(hall.out.incidents()).hasSize(bad.size());
-        hall.server.onMessage(0, good, hall.out);
-        hall.server.onMessage(1, hall.answer(1, hall.out.next(Message.Downlink.class)), hall.out);
-        assertThat(hall.out.closed()).hasSize(1);
+        assertThat(fixture.out.incidents()).hasSize(bad.size());
+        fixture.server.onMessage(0, good, fixture.out);
+        fixture.server.onMessage(1, fixture.answer(1, fixture.out.next(Message.Downlink.class)), fixture.out);
+        assertThat(fixture.out.closed()).hasSize(1);
     }
 
     private static Message.Uplink with(Message.Uplink good, long[] versions, List<Increment> increments) {
@@ -205,88 +207,89 @@ class ServerProtocolTest {
     @Test
     void asksAgainWithTheSameBytes() {
         Participation strict = new Participation(Sampling.everyone(2), 1, new Participation.Deadline(100));
-        Hall hall = new Hall(Hall.gradientDescent(2), strict, 2, 100);
-        hall.round();
-        Message.Downlink first = hall.out.next(Message.Downlink.class);
-        Message.Downlink second = hall.out.next(Message.Downlink.class);
-        hall.server.onMessage(0, hall.answer(0, first), hall.out);
-        hall.server.onTimer(new Timer(Timer.Cause.DEADLINE, 1), hall.out);
-        assertThat(hall.out.sent).as("it may be at work").isEmpty();
-        hall.out.now = Hall.RETRY;
-        hall.server.onTimer(new Timer(Timer.Cause.DEADLINE, 1), hall.out);
-        assertThat(hall.out.lastIncident().kind()).isEqualTo(Kind.ASKED_AGAIN);
-        assertThat(hall.out.sent).hasSize(1);
-        Message.Downlink again = hall.out.next(Message.Downlink.class);
+        ServerFixture fixture = new ServerFixture(ServerFixture.gradientDescent(2), strict, 2, 100);
+        fixture.round();
+        Message.Downlink first = fixture.out.next(Message.Downlink.class);
+        Message.Downlink second = fixture.out.next(Message.Downlink.class);
+        fixture.server.onMessage(0, fixture.answer(0, first), fixture.out);
+        fixture.server.onTimer(new Timer(Timer.Cause.DEADLINE, 1), fixture.out);
+        assertThat(fixture.out.sent).as("it may be at work").isEmpty();
+        fixture.out.now = ServerFixture.RETRY;
+        fixture.server.onTimer(new Timer(Timer.Cause.DEADLINE, 1), fixture.out);
+        assertThat(fixture.out.lastIncident().kind()).isEqualTo(Kind.ASKED_AGAIN);
+        assertThat(fixture.out.sent).hasSize(1);
+        Message.Downlink again = fixture.out.next(Message.Downlink.class);
         assertThat(again).isEqualTo(second);
-        Message.Uplink uplink = hall.answer(1, second);
-        Message.Uplink repeated = hall.answer(1, again);
+        Message.Uplink uplink = fixture.answer(1, second);
+        Message.Uplink repeated = fixture.answer(1, again);
         assertThat(repeated).as("nothing is computed again").isEqualTo(uplink);
-        assertThat(hall.server.model()).as("nothing moves before the close").containsExactly(0.75, 0.75);
+        assertThat(fixture.server.model()).as("nothing moves before the close").containsExactly(0.75, 0.75);
     }
 
     /** A request that arrived is not repeated; a lost one is retried soon. */
     @Test
     void doesNotAskAWorkerAgainThatIsAtWork() {
-        Hall hall = Hall.diana(2);
-        Message.Downlink first = hall.out.next(Message.Downlink.class);
-        hall.out.next(Message.Downlink.class);
-        hall.out.now = Hall.RETRY / 2;
-        hall.server.onMessage(0, new Message.Heartbeat(first.round(), Hall.RETRY), hall.out);
-        hall.server.onMessage(1, new Message.Heartbeat(first.round() - 1, Hall.RETRY), hall.out);
-        hall.out.now = 2 * Hall.RETRY;
-        hall.server.onTimer(hall.out.timers.get(0), hall.out);
-        assertThat(hall.out.sent).extracting(Recorder.Sent::to).containsExactly(1);
+        ServerFixture fixture = ServerFixture.diana(2);
+        Message.Downlink first = fixture.out.next(Message.Downlink.class);
+        fixture.out.next(Message.Downlink.class);
+        fixture.out.now = ServerFixture.RETRY / 2;
+        fixture.server.onMessage(0, new Message.Heartbeat(first.round(), ServerFixture.RETRY), fixture.out);
+        fixture.server.onMessage(1, new Message.Heartbeat(first.round() - 1, ServerFixture.RETRY), fixture.out);
+        fixture.out.now = 2 * ServerFixture.RETRY;
+        fixture.server.onTimer(fixture.out.timers.get(0), fixture.out);
+        assertThat(fixture.out.sent).extracting(Recorder.Sent::to).containsExactly(1);
     }
 
     @Test
     void closesAtTheDeadlineWithAQuorum() {
         Participation half = new Participation(Sampling.everyone(2), 0.5, new Participation.Deadline(100));
-        Hall hall = new Hall(Hall.gradientDescent(2), half, 2, 100);
-        assertThat(hall.out.delays).containsExactly(100L);
-        hall.server.onMessage(0, hall.answer(0, hall.out.next(Message.Downlink.class)), hall.out);
-        hall.server.onTimer(new Timer(Timer.Cause.DEADLINE, 7), hall.out);
-        assertThat(hall.out.closed()).as("a deadline of another round").isEmpty();
-        hall.server.onTimer(new Timer(Timer.Cause.DEADLINE, 0), hall.out);
-        assertThat(hall.out.closed()).hasSize(1);
-        assertThat(hall.out.closed().get(0).responders()).containsExactly(0);
+        ServerFixture fixture = new ServerFixture(ServerFixture.gradientDescent(2), half, 2, 100);
+        assertThat(fixture.out.delays).containsExactly(100L);
+        fixture.server.onMessage(0, fixture.answer(0, fixture.out.next(Message.Downlink.class)), fixture.out);
+        fixture.server.onTimer(new Timer(Timer.Cause.DEADLINE, 7), fixture.out);
+        assertThat(fixture.out.closed()).as("a deadline of another round").isEmpty();
+        fixture.server.onTimer(new Timer(Timer.Cause.DEADLINE, 0), fixture.out);
+        assertThat(fixture.out.closed()).hasSize(1);
+        assertThat(fixture.out.closed().get(0).responders()).containsExactly(0);
     }
 
     /** A late uplink does not count, but it says what its worker has: that is not sent again. */
     @Test
     void takesNoteOfTheVersionsInALateUplink() {
         Participation half = new Participation(Sampling.everyone(2), 0.5, new Participation.Deadline(100));
-        Hall hall = new Hall(Hall.gradientDescent(2), half, 2, 100);
-        Message.Downlink toFirst = hall.out.next(Message.Downlink.class);
-        Message.Downlink toSecond = hall.out.next(Message.Downlink.class);
+        ServerFixture fixture = new ServerFixture(ServerFixture.gradientDescent(2), half, 2, 100);
+        Message.Downlink toFirst = fixture.out.next(Message.Downlink.class);
+        Message.Downlink toSecond = fixture.out.next(Message.Downlink.class);
         for (long round = 0; round < 5; round++) {
-            Message.Uplink late = hall.answer(1, toSecond);
-            hall.server.onMessage(0, hall.answer(0, toFirst), hall.out);
-            hall.server.onTimer(new Timer(Timer.Cause.DEADLINE, round), hall.out);
-            toFirst = hall.out.next(Message.Downlink.class);
-            assertThat(hall.out.sent).as("the second owes an answer").isEmpty();
-            hall.server.onMessage(1, late, hall.out);
-            assertThat(hall.out.lastIncident().kind()).isEqualTo(Kind.LATE);
-            toSecond = hall.out.next(Message.Downlink.class);
+            Message.Uplink late = fixture.answer(1, toSecond);
+            fixture.server.onMessage(0, fixture.answer(0, toFirst), fixture.out);
+            fixture.server.onTimer(new Timer(Timer.Cause.DEADLINE, round), fixture.out);
+            toFirst = fixture.out.next(Message.Downlink.class);
+            assertThat(fixture.out.sent).as("the second owes an answer").isEmpty();
+            fixture.server.onMessage(1, late, fixture.out);
+            assertThat(fixture.out.lastIncident().kind()).isEqualTo(Kind.LATE);
+            toSecond = fixture.out.next(Message.Downlink.class);
             CatchUp.Replay replay = (CatchUp.Replay) toSecond.offers().get(0);
             assertThat(replay.from()).isEqualTo(round);
             assertThat(replay.increments()).hasSize(1);
         }
-        assertThat(hall.out.of(Report.Evaluated.class).get(5).row().resyncs()).isZero();
+        assertThat(fixture.out.of(Report.Evaluated.class).get(5).row().resyncs())
+                .isZero();
     }
 
     /** Without a deadline a round ends when all that are believed reachable have answered; who is back is asked. */
     @Test
     void waitsForThoseThatAreReachable() {
-        Hall hall = Hall.gd(3);
-        hall.server.onMessage(0, hall.answer(0, hall.out.next(Message.Downlink.class)), hall.out);
-        hall.server.onMessage(1, hall.answer(1, hall.out.next(Message.Downlink.class)), hall.out);
-        hall.out.sent.clear();
-        hall.server.onPeers(reachable(0, 1, 3), hall.out);
-        assertThat(hall.out.closed()).hasSize(1);
-        assertThat(hall.out.sent).extracting(Recorder.Sent::to).containsExactly(0, 1);
-        hall.out.sent.clear();
-        hall.server.onPeers(reachable(0, 1, 2, 3), hall.out);
-        assertThat(hall.out.sent).extracting(Recorder.Sent::to).containsExactly(2);
+        ServerFixture fixture = ServerFixture.gd(3);
+        fixture.server.onMessage(0, fixture.answer(0, fixture.out.next(Message.Downlink.class)), fixture.out);
+        fixture.server.onMessage(1, fixture.answer(1, fixture.out.next(Message.Downlink.class)), fixture.out);
+        fixture.out.sent.clear();
+        fixture.server.onPeers(reachable(0, 1, 3), fixture.out);
+        assertThat(fixture.out.closed()).hasSize(1);
+        assertThat(fixture.out.sent).extracting(Recorder.Sent::to).containsExactly(0, 1);
+        fixture.out.sent.clear();
+        fixture.server.onPeers(reachable(0, 1, 2, 3), fixture.out);
+        assertThat(fixture.out.sent).extracting(Recorder.Sent::to).containsExactly(2);
     }
 
     private static BitSet reachable(int... nodes) {
@@ -305,21 +308,21 @@ class ServerProtocolTest {
         TopK one = new TopK(Size.count(1));
         ServerMethod sparse = new Mcm(2, zero, Optimiser.plain(0.5), 1, 1, new Identity(), one, zero, false);
 
-        Hall behindByDense = afterFourRoundsWithoutTheFirst(dense);
+        ServerFixture behindByDense = afterFourRoundsWithoutTheFirst(dense);
         assertThat(firstOffer(behindByDense)).isInstanceOf(CatchUp.Snapshot.class);
-        Hall behindBySparse = afterFourRoundsWithoutTheFirst(sparse);
+        ServerFixture behindBySparse = afterFourRoundsWithoutTheFirst(sparse);
         assertThat(firstOffer(behindBySparse)).isInstanceOf(CatchUp.Replay.class);
         assertThat(((CatchUp.Replay) firstOffer(behindBySparse)).increments()).hasSize(5);
-        for (Hall hall : List.of(behindByDense, behindBySparse)) {
-            hall.round();
-            assertThat(hall.workers.get(0).replica(0).version()).isEqualTo(5);
-            assertThat(hall.out.incidents()).isEmpty();
-            assertThat(hall.out.of(Report.Evaluated.class).get(6).row().resyncs())
+        for (ServerFixture fixture : List.of(behindByDense, behindBySparse)) {
+            fixture.round();
+            assertThat(fixture.workers.get(0).replica(0).version()).isEqualTo(5);
+            assertThat(fixture.out.incidents()).isEmpty();
+            assertThat(fixture.out.of(Report.Evaluated.class).get(6).row().resyncs())
                     .isZero();
         }
     }
 
-    private static Hall afterFourRoundsWithoutTheFirst(ServerMethod method) {
+    private static ServerFixture afterFourRoundsWithoutTheFirst(ServerMethod method) {
         Sampling sampling = new Sampling() {
             @Override
             public int[] sample(long round) {
@@ -331,14 +334,15 @@ class ServerProtocolTest {
                 return 1;
             }
         };
-        Hall hall = new Hall(method, new Participation(sampling, 1, Participation.Deadline.NONE), 2, 100);
+        ServerFixture fixture =
+                new ServerFixture(method, new Participation(sampling, 1, Participation.Deadline.NONE), 2, 100);
         for (int round = 0; round < 5; round++) {
-            hall.round();
+            fixture.round();
         }
-        return hall;
+        return fixture;
     }
 
-    private static CatchUp firstOffer(Hall hall) {
-        return ((Message.Downlink) hall.out.sent.peek().message()).offers().get(0);
+    private static CatchUp firstOffer(ServerFixture fixture) {
+        return ((Message.Downlink) fixture.out.sent.peek().message()).offers().get(0);
     }
 }

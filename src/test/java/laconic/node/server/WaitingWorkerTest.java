@@ -20,16 +20,16 @@ import org.junit.jupiter.api.Test;
 class WaitingWorkerTest {
 
     /** Gradients x − 1 that become ready when the test decides. Records the calls that it receives. */
-    private static final class Elsewhere implements Gradients {
+    private static final class ManualGradients implements Gradients {
 
-        private final List<String> told = new ArrayList<>();
+        private final List<String> calls = new ArrayList<>();
         private boolean there;
         private String reason;
         private Report.Outcome outcome = Report.Outcome.FAILED;
 
         @Override
         public void begin(long round) {
-            told.add("begin " + round);
+            calls.add("begin " + round);
         }
 
         @Override
@@ -45,65 +45,65 @@ class WaitingWorkerTest {
 
         @Override
         public void settle(boolean counted) {
-            told.add(counted ? "counted" : "did not count");
+            calls.add(counted ? "counted" : "did not count");
         }
     }
 
-    private final Hall hall = Hall.diana(1);
-    private final Message.Downlink first = hall.out.next(Message.Downlink.class);
-    private final Elsewhere gradients = new Elsewhere();
-    private final WorkerNode worker = new WorkerNode(hall.method, hall.plan, 0, gradients, 0, false);
+    private final ServerFixture fixture = ServerFixture.diana(1);
+    private final Message.Downlink first = fixture.out.next(Message.Downlink.class);
+    private final ManualGradients gradients = new ManualGradients();
+    private final WorkerNode worker = new WorkerNode(fixture.method, fixture.plan, 0, gradients, 0, false);
     private final Recorder out = new Recorder();
 
     WaitingWorkerTest() {
-        gradients.told.clear(); // Of a step before the first.
+        gradients.calls.clear(); // Of a step before the first.
     }
 
-    private void hears(Message message) {
-        worker.onMessage(hall.plan.hub(), message, out);
+    private void receive(Message message) {
+        worker.onMessage(fixture.plan.hub(), message, out);
     }
 
     /** Completes the newest future that the worker waits for. */
-    private void news() {
+    private void completeFuture() {
         worker.onTimer(out.awaited.get(out.awaited.size() - 1), out);
     }
 
     @Test
     void answersOnceHoweverOftenItIsAsked() {
-        hears(first);
-        hears(first);
-        news();
-        hears(first);
+        receive(first);
+        receive(first);
+        completeFuture();
+        receive(first);
         assertThat(out.sent).isEmpty();
-        assertThat(gradients.told).containsExactly("did not count", "begin 0");
+        assertThat(gradients.calls).containsExactly("did not count", "begin 0");
 
         gradients.there = true;
-        news();
+        completeFuture();
         Message.Uplink uplink = out.next(Message.Uplink.class);
-        assertThat(uplink).isEqualTo(hall.answer(0, first)); // that of a worker which did not wait
+        assertThat(uplink).isEqualTo(fixture.answer(0, first)); // that of a worker which did not wait
         assertThat(uplink.repeatedBits()).isZero();
-        news();
+        completeFuture();
         assertThat(out.sent).isEmpty();
-        hears(first);
+        receive(first);
         assertThat(out.next(Message.Uplink.class)).isEqualTo(uplink);
     }
 
     /** Without a heartbeat the server would resend the whole request. */
     @Test
     void saysNowAndThenThatItIsAtWork() {
-        hears(first);
+        receive(first);
         Timer timer = out.timers.get(0);
         worker.onTimer(timer, out);
-        assertThat(out.next(Message.Heartbeat.class)).isEqualTo(new Message.Heartbeat(0, Hall.RETRY));
+        assertThat(out.next(Message.Heartbeat.class)).isEqualTo(new Message.Heartbeat(0, ServerFixture.RETRY));
         worker.onTimer(timer, out);
-        assertThat(out.next(Message.Heartbeat.class)).isEqualTo(new Message.Heartbeat(0, 2 * Hall.RETRY));
-        assertThat(out.delays).containsExactly(Hall.RETRY / 2, Hall.RETRY, 2 * Hall.RETRY);
+        assertThat(out.next(Message.Heartbeat.class)).isEqualTo(new Message.Heartbeat(0, 2 * ServerFixture.RETRY));
+        assertThat(out.delays).containsExactly(ServerFixture.RETRY / 2, ServerFixture.RETRY, 2 * ServerFixture.RETRY);
 
-        hears(later(4));
+        receive(later(4));
         worker.onTimer(timer, out);
         assertThat(out.sent).as("that round is over").isEmpty();
         gradients.there = true;
-        news();
+        completeFuture();
         out.next(Message.Uplink.class);
         worker.onTimer(out.timers.get(3), out);
         assertThat(out.sent).as("it has answered").isEmpty();
@@ -111,13 +111,13 @@ class WaitingWorkerTest {
 
     @Test
     void leavesAStepForThatOfANewerRound() {
-        hears(first);
-        hears(later(4));
-        assertThat(gradients.told).containsExactly("did not count", "begin 0", "did not count", "begin 4");
+        receive(first);
+        receive(later(4));
+        assertThat(gradients.calls).containsExactly("did not count", "begin 0", "did not count", "begin 4");
         gradients.there = true;
         worker.onTimer(out.awaited.get(0), out);
         assertThat(out.sent).as("the news are of the round before").isEmpty();
-        news();
+        completeFuture();
         assertThat(out.next(Message.Uplink.class).round()).isEqualTo(4);
         assertThat(out.reports).isEmpty();
     }
@@ -132,7 +132,7 @@ class WaitingWorkerTest {
     @Test
     void declinesARoundAndSaysWhy() {
         gradients.reason = "its process has died three times";
-        hears(first);
+        receive(first);
         assertThat(out.next(Message.NodeFailure.class).reason()).isEqualTo("its process has died three times");
         Message.Uplink declined = out.next(Message.Uplink.class);
         assertThat(declined.increments()).isEmpty();
@@ -141,9 +141,9 @@ class WaitingWorkerTest {
 
         gradients.reason = null;
         gradients.there = true;
-        hears(later(1));
+        receive(later(1));
         assertThat(out.next(Message.Uplink.class).increments()).hasSize(1);
-        assertThat(gradients.told).containsExactly("did not count", "begin 0", "did not count", "begin 1");
+        assertThat(gradients.calls).containsExactly("did not count", "begin 0", "did not count", "begin 1");
     }
 
     /** A server that may have missed the reply retries, and gets an answer without a payload. */
@@ -152,11 +152,11 @@ class WaitingWorkerTest {
         gradients.reason = "its loop has come to its end";
         gradients.outcome = Report.Outcome.STOPPED;
         Message.NodeFailure left = new Message.NodeFailure(Report.Outcome.STOPPED, gradients.reason);
-        hears(first);
+        receive(first);
         assertThat(out.next(Message.NodeFailure.class)).isEqualTo(left);
         assertThat(out.sent).isEmpty();
         assertThat(out.reports).isEmpty();
-        hears(first);
+        receive(first);
         assertThat(out.next(Message.NodeFailure.class)).isEqualTo(left);
         assertThat(out.next(Message.Uplink.class).increments()).isEmpty();
     }
@@ -164,25 +164,25 @@ class WaitingWorkerTest {
     /** A waiting worker's checkpoint is that of a worker that has not received the request. */
     @Test
     void takesTheStepAnewInAnotherProcess() throws DecodeException {
-        hears(first);
+        receive(first);
         SavedState state = worker.save();
-        Elsewhere others = new Elsewhere();
+        ManualGradients others = new ManualGradients();
         others.there = true;
-        WorkerNode next = new WorkerNode(hall.method, hall.plan, 0, others, 0, false);
+        WorkerNode next = new WorkerNode(fixture.method, fixture.plan, 0, others, 0, false);
         next.restore(state, List.of());
-        next.onMessage(hall.plan.hub(), first, out);
-        assertThat(out.next(Message.Uplink.class)).isEqualTo(hall.answer(0, first));
+        next.onMessage(fixture.plan.hub(), first, out);
+        assertThat(out.next(Message.Uplink.class)).isEqualTo(fixture.answer(0, first));
     }
 
     @Test
     void forgetsTheStepWhenItJoinsAnew() {
-        hears(first);
-        hears(new Message.Downlink(
+        receive(first);
+        receive(new Message.Downlink(
                 first.term(), first.incarnation() + 1, 1, 0, Message.Downlink.NONE, first.offers(), 0));
         out.next(Message.Join.class);
         gradients.there = true;
-        news();
+        completeFuture();
         assertThat(out.sent).isEmpty();
-        assertThat(gradients.told).endsWith("did not count");
+        assertThat(gradients.calls).endsWith("did not count");
     }
 }

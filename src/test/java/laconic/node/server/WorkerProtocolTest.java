@@ -18,51 +18,51 @@ class WorkerProtocolTest {
     /** I2 and I3: the memory moves when that very uplink is acknowledged, and an unacknowledged step never happened. */
     @Test
     void movesItsMemoryWhenItsUplinkCounted() {
-        Hall hall = Hall.diana(1);
-        Message.Downlink first = hall.out.next(Message.Downlink.class);
-        Message.Uplink uplink = hall.answer(0, first);
-        assertThat(hall.workers.get(0).replica(1).version()).isZero();
-        hall.server.onMessage(0, uplink, hall.out);
-        Message.Downlink second = hall.out.next(Message.Downlink.class);
+        ServerFixture fixture = ServerFixture.diana(1);
+        Message.Downlink first = fixture.out.next(Message.Downlink.class);
+        Message.Uplink uplink = fixture.answer(0, first);
+        assertThat(fixture.workers.get(0).replica(1).version()).isZero();
+        fixture.server.onMessage(0, uplink, fixture.out);
+        Message.Downlink second = fixture.out.next(Message.Downlink.class);
         assertThat(second.acknowledged()).isZero();
-        hall.answer(0, second);
-        assertThat(hall.workers.get(0).replica(1).version()).isEqualTo(1);
+        fixture.answer(0, second);
+        assertThat(fixture.workers.get(0).replica(1).version()).isEqualTo(1);
         // h = ½ (0 − 1), from one acknowledged uplink.
-        assertThat(hall.workers.get(0).replica(1).now()).containsExactly(-0.5, -0.5);
+        assertThat(fixture.workers.get(0).replica(1).now()).containsExactly(-0.5, -0.5);
     }
 
     @Test
     void forgetsAStepThatDidNotCount() {
         Participation half = new Participation(Sampling.everyone(2), 0.5, new Participation.Deadline(100));
-        Hall hall = new Hall(Hall.diana(2).method, half, 2, 100);
-        Message.Downlink toFirst = hall.out.next(Message.Downlink.class);
-        hall.answer(1, hall.out.next(Message.Downlink.class));
-        hall.server.onMessage(0, hall.answer(0, toFirst), hall.out);
-        hall.server.onTimer(new Timer(Timer.Cause.DEADLINE, 0), hall.out);
-        hall.out.now = Hall.RETRY;
-        hall.out.sent.clear();
-        hall.server.onTimer(new Timer(Timer.Cause.DEADLINE, 1), hall.out);
-        Message.Downlink next = (Message.Downlink) hall.out.sent.stream()
+        ServerFixture fixture = new ServerFixture(ServerFixture.diana(2).method, half, 2, 100);
+        Message.Downlink toFirst = fixture.out.next(Message.Downlink.class);
+        fixture.answer(1, fixture.out.next(Message.Downlink.class));
+        fixture.server.onMessage(0, fixture.answer(0, toFirst), fixture.out);
+        fixture.server.onTimer(new Timer(Timer.Cause.DEADLINE, 0), fixture.out);
+        fixture.out.now = ServerFixture.RETRY;
+        fixture.out.sent.clear();
+        fixture.server.onTimer(new Timer(Timer.Cause.DEADLINE, 1), fixture.out);
+        Message.Downlink next = (Message.Downlink) fixture.out.sent.stream()
                 .filter(sent -> sent.to() == 1)
                 .findFirst()
                 .orElseThrow()
                 .message();
         assertThat(next.acknowledged()).isEqualTo(Message.Downlink.NONE);
-        Message.Uplink uplink = hall.answer(1, next);
-        assertThat(hall.workers.get(1).replica(1).version()).isZero();
+        Message.Uplink uplink = fixture.answer(1, next);
+        assertThat(fixture.workers.get(1).replica(1).version()).isZero();
         assertThat(uplink.lostBits()).isPositive();
-        assertThat(hall.workers.get(1).joining()).isFalse();
+        assertThat(fixture.workers.get(1).joining()).isFalse();
     }
 
     @Test
     void ignoresWhatIsOver() {
-        Hall hall = Hall.diana(1);
-        Message.Downlink first = hall.out.next(Message.Downlink.class);
-        hall.server.onMessage(0, hall.answer(0, first), hall.out);
-        Message.Downlink second = hall.out.next(Message.Downlink.class);
-        hall.answer(0, second);
-        WorkerNode worker = hall.workers.get(0);
-        Recorder out = hall.outs.get(0);
+        ServerFixture fixture = ServerFixture.diana(1);
+        Message.Downlink first = fixture.out.next(Message.Downlink.class);
+        fixture.server.onMessage(0, fixture.answer(0, first), fixture.out);
+        Message.Downlink second = fixture.out.next(Message.Downlink.class);
+        fixture.answer(0, second);
+        WorkerNode worker = fixture.workers.get(0);
+        Recorder out = fixture.outs.get(0);
         worker.onMessage(1, first, out);
         worker.onMessage(1, like(second, 0, second.incarnation(), 9), out);
         worker.onMessage(1, like(second, second.term(), -1, 9), out);
@@ -92,19 +92,20 @@ class WorkerProtocolTest {
     /** Joining again would bring the same state, in an endless loop. */
     @Test
     void endsARunWhoseStateNobodyCanTake() {
-        Hall hall = Hall.diana(1);
-        WorkerNode worker = hall.workers.get(0);
-        Recorder out = hall.outs.get(0);
-        worker.onMessage(1, offer(hall.out.next(Message.Downlink.class), new CatchUp.Replay(0, List.of()), 4711), out);
-        hall.server.onMessage(0, out.next(Message.Join.class), hall.out);
-        worker.onMessage(1, hall.out.next(Message.Welcome.class), out);
-        Message.Downlink whole = hall.out.next(Message.Downlink.class);
+        ServerFixture fixture = ServerFixture.diana(1);
+        WorkerNode worker = fixture.workers.get(0);
+        Recorder out = fixture.outs.get(0);
+        worker.onMessage(
+                1, offer(fixture.out.next(Message.Downlink.class), new CatchUp.Replay(0, List.of()), 4711), out);
+        fixture.server.onMessage(0, out.next(Message.Join.class), fixture.out);
+        worker.onMessage(1, fixture.out.next(Message.Welcome.class), out);
+        Message.Downlink whole = fixture.out.next(Message.Downlink.class);
         worker.onMessage(1, offer(whole, whole.offers().get(0), 4711), out);
 
         assertThat(worker.joining()).isFalse();
-        hall.server.onMessage(0, out.next(Message.NodeFailure.class), hall.out);
-        hall.server.onMessage(0, out.next(Message.Uplink.class), hall.out);
-        Report.Finished end = hall.out.of(Report.Finished.class).get(0);
+        fixture.server.onMessage(0, out.next(Message.NodeFailure.class), fixture.out);
+        fixture.server.onMessage(0, out.next(Message.Uplink.class), fixture.out);
+        Report.Finished end = fixture.out.of(Report.Finished.class).get(0);
         assertThat(end.outcome()).isEqualTo(Report.Outcome.FAILED);
         assertThat(end.reason())
                 .isEqualTo(
@@ -116,12 +117,12 @@ class WorkerProtocolTest {
     }
 
     private static void expectJoin(Change change, Kind kind) {
-        Hall hall = Hall.diana(1);
-        Message.Downlink first = hall.out.next(Message.Downlink.class);
-        hall.server.onMessage(0, hall.answer(0, first), hall.out);
-        Message.Downlink second = hall.out.next(Message.Downlink.class);
-        WorkerNode worker = hall.workers.get(0);
-        Recorder out = hall.outs.get(0);
+        ServerFixture fixture = ServerFixture.diana(1);
+        Message.Downlink first = fixture.out.next(Message.Downlink.class);
+        fixture.server.onMessage(0, fixture.answer(0, first), fixture.out);
+        Message.Downlink second = fixture.out.next(Message.Downlink.class);
+        WorkerNode worker = fixture.workers.get(0);
+        Recorder out = fixture.outs.get(0);
         worker.onMessage(1, change.of(second), out);
         assertThat(out.lastIncident().kind()).isEqualTo(kind);
         assertThat(worker.joining()).isTrue();
@@ -133,10 +134,10 @@ class WorkerProtocolTest {
         assertThat(out.next(Message.Join.class))
                 .as("asked again under the same name")
                 .isEqualTo(join);
-        hall.server.onMessage(0, join, hall.out);
-        worker.onMessage(1, hall.out.next(Message.Welcome.class), out);
-        hall.server.onMessage(0, hall.answer(0, hall.out.next(Message.Downlink.class)), hall.out);
-        assertThat(hall.out.closed()).hasSize(2);
+        fixture.server.onMessage(0, join, fixture.out);
+        worker.onMessage(1, fixture.out.next(Message.Welcome.class), out);
+        fixture.server.onMessage(0, fixture.answer(0, fixture.out.next(Message.Downlink.class)), fixture.out);
+        assertThat(fixture.out.closed()).hasSize(2);
         assertThat(worker.replica(0).digest()).isNotZero();
         assertThat(worker.replica(1).version()).isEqualTo(1);
         assertThat(worker.replica(1).now()).containsExactly(-0.5, -0.5);

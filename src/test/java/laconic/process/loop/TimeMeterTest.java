@@ -79,7 +79,7 @@ class TimeMeterTest {
     }
 
     @Test
-    void aSlowLinkIsToldFromWaitingForItsWorkerWhateverTheClocksSay() {
+    void aSlowLinkIsDistinguishedFromWaitingDespiteClockSkew() {
         meter.onTimer(0, out);
         for (long round = 0; round < 5; round++) {
             exchange(0, round, 1000, 0.25, 0.25);

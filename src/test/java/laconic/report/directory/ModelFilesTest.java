@@ -16,7 +16,7 @@ import java.util.stream.DoubleStream;
 import java.util.zip.CRC32;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
-import laconic.Child;
+import laconic.ChildProcess;
 import laconic.objective.Layer;
 import laconic.objective.NetworkShape;
 import laconic.process.PythonScripts;
@@ -161,10 +161,10 @@ class ModelFilesTest {
                 """;
         List<String> command = new ArrayList<>(PythonScripts.PYTHON);
         command.addAll(List.of("-c", program));
-        Child python = Child.run(
+        ChildProcess python = ChildProcess.run(
                 new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true));
-        assertThat(python.code()).as(python.said()).isZero();
-        List<String> lines = python.said().lines().toList();
+        assertThat(python.code()).as(python.stdout()).isZero();
+        List<String> lines = python.stdout().lines().toList();
         assertThat(lines).hasSize(4);
         assertThat(lines.get(0)).startsWith("layer1.weight (3, 2) ");
         assertThat(lines.get(3)).startsWith("layer2.bias (2,) ");

@@ -41,7 +41,7 @@ class ComparisonTest {
     }
 
     @Test
-    void theTableTellsFinalNumbersAndTheWayToEachTarget() {
+    void theTableShowsFinalNumbersAndTheCostOfEachTarget() {
         String table = Comparison.table(List.of(decades("a", 1, 1), decades("longer", 2, 1000)));
         assertThat(table).isEqualTo("""
                         run     method  seed  rounds  loss    gap  total bits  time  rounds/s
@@ -98,7 +98,7 @@ class ComparisonTest {
     }
 
     @Test
-    void labelsTellEqualNamesApart() {
+    void labelsDistinguishEqualNames() {
         List<Run> runs = List.of(decades("a", 1, 1), decades("a", 2, 1), decades("a", 2, 1), decades("b", 1, 1));
         assertThat(Comparison.labels(runs)).containsExactly("a, seed 1", "a, seed 2, no. 2", "a, seed 2, no. 3", "b");
         Run other = new Run("a", "ef21", 1, runs.get(0).rounds(), Map.of(), "");

@@ -111,10 +111,10 @@ public class RunReportTest {
         Run run = new Run("long", "sgd", 1, SampleRuns.rounds(columns), Map.of(), "");
         String html = page(run);
         assertThat(html.length()).isLessThan(2_000_000);
-        JsonNode kept = data(html).get("runs").get(0).get("columns");
-        assertThat(kept.get("loss")).anyMatch(value -> value.doubleValue() == 1e6);
-        assertThat(kept.get("gap")).anyMatch(value -> value.doubleValue() == -1e6);
-        JsonNode round = kept.get("round");
+        JsonNode downsampled = data(html).get("runs").get(0).get("columns");
+        assertThat(downsampled.get("loss")).anyMatch(value -> value.doubleValue() == 1e6);
+        assertThat(downsampled.get("gap")).anyMatch(value -> value.doubleValue() == -1e6);
+        JsonNode round = downsampled.get("round");
         assertThat(round.get(0).intValue()).isZero();
         assertThat(round.get(round.size() - 1).intValue()).isEqualTo(rows - 1);
         for (int i = 1; i < round.size(); i++) {

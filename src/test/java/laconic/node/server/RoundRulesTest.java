@@ -8,7 +8,7 @@ import laconic.math.SeededRandomness;
 import org.junit.jupiter.api.Test;
 
 /** Tests which workers are sampled for a round, and when a round closes. */
-class RulesTest {
+class RoundRulesTest {
 
     private static final int N = 8;
     private static final SeededRandomness RANDOMNESS = new SeededRandomness(3, N);

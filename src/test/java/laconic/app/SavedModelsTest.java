@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the model files that the key {@code keep} selects: each equals the final model of a run that stops at its round. */
-class KeptModelsTest {
+class SavedModelsTest {
 
     private static final String TEXT = """
             workers = 4

@@ -22,7 +22,7 @@ import jdk.jfr.consumer.RecordingFile;
  * A profiler that divides this JVM's processor time among the stages of a round. The threads of connections count as a whole, because most
  * of their time is the kernel's. The time of the other threads is divided by samples of the flight recorder.
  */
-final class Stages {
+final class CpuProfile {
 
     /** A part of a round. A sample belongs to the first of these that has a frame of its stack. */
     enum Stage {
@@ -95,7 +95,7 @@ final class Stages {
     private double sampledNanos;
 
     /** Starts the recorder, which takes a while. */
-    Stages() {
+    CpuProfile() {
         recording.enable(SAMPLE).withPeriod(PERIOD);
         recording.start();
     }

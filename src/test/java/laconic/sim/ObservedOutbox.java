@@ -9,11 +9,11 @@ import laconic.node.Report;
 import laconic.node.Timer;
 
 /** An outbox that passes every sent message to an observer. */
-record Noted(Outbox out, BiConsumer<Integer, Message> look) implements Outbox {
+record ObservedOutbox(Outbox out, BiConsumer<Integer, Message> observer) implements Outbox {
 
     @Override
     public void send(int to, Message message) {
-        look.accept(to, message);
+        observer.accept(to, message);
         out.send(to, message);
     }
 

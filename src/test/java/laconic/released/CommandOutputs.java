@@ -18,7 +18,7 @@ import java.util.zip.ZipFile;
 import laconic.app.Cli;
 
 /** Lists the commands' JSON fields, output files and exit codes, from small runs, for the compatibility test. */
-final class Outputs {
+final class CommandOutputs {
 
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String EXPERIMENT = """
@@ -38,13 +38,13 @@ final class Outputs {
     private final Path directory;
     private final Path experiment;
 
-    private Outputs(Path directory) throws IOException {
+    private CommandOutputs(Path directory) throws IOException {
         this.directory = directory;
         experiment = Files.writeString(directory.resolve("small.conf"), EXPERIMENT);
     }
 
     static Set<String> lines(Path directory) throws IOException {
-        Outputs outputs = new Outputs(directory);
+        CommandOutputs outputs = new CommandOutputs(directory);
         outputs.runs();
         outputs.others();
         outputs.measurements();
@@ -59,13 +59,14 @@ final class Outputs {
         simulate("a run that nothing ends", LOST, "participation={ quorum = 1 }");
         simulate("a key that there is not", "method.steps=1");
         List<String> far = List.of("--set", "method.step=1e300", "--set", "optimum=none");
-        says("violated invariants", Stream.of("simulate", experiment, "--json", "--seeds", "1..1"), far.stream());
+        recordOutput(
+                "violated invariants", Stream.of("simulate", experiment, "--json", "--seeds", "1..1"), far.stream());
     }
 
     /** @param changes options, and what takes the place of the file's own */
     private void simulate(String what, String... changes) throws IOException {
         Path run = directory.resolve(what);
-        says(
+        recordOutput(
                 what,
                 Stream.of("simulate", experiment, "--json", "--out", run),
                 Stream.of(changes).flatMap(each -> each.startsWith("--") ? Stream.of(each) : Stream.of("--set", each)));
@@ -74,18 +75,22 @@ final class Outputs {
 
     private void others() throws IOException {
         Path run = directory.resolve("a run of peers");
-        says("compared runs", Stream.of("compare", run, "--json", "--out", directory.resolve("page.html")));
+        recordOutput("compared runs", Stream.of("compare", run, "--json", "--out", directory.resolve("page.html")));
         Path sweep = directory.resolve("sweep");
-        says("a sweep", Stream.of("sweep", experiment, "--json", "--over", "seed=1..2", "--out", sweep));
+        recordOutput("a sweep", Stream.of("sweep", experiment, "--json", "--over", "seed=1..2", "--out", sweep));
         written("sweep", sweep);
         Path claims = directory.resolve("claims");
-        says("a claim without data", Stream.of("reproduce", "mcm-a9a", "--json", "--data", directory, "--out", claims));
+        recordOutput(
+                "a claim without data",
+                Stream.of("reproduce", "mcm-a9a", "--json", "--data", directory, "--out", claims));
         written("reproduce", claims);
-        says("a data file", Stream.of("data", Path.of("src", "test", "resources", "data", "iris.csv"), "--json"));
-        says("advice", Stream.of("advise", experiment, "--json", "--probe", "10", "--set", "participation=null"));
+        recordOutput(
+                "a data file", Stream.of("data", Path.of("src", "test", "resources", "data", "iris.csv"), "--json"));
+        recordOutput(
+                "advice", Stream.of("advise", experiment, "--json", "--probe", "10", "--set", "participation=null"));
         lines.removeIf(
                 line -> line.matches("json advise .*: .*")); // What is null there depends on how fast this machine is.
-        says("a list", Stream.of("list", "--json"));
+        recordOutput("a list", Stream.of("list", "--json"));
     }
 
     private void measurements() throws IOException {
@@ -100,12 +105,12 @@ final class Outputs {
         }
     }
 
-    private void says(String what, Stream<?>... words) throws JsonProcessingException {
+    private void recordOutput(String what, Stream<?>... words) throws JsonProcessingException {
         Object[] all = Stream.of(words).flatMap(each -> each).toArray();
-        Cli said = Cli.run(all);
-        assertThat(said.err()).as(what).doesNotContain("internal error");
-        lines.add("exit " + said.code() + " after " + what);
-        for (String line : said.out().lines().toList()) {
+        Cli result = Cli.run(all);
+        assertThat(result.err()).as(what).doesNotContain("internal error");
+        lines.add("exit " + result.code() + " after " + what);
+        for (String line : result.out().lines().toList()) {
             json("json " + all[0], JSON.readTree(line), lines);
         }
     }

@@ -9,14 +9,14 @@ import laconic.node.Evaluator;
 import laconic.node.Message;
 
 /** Creates evaluators for tests that compute a given loss function and answer late. */
-final class LateLooks {
+final class LateEvaluators {
 
-    private LateLooks() {}
+    private LateEvaluators() {}
 
     /** Answers each request after two unsuccessful polls. The model file is the numbers as text, one in each chunk. */
     static AsyncEvaluator at(ToDoubleFunction<double[]> loss) {
-        return (look, held) -> new AsyncEvaluator.Pending() {
-            private final float[] x = held == null ? look.x() : held.floats(0, held.length());
+        return (request, held) -> new AsyncEvaluator.Pending() {
+            private final float[] x = held == null ? request.x() : held.floats(0, held.length());
             private int asked;
 
             @Override
@@ -26,7 +26,7 @@ final class LateLooks {
                 return asked++ < 2
                         ? null
                         : new Message.EvaluationResult(
-                                look.round(),
+                                request.round(),
                                 new Evaluator.Evaluation(loss.applyAsDouble(wide), Double.NaN, Double.NaN),
                                 new byte[0]);
             }
@@ -34,7 +34,7 @@ final class LateLooks {
             @Override
             public AsyncEvaluator.Pending chunk(int index) {
                 byte[] text = (x[index] + " ").getBytes(StandardCharsets.US_ASCII);
-                return () -> new Message.FileChunk(look.round(), index, x.length, Chunks.Chunk.of(text));
+                return () -> new Message.FileChunk(request.round(), index, x.length, Chunks.Chunk.of(text));
             }
         };
     }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a simulated run that waits for a permanently lost node ends and reports why. */
-class HopelessRunTest {
+class StalledRunTest {
 
     private static final String FAULT = "faults={ crash = [{ node = worker-1, at = 50ms }] }";
     private static final String NETWORK = "network={ latency = 1ms, compute = 1ms }";
@@ -27,7 +27,7 @@ class HopelessRunTest {
 
     @Tag("long")
     @Test
-    void oneThatDoesWithoutGoesOn() {
+    void oneThatDoesWithoutContinues() {
         Cli ran = Cli.run(
                 "simulate", "--set", FAULT, "--set", NETWORK, "--set", "participation.quorum=0.5", "--out", out());
 

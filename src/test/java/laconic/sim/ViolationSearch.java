@@ -10,26 +10,26 @@ import laconic.node.Report;
 import laconic.node.server.Participation;
 
 /** Searches for an invariant violation with one seed. The mutation tests run it inside a {@link MutatedSystem}. */
-final class Hunt implements LongFunction<String> {
+final class ViolationSearch implements LongFunction<String> {
 
     private static final String[] WITHOUT_BARRIER = {"ef-sgd", "diana", "mcm", "ef21", "rand-mcm", "ef21-p"};
 
-    private final Mutant.Prey prey;
+    private final Mutant.Target target;
 
-    /** @param prey the name of a {@link Mutant.Prey}, which this system's own enum has */
-    Hunt(String prey) {
-        this.prey = Mutant.Prey.valueOf(prey);
+    /** @param target the name of a {@link Mutant.Target}, which this system's own enum has */
+    ViolationSearch(String target) {
+        this.target = Mutant.Target.valueOf(target);
     }
 
     /** A method after another, so that few seeds see all of them. */
     @Override
     public String apply(long seed) {
         MethodCase[] methods = MethodCase.values();
-        return switch (prey) {
+        return switch (target) {
             case EDGES -> ExchangeSwarm.violation(seed);
             case PEERS -> seed % 2 == 0 ? GossipSwarm.violation(seed / 2) : MembershipSwarm.violation(seed);
             case ROUNDS -> new Swarm(methods[(int) (seed % methods.length)], seed).violation();
-            case CUTS -> CutSwarm.violation(seed);
+            case SNAPSHOTS -> SnapshotSwarm.violation(seed);
             case FLIPS -> flipped(seed);
             case PLACEMENT -> PlacementSwarm.violation(seed);
             case ASYNCHRONOUS -> simulated(WITHOUT_BARRIER[(int) (seed % WITHOUT_BARRIER.length)], 3 * seed);
@@ -53,8 +53,8 @@ final class Hunt implements LongFunction<String> {
 
     /** What {@code laconic simulate} finds: its swarm draws runs without a barrier at every third seed. */
     private static String simulated(String method, long seed) {
-        StringWriter said = new StringWriter();
-        PrintWriter out = new PrintWriter(said);
+        StringWriter output = new StringWriter();
+        PrintWriter out = new PrintWriter(output);
         try {
             Method execute = Class.forName("laconic.app.Main")
                     .getDeclaredMethod("execute", PrintWriter.class, PrintWriter.class, String[].class);
@@ -70,7 +70,7 @@ final class Hunt implements LongFunction<String> {
             };
             return (int) execute.invoke(null, out, out, words) == 0
                     ? null
-                    : said.toString().lines().findFirst().orElse("");
+                    : output.toString().lines().findFirst().orElse("");
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(e);
         }

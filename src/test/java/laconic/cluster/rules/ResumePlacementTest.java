@@ -15,7 +15,7 @@ import laconic.frame.FrameVersions;
 import org.junit.jupiter.api.Test;
 
 /** Tests which nodes a restarted server waits for when it resumes a run. The run has four nodes on members a and b. */
-class TakeUpTest implements Placement.Effects<String, String> {
+class ResumePlacementTest implements Placement.Effects<String, String> {
 
     private static final FrameVersions WIRES = FrameVersions.OURS;
 
@@ -99,8 +99,8 @@ class TakeUpTest implements Placement.Effects<String, String> {
     }
 
     @Override
-    public void ask(String member, Placement.Request question) {
-        done.add(member + ": " + question.getClass().getSimpleName());
+    public void ask(String member, Placement.Request request) {
+        done.add(member + ": " + request.getClass().getSimpleName());
     }
 
     @Override

@@ -20,7 +20,7 @@ import laconic.node.Schedule;
 import laconic.node.Stop;
 
 /** A test fixture of one server and its workers, whose messages the test delivers by hand. Worker i's gradient is x − (i + 1). */
-final class Hall {
+final class ServerFixture {
 
     static final long RETRY = 1_000;
     static final double GAMMA = 0.5;
@@ -33,7 +33,7 @@ final class Hall {
     final List<WorkerNode> workers = new ArrayList<>();
     final List<Recorder> outs = new ArrayList<>();
 
-    Hall(ServerMethod method, Participation participation, int n, long rounds) {
+    ServerFixture(ServerMethod method, Participation participation, int n, long rounds) {
         this.n = n;
         this.method = method;
         Randomness randomness = new SeededRandomness(1, n);
@@ -48,12 +48,12 @@ final class Hall {
         server.onStart(out);
     }
 
-    static Hall gd(int n) {
-        return new Hall(gradientDescent(n), Participation.full(n), n, 100);
+    static ServerFixture gd(int n) {
+        return new ServerFixture(gradientDescent(n), Participation.full(n), n, 100);
     }
 
-    static Hall diana(int n) {
-        return new Hall(
+    static ServerFixture diana(int n) {
+        return new ServerFixture(
                 new Diana(n, new double[2], Optimiser.plain(GAMMA), 0.5, new Identity(), false, 1),
                 Participation.full(n),
                 n,
@@ -92,11 +92,11 @@ final class Hall {
 
     /** Takes the server's messages of this round to the workers and their answers back: one whole round. */
     void round() {
-        int letters = out.sent.size();
-        for (int k = 0; k < letters; k++) {
-            Recorder.Sent letter = out.sent.remove();
-            Message.Uplink uplink = answer(letter.to(), (Message.Downlink) letter.message());
-            server.onMessage(letter.to(), uplink, out);
+        int sentCount = out.sent.size();
+        for (int k = 0; k < sentCount; k++) {
+            Recorder.Sent envelope = out.sent.remove();
+            Message.Uplink uplink = answer(envelope.to(), (Message.Downlink) envelope.message());
+            server.onMessage(envelope.to(), uplink, out);
         }
     }
 }

@@ -20,7 +20,7 @@ import laconic.trial.Trial;
  * Simulates one seeded run with snapshots over a lossy network, then resumes it from one of the snapshots. The resumed run loses other
  * messages and must match the reference algorithm on its own participation. Gradients are late and their sources stateful.
  */
-final class CutSwarm {
+final class SnapshotSwarm {
 
     private static final String TEXT = """
             workers = 4
@@ -38,26 +38,27 @@ final class CutSwarm {
     private static final long RETRY_NANOS = 1_000_000_000L;
     private static final long LATE_NANOS = 10_000_000L;
 
-    private CutSwarm() {}
+    private SnapshotSwarm() {}
 
     /** The first thing that is wrong, or null. */
     static String violation(long seed) {
         List<String> overrides = new ArrayList<>(Catalogue.exampleOverrides(METHODS[(int) (seed % METHODS.length)]));
         overrides.add("seed=" + seed);
         Trial trial = Trial.of(Experiment.parse(TEXT, "cut", null, overrides));
-        List<GlobalSnapshot> cuts = new ArrayList<>();
+        List<GlobalSnapshot> snapshots = new ArrayList<>();
         List<Report> whole = new ArrayList<>();
-        simulator(trial, seed, whole).onSnapshot(cuts::add).run();
-        GlobalSnapshot cut = cuts.get((int) (seed % cuts.size()));
+        simulator(trial, seed, whole).onSnapshot(snapshots::add).run();
+        GlobalSnapshot snapshot = snapshots.get((int) (seed % snapshots.size()));
         List<Report> rest = new ArrayList<>();
         try {
-            simulator(trial, seed + 1, rest).from(cut).run();
+            simulator(trial, seed + 1, rest).from(snapshot).run();
             List<Report.RoundClosed> rounds = closed(whole);
-            rounds.removeIf(round -> cut.round() == 0 || round.round() >= cut.round()); // a dense start is round -1
+            rounds.removeIf(
+                    round -> snapshot.round() == 0 || round.round() >= snapshot.round()); // a dense start is round -1
             rounds.addAll(closed(rest));
             Report.Finished finished = (Report.Finished) rest.get(rest.size() - 1);
             boolean same = Arrays.equals(replayed(trial, rounds), finished.model());
-            return same ? null : overrides.get(0) + " ends elsewhere after round " + cut.round();
+            return same ? null : overrides.get(0) + " ends elsewhere after round " + snapshot.round();
         } catch (DecodeException | RuntimeException e) {
             return overrides.get(0) + ": " + e;
         }
@@ -87,8 +88,8 @@ final class CutSwarm {
     }
 
     private static Simulator simulator(Trial trial, long seed, List<Report> reports) {
-        Trial kept = trial.withCheckpoints().retryingAfter(RETRY_NANOS);
-        NodeFactory processes = (number, process, returning, watch) -> kept.start(
+        Trial checkpointed = trial.withCheckpoints().retryingAfter(RETRY_NANOS);
+        NodeFactory processes = (number, process, returning, watch) -> checkpointed.start(
                 number,
                 process,
                 returning,

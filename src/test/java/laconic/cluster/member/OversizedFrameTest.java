@@ -21,34 +21,34 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.zip.GZIPOutputStream;
-import laconic.Child;
+import laconic.ChildProcess;
 import laconic.cluster.protocol.Control;
 import laconic.cluster.wire.AkkaSettings;
 import org.junit.jupiter.api.Test;
 
 /** Tests that short frames that declare two gigabytes are refused in a JVM with 64 MB. */
-class BombTest {
+class OversizedFrameTest {
 
     private static final long CLAIMED = Integer.MAX_VALUE;
 
     @Test
     void claimsOfTwoGigabytesAreRefusedUnder64Megabytes() throws Exception {
-        Child child = Child.run(new ProcessBuilder(
-                        Child.java(),
+        ChildProcess child = ChildProcess.run(new ProcessBuilder(
+                        ChildProcess.java(),
                         "-Xmx64m",
                         "-XX:+ExitOnOutOfMemoryError",
                         "-XX:TieredStopAtLevel=1",
                         "-cp",
                         classPath(),
-                        BombTest.class.getName())
+                        OversizedFrameTest.class.getName())
                 .redirectErrorStream(true));
-        assertThat(child.code()).as(child.said()).isZero();
-        assertThat(child.said().lines().filter(line -> line.startsWith("refused")))
+        assertThat(child.code()).as(child.stdout()).isZero();
+        assertThat(child.stdout().lines().filter(line -> line.startsWith("refused")))
                 .hasSize(30);
     }
 
     private static String classPath() {
-        return BombTest.class.getClassLoader() instanceof URLClassLoader loader
+        return OversizedFrameTest.class.getClassLoader() instanceof URLClassLoader loader
                 ? Arrays.stream(loader.getURLs()).map(URL::getPath).collect(Collectors.joining(File.pathSeparator))
                 : System.getProperty("java.class.path");
     }

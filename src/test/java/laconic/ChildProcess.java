@@ -6,15 +6,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Runs a child process to its end and holds its exit code and standard output. */
-public record Child(int code, String said) {
+public record ChildProcess(int code, String stdout) {
 
     /** Runs it. A test that is given up, because it hangs, takes its child along: nothing here waits without a way out. */
-    public static Child run(ProcessBuilder program) throws IOException, InterruptedException {
+    public static ChildProcess run(ProcessBuilder program) throws IOException, InterruptedException {
         Path output = Files.createTempFile("child", ".txt");
         try {
             Process process = program.redirectOutput(output.toFile()).start();
             try {
-                return new Child(process.waitFor(), new String(Files.readAllBytes(output), StandardCharsets.UTF_8));
+                return new ChildProcess(
+                        process.waitFor(), new String(Files.readAllBytes(output), StandardCharsets.UTF_8));
             } finally {
                 process.descendants().forEach(ProcessHandle::destroyForcibly);
                 process.destroyForcibly();

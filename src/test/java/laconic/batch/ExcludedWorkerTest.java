@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that without compression a worker that is lost from the start and excluded from the mean has no effect on any method. */
-class LeavingTest {
+class ExcludedWorkerTest {
 
     private static final int ROWS_EACH = 4;
     private static final int ROUNDS = 40;

@@ -10,31 +10,32 @@ import laconic.node.Report;
 import org.junit.jupiter.api.Test;
 
 /** Tests how the benchmark attributes profiler samples to the stages of a round. */
-class StagesTest {
+class CpuProfileTest {
 
     /** Adding signs and reading them are both done by the compressor's classes. */
     @Test
     void sampleBelongsToWhatItIsDoneFor() {
-        assertThat(Stages.Stage.of(List.of("laconic.compress.Signs.addTo", "laconic.replica.Replica.fold")))
-                .isEqualTo(Stages.Stage.FOLD);
-        assertThat(Stages.Stage.of(List.of(
+        assertThat(CpuProfile.Stage.of(List.of("laconic.compress.Signs.addTo", "laconic.replica.Replica.fold")))
+                .isEqualTo(CpuProfile.Stage.FOLD);
+        assertThat(CpuProfile.Stage.of(List.of(
                         "laconic.compress.SignCode.signs",
                         "laconic.compress.Payload.decode",
                         "laconic.replica.Replica.accept")))
-                .isEqualTo(Stages.Stage.RECEIVE);
-        assertThat(Stages.Stage.of(List.of("laconic.compress.SignCode.write", "laconic.compress.NodeEncoder.encode")))
-                .isEqualTo(Stages.Stage.COMPRESS);
+                .isEqualTo(CpuProfile.Stage.RECEIVE);
+        assertThat(CpuProfile.Stage.of(
+                        List.of("laconic.compress.SignCode.write", "laconic.compress.NodeEncoder.encode")))
+                .isEqualTo(CpuProfile.Stage.COMPRESS);
     }
 
     private static final class Other extends Event {}
 
     @Test
     void eventsOfOtherLibrariesAreNoSamples() throws IOException {
-        Stages stages = new Stages();
+        CpuProfile stages = new CpuProfile();
         stages.mark();
         new Other().commit();
         stages.mark();
-        assertThat(stages.close()).containsKey(Stages.Stage.JVM);
+        assertThat(stages.close()).containsKey(CpuProfile.Stage.JVM);
     }
 
     @Test

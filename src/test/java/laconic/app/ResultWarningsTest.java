@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the warnings about results that could be misread, such as a fault scheduled after the end or peers without consensus. */
-class OddRunsTest {
+class ResultWarningsTest {
 
     private static final String SPLIT =
             "problem={ type = logistic, data { type = synthetic, rows = 300, features = 4 },"

@@ -13,17 +13,17 @@ import laconic.cluster.web.ServedRuns;
 import laconic.metrics.Metric;
 
 /** Lists the members' HTTP responses and metric names for the compatibility test. */
-final class Served {
+final class HttpResponses {
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final Set<String> lines = new TreeSet<>();
     private final HttpClient client = HttpClient.newHttpClient();
 
-    private Served() {}
+    private HttpResponses() {}
 
     static Set<String> lines() throws Exception {
-        Served served = new Served();
+        HttpResponses served = new HttpResponses();
         try (ServedRuns runs = new ServedRuns()) {
             String number = runs.ended();
             served.ask("GET", runs.runs(), "/runs", "/runs");
@@ -66,7 +66,7 @@ final class Served {
         String line = method + " " + shown;
         lines.add(line + " " + answer.statusCode() + " " + type);
         if (type.equals("application/json")) {
-            Outputs.json(line, JSON.readTree(answer.body()), lines);
+            CommandOutputs.json(line, JSON.readTree(answer.body()), lines);
         }
     }
 }

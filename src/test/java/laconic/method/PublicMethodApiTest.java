@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that the built-in methods use only API that is public to extensions. */
-class OutsideTest {
+class PublicMethodApiTest {
 
     private static final Path HERE = Path.of("src", "main", "java", "laconic", "method");
 

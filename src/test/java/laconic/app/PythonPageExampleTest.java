@@ -8,14 +8,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
-import laconic.Child;
+import laconic.ChildProcess;
 import laconic.process.PythonScripts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that the example in docs/python.md runs unchanged. */
-class PythonAtTheDeskTest {
+class PythonPageExampleTest {
 
     @TempDir
     private Path directory;
@@ -45,12 +45,12 @@ class PythonAtTheDeskTest {
         python.environment()
                 .put(
                         "LACONIC",
-                        Child.java() + " -XX:TieredStopAtLevel=1 -cp '" + System.getProperty("java.class.path")
+                        ChildProcess.java() + " -XX:TieredStopAtLevel=1 -cp '" + System.getProperty("java.class.path")
                                 + "' laconic.app.Main");
-        Child ran = Child.run(python);
+        ChildProcess ran = ChildProcess.run(python);
 
-        assertThat(ran.code()).as(ran.said()).isZero();
-        assertThat(ran.said().lines())
+        assertThat(ran.code()).as(ran.stdout()).isZero();
+        assertThat(ran.stdout().lines())
                 .hasSize(4)
                 .anyMatch(line -> line.matches("mcm +\\d+ rounds +\\d\\.\\d\\d Mbit"))
                 .anyMatch(line -> line.startsWith("right: 0.9") || line.startsWith("right: 0.8"));

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that nodes evaluate a model that the hub cannot, also under faults, without changing the run. */
-class LookTest {
+class EvaluationTest {
 
     private static final String COMMON = """
             workers = 4, seed = 3, evaluate.every = 5, stop.rounds = 30
@@ -42,7 +42,7 @@ class LookTest {
                 Experiment.parse(COMMON + "method { " + method + " }\n" + more, "test", Path.of(""), List.of()));
     }
 
-    private static final class Course {
+    private static final class History {
         private final List<Row> rows = new ArrayList<>();
         private Report.Finished end;
 
@@ -55,27 +55,27 @@ class LookTest {
         }
     }
 
-    private static Course run(Trial trial, NodeFactory processes) {
-        Course history = new Course();
+    private static History run(Trial trial, NodeFactory processes) {
+        History history = new History();
         Simulation.of(trial).run(trial, processes, history::take);
         return history;
     }
 
     /** The trial's nodes, but its hub does not know the problem. */
     private static NodeFactory blind(Trial trial) {
-        Trial patient = Simulation.of(trial).withRetryTimeout(trial);
+        Trial withTimeout = Simulation.of(trial).withRetryTimeout(trial);
         Schedule schedule = new Schedule(
                 null,
                 trial.experiment().evaluateEvery(),
                 trial.optimum(),
                 trial.experiment().stop(),
-                patient.durability());
+                withTimeout.durability());
         return (number, process, returning, watch) -> number < trial.n()
                 ? new EvaluatingNode(
-                        patient.start(number, process, returning, watch),
-                        LateLooks.at(trial.problem()::value),
-                        patient.plan())
-                : hub(patient, schedule);
+                        withTimeout.start(number, process, returning, watch),
+                        LateEvaluators.at(trial.problem()::value),
+                        withTimeout.plan())
+                : hub(withTimeout, schedule);
     }
 
     private static Node hub(Trial trial, Schedule schedule) {
@@ -118,17 +118,18 @@ class LookTest {
             })
     void runIsTheSame(String method, String more) {
         Trial trial = trial(method, more);
-        Course told = run(trial, Simulation.of(trial).withRetryTimeout(trial));
-        Course seen = run(trial, blind(trial));
-        assertThat(seen.end.reason()).isEqualTo("rounds");
+        History byHub = run(trial, Simulation.of(trial).withRetryTimeout(trial));
+        History byNodes = run(trial, blind(trial));
+        assertThat(byNodes.end.reason()).isEqualTo("rounds");
         if (!more.contains("crash")) {
-            assertThat(Vectors.digest(seen.end.model())).isEqualTo(Vectors.digest(told.end.model()));
+            assertThat(Vectors.digest(byNodes.end.model())).isEqualTo(Vectors.digest(byHub.end.model()));
         }
-        assertThat(seen.rows).hasSize(7);
+        assertThat(byNodes.rows).hasSize(7);
         for (int k = 0; k < 7; k++) {
-            assertThat(seen.rows.get(k).round()).isEqualTo(5L * k);
+            assertThat(byNodes.rows.get(k).round()).isEqualTo(5L * k);
             if (!more.contains("crash")) {
-                assertThat(seen.rows.get(k).loss()).isCloseTo(told.rows.get(k).loss(), within(1e-6));
+                assertThat(byNodes.rows.get(k).loss())
+                        .isCloseTo(byHub.rows.get(k).loss(), within(1e-6));
             }
         }
     }
@@ -147,26 +148,30 @@ class LookTest {
                 "rounds | d-psgd    | faults.crash = [{ node = worker-0, at = 60ms, back = 90ms }]",
                 "gap    | choco-sgd | evaluate.every = 1, stop { rounds = 1000, gap = 0.02 }",
             })
-    void nobodyWaitsForALook(String reason, String method, String more) {
+    void nobodyWaitsForAnEvaluation(String reason, String method, String more) {
         Trial trial = trial("type = " + method + ", step = 0.3", "mode.type = asynchronous\n" + more)
                 .withSnapshots();
-        Course told = run(trial, Simulation.of(trial).withRetryTimeout(trial));
-        Course seen = run(trial, blind(trial));
-        assertThat(seen.end.reason()).isEqualTo(reason);
-        assertThat(seen.rows).extracting(Row::round).startsWith(0L).isSorted().doesNotHaveDuplicates();
-        assertThat(seen.rows).hasSizeBetween(4, told.rows.size());
-        Row last = seen.rows.get(seen.rows.size() - 1);
-        assertThat(last.loss()).isCloseTo(trial.problem().value(seen.end.model()), within(1e-6));
+        History byHub = run(trial, Simulation.of(trial).withRetryTimeout(trial));
+        History byNodes = run(trial, blind(trial));
+        assertThat(byNodes.end.reason()).isEqualTo(reason);
+        assertThat(byNodes.rows)
+                .extracting(Row::round)
+                .startsWith(0L)
+                .isSorted()
+                .doesNotHaveDuplicates();
+        assertThat(byNodes.rows).hasSizeBetween(4, byHub.rows.size());
+        Row last = byNodes.rows.get(byNodes.rows.size() - 1);
+        assertThat(last.loss()).isCloseTo(trial.problem().value(byNodes.end.model()), within(1e-6));
         if (reason.equals("gap")) {
             assertThat(last.gap()).isLessThanOrEqualTo(0.02);
         } else {
             assertThat(last.round()).isEqualTo(30);
         }
         if (more.isEmpty()) {
-            assertThat(Vectors.digest(seen.end.model())).isEqualTo(Vectors.digest(told.end.model()));
+            assertThat(Vectors.digest(byNodes.end.model())).isEqualTo(Vectors.digest(byHub.end.model()));
         }
         if (more.startsWith("durability")) {
-            assertThat(seen.rows).extracting(Row::round).contains(10L, 20L);
+            assertThat(byNodes.rows).extracting(Row::round).contains(10L, 20L);
         }
     }
 
@@ -180,28 +185,28 @@ class LookTest {
                 "8 | type = choco-sgd, step = 0.1  | mode.type = asynchronous",
                 "5 | type = d-psgd, step = 0.1     | mode.type = asynchronous",
             })
-    void looksWhenAllHaveLeft(long rounds, String method, String more) {
+    void evaluatesWhenAllHaveLeft(long rounds, String method, String more) {
         Trial trial = trial(method, more);
         NodeFactory nodes = blind(trial);
-        Course seen = run(
+        History byNodes = run(
                 trial,
                 (number, process, returning, watch) -> nodes.start(
                         number, process, returning, source -> watch.apply(new EndingGradients(rounds, source))));
-        assertThat(seen.end.reason()).startsWith("all ").contains(" have left: ");
-        assertThat(seen.end.absent()).isEmpty();
-        Row last = seen.rows.get(seen.rows.size() - 1);
+        assertThat(byNodes.end.reason()).startsWith("all ").contains(" have left: ");
+        assertThat(byNodes.end.absent()).isEmpty();
+        Row last = byNodes.rows.get(byNodes.rows.size() - 1);
         assertThat(last.round()).isEqualTo(rounds);
-        assertThat(last.loss()).isCloseTo(trial.problem().value(seen.end.model()), within(1e-6));
-        assertThat(last.loss()).isLessThan(seen.rows.get(0).loss());
+        assertThat(last.loss()).isCloseTo(trial.problem().value(byNodes.end.model()), within(1e-6));
+        assertThat(last.loss()).isLessThan(byNodes.rows.get(0).loss());
     }
 
     @ParameterizedTest
     @CsvSource({"1", "3"})
-    void answersThatComeDuringALookCountLater(int buffer) {
+    void answersDuringAnEvaluationCountLater(int buffer) {
         Trial trial = trial("type = ef21, step = 0.1", "mode { type = asynchronous, buffer = " + buffer + " }");
-        Course seen = run(trial, blind(trial));
-        assertThat(seen.end.reason()).isEqualTo("rounds");
-        assertThat(seen.rows).hasSize(7);
-        assertThat(seen.rows.get(6).resyncBits()).isZero();
+        History byNodes = run(trial, blind(trial));
+        assertThat(byNodes.end.reason()).isEqualTo("rounds");
+        assertThat(byNodes.rows).hasSize(7);
+        assertThat(byNodes.rows.get(6).resyncBits()).isZero();
     }
 }
