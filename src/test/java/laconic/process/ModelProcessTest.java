@@ -211,7 +211,7 @@ class ModelProcessTest {
                     .isEmpty();
             assertThat(file).exists();
             assertThat(sentence(process.ask(new ScriptRequest.Steps(1, 7, 3), Parameters.of(x), NONE, new float[4])))
-                    .isEqualTo("train.py: NotImplementedError: Laconic was told so when it began");
+                    .isEqualTo("train.py: NotImplementedError: the reply to begin says so");
         }
     }
 
