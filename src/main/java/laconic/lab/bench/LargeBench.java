@@ -106,9 +106,9 @@ public final class LargeBench {
         }
     }
 
-    /** Fewer where they are long. */
+    /** Fewer for long vectors. Small rounds need many, because the JIT compiler is busy during the first thousands. */
     static int rounds(int d) {
-        return Math.max(16, Math.min(3000, 400_000_000 / d));
+        return Math.max(16, Math.min(20_000, 400_000_000 / d));
     }
 
     /** A problem whose gradients cost one pass. */
