@@ -5,7 +5,7 @@ import laconic.cluster.wire.TrafficMeter;
 import laconic.metrics.Traffic;
 import laconic.node.Message;
 
-/** Limits how many join messages a node accepts from the network. All nodes of a run may join twice at once, and then once a second. */
+/** Limits the rate at which a hub accepts restarted workers into its run. Each node may join twice at once, and then once a second. */
 final class JoinLimiter {
 
     private static final int JOINS_MIN = 100;
