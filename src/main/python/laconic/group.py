@@ -241,12 +241,18 @@ def sets_parameters(method: Method) -> Method:
     return cast(Method, then_broadcast)
 
 
+_last_broadcast: list[Any] = []
+"""Retained so that gloo's threads do not free its tensors. That needs the GIL, and aborts a process that is exiting."""
+
+
 def _broadcast(tensors: Iterable[torch.Tensor]) -> None:
     import torch.distributed
 
+    _last_broadcast.clear()
     for tensor in tensors:
         dense = tensor.detach().contiguous()
-        torch.distributed.broadcast(dense, 0)
+        _last_broadcast.append(torch.distributed.broadcast(dense, 0, async_op=True))
+        _last_broadcast[-1].wait()
         if not tensor.is_contiguous():
             tensor.detach().copy_(dense)
 
