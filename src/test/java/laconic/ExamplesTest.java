@@ -15,6 +15,7 @@ import javax.xml.parsers.DocumentBuilderFactory;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -116,6 +117,7 @@ class ExamplesTest {
 
     /** With a trigger of 0 it sends in every round, as EF21 does. With a huge one only the first gradients travel. */
     @Test
+    @Tag("long")
     void aLazyWorkerSendsNothing() throws IOException, InterruptedException {
         JsonNode lazy = lazy("simulate");
         JsonNode eager = lazy("simulate", "--set", "method.trigger=0");

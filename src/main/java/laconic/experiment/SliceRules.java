@@ -43,7 +43,7 @@ public final class SliceRules {
     private static void checkMethod(Settings experiment, Key<Long> key) {
         Part<MethodMaker> method = experiment.get(ExperimentKeys.METHOD);
         if (!Methods.is(method.entry(), ServerMethod.Coordinatewise.class)) {
-            String fit = Methods.ENTRIES.stream()
+            String fit = Methods.entries().stream()
                     .filter(entry -> Methods.is(entry, ServerMethod.Coordinatewise.class))
                     .map(Entry::name)
                     .collect(Collectors.joining(", "));

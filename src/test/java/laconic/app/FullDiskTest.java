@@ -15,6 +15,7 @@ import laconic.Ports;
 import laconic.cluster.member.ClusterMember;
 import laconic.cluster.member.MemberConfig;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -57,6 +58,7 @@ class FullDiskTest {
     }
 
     @Test
+    @Tag("long")
     void endsTheRunWithTheReasonAndResumeContinues() throws Exception {
         String seed = "127.0.0.1:" + Ports.reserve();
         String common = ", seeds = [\"" + seed + "\"], metrics.enabled = off\n"

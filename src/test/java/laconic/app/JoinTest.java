@@ -104,6 +104,7 @@ class JoinTest {
     }
 
     @Test
+    @Tag("long")
     void anExperimentIsTrained() throws Exception {
         Files.writeString(directory.resolve("mine.conf"), """
                 workers = 3, optimum = none, stop.rounds = 50

@@ -10,6 +10,7 @@ import java.util.TreeSet;
 import javax.imageio.ImageIO;
 import laconic.cluster.member.Members;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,6 +35,7 @@ class LivePageTest {
     }
 
     @Test
+    @Tag("long")
     void pageFollowsARunAndAnswersClicks() throws Exception {
         try (Browser browser = new Browser(profile)) {
             String server = "http://127.0.0.1:" + members.server().metricsPort() + "/";

@@ -112,6 +112,7 @@ class LoopRunTest {
 
     /** There is no state to resume from, and the recorded rows stay. */
     @Test
+    @Tag("long")
     void aLoopThatIsOverGetsNoMoreRounds() throws IOException {
         assertThat(run(LOOP, TEXT).code()).isZero();
         Map<Path, String> before = contents();

@@ -24,6 +24,7 @@ import laconic.sim.Simulation;
 import laconic.store.Checkpoint;
 import laconic.trial.Trial;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -152,6 +153,7 @@ class RangesTest {
     /** The checkpoint has open transactions, and reads the nodes' own vectors. Its parts are large enough to stay in the file. */
     @ParameterizedTest
     @ValueSource(strings = {"range=150000", "range=150000, slices=2"})
+    @Tag("long")
     void continueFromACheckpointWithTheSameBits(String keys) throws Exception {
         List<String> large = new ArrayList<>(List.of(keys.split(", ")));
         large.addAll(List.of(

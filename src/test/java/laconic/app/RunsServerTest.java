@@ -29,6 +29,7 @@ import laconic.cluster.member.MemberConfig;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -151,6 +152,7 @@ class RunsServerTest {
     }
 
     @Test
+    @Tag("long")
     void fiveRunsAtOnceShareFourMembers() throws Exception {
         for (int k = 1; k < 4; k++) {
             startWorker();
@@ -205,6 +207,7 @@ class RunsServerTest {
     /** By address and by the member's own name; another name may be of a page that wants to reach it through a browser. */
     @ParameterizedTest
     @CsvSource({"127.0.0.1:80, 200", "LocalHost:2580, 200", "10.0.0.7, 200", "[::1]:1, 200", "evil.example.com, 403"})
+    @Tag("long")
     void answersToItsOwnNames(String host, int status) throws Exception {
         try (Socket socket = new Socket("127.0.0.1", server.httpPort())) {
             socket.getOutputStream()

@@ -27,6 +27,7 @@ import laconic.node.Report;
 import laconic.node.Row;
 import laconic.sim.Simulation;
 import laconic.trial.Trial;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -216,6 +217,7 @@ class SlicesTest {
 
     @ParameterizedTest
     @MethodSource("methods")
+    @Tag("long")
     void aSwarmOfFaultsViolatesNothing(String method) throws IOException {
         Path file = Files.writeString(directory.resolve("swarm.conf"), TEXT + "slices = 2");
         List<Object> words =

@@ -48,6 +48,7 @@ class InjectedFaultsTest {
 
     /** A round closes with one answer of five, so that the run continues whoever is absent. */
     @Test
+    @Tag("long")
     void processesCrashRestartArePartitionedAndPause() throws Exception {
         run("""
                 method { type = ef-sgd, up { type = top-k, k = 3 } }

@@ -17,6 +17,7 @@ import laconic.node.Odds;
 import laconic.node.Report;
 import laconic.node.Row;
 import laconic.trial.Trial;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -176,6 +177,7 @@ class DepartureTest {
 
     /** Slices need everybody: all stop where the first worker does, with a server beside it or without, whatever is lost. */
     @Test
+    @Tag("long")
     void slicesStopWhereAWorkerLeaves() {
         String slices = "method { type = sgd, step = 0.1 }, slices = 3";
         for (long seed = 1; seed <= 5 * SEEDS; seed++) {

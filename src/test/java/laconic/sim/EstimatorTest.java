@@ -41,6 +41,7 @@ class EstimatorTest {
     private final List<double[]> points = new ArrayList<>();
 
     @Test
+    @Tag("long")
     void estimatesOfSomeWithLossAreTheGradientOnAverage() {
         estimatesAreTheGradientOnAverage(0.5, 0.2);
     }

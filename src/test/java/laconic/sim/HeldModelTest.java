@@ -31,6 +31,7 @@ import laconic.node.server.Barrier;
 import laconic.node.server.Participation;
 import laconic.node.server.ServerNode;
 import laconic.trial.Trial;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -222,6 +223,7 @@ class HeldModelTest {
 
     /** Every round waits for all, so lost messages and a new server change no bit. */
     @Test
+    @Tag("long")
     void lostMessagesChangeNothing() {
         for (int seed = 0; seed < 40; seed++) {
             String method = seed % 2 == 0 ? TOP_K : "type = sgd, step = 0.5";
@@ -241,6 +243,7 @@ class HeldModelTest {
     }
 
     @Test
+    @Tag("long")
     void everyRunEndsWithItsModelWhenWorkersAreLateOrDie() {
         for (int seed = 0; seed < 80; seed++) {
             Trial trial = trial(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Map;
 import java.util.TreeMap;
 import laconic.node.Report;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests gossip with peers that crash, restart and are partitioned, on random graphs and schedules. {@code -Dseeds=} runs more. */
@@ -13,6 +14,7 @@ class MembershipTest {
     private static final int SEEDS = Integer.getInteger("seeds", 300);
 
     @Test
+    @Tag("long")
     void computesThePlainMethodOnTheScheduleThatHappened() {
         Map<Report.Incident.Kind, Integer> incidents = new TreeMap<>();
         int oneEnded = 0;

@@ -107,7 +107,7 @@ public record MemberConfig(
     private static final Key<Long> BULK_PORT =
             Key.optional("bulk-port", PORTS, "for direct connections; any by default");
     private static final Key<Boolean> DIRECT =
-            Key.of("direct", Kind.flag(), true, "off: all messages go through Akka's `port`, which is slower");
+            Key.of("direct", Kind.flag(), true, "false: all messages go through Akka's `port`, which is slower");
     private static final Key<List<String>> SEEDS = Key.of(
             "seeds",
             Kind.listOf(Kind.text("host:port", "[^:/@\\s]+:[0-9]{1,5}")),

@@ -126,7 +126,7 @@ final class Membership {
     void open() throws ClusterException {
         try {
             if (DirectPort.of(system) == null) {
-                LOG.info("all messages go through Akka: direct = off");
+                LOG.info("all messages go through Akka: direct = false");
             }
         } catch (UncheckedIOException e) {
             Config settings = system.settings().config();

@@ -22,6 +22,7 @@ import laconic.frame.FrameVersions;
 import laconic.node.Report;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that a client that submits a run retries when messages to or from the server are lost. */
@@ -71,6 +72,7 @@ class ClusterSubmissionTest {
     }
 
     @Test
+    @Tag("long")
     void retriesUntilItsRunHasStarted() {
         Control.Submit lost = server.expectMessageClass(Control.Submit.class, LIMIT);
         Control.Submit received = server.expectMessageClass(Control.Submit.class, LIMIT);

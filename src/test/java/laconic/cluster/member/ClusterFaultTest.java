@@ -117,6 +117,7 @@ class ClusterFaultTest {
 
     /** The server gives up the slots of a member that left; nobody takes them before the run ends. */
     @Test
+    @Tag("long")
     void workersThatAreLostToTheEndAreNamed() throws Exception {
         List<Report> reports = new ArrayList<>();
         AtomicBoolean left = new AtomicBoolean();
@@ -262,6 +263,7 @@ class ClusterFaultTest {
     }
 
     @Test
+    @Tag("long")
     void runsWaitForEachOther() {
         CompletableFuture<String> busy = new CompletableFuture<String>().orTimeout(60, TimeUnit.SECONDS);
         List<Report> reports = new ArrayList<>();

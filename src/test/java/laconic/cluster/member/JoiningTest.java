@@ -87,6 +87,7 @@ class JoiningTest {
     /** People write a machine's name where its server says the address, and the other way round. */
     @ParameterizedTest
     @CsvSource({"127.0.0.1, localhost", "localhost, 127.0.0.1"})
+    @Tag("long")
     void aSeedMayBeCalledByAnotherName(String own, String other) throws Exception {
         int port = Ports.reserve();
         String seed = other + ":" + port;
@@ -130,6 +131,7 @@ class JoiningTest {
     }
 
     @Test
+    @Tag("long")
     void beginsAnew() throws Exception {
         int port = Ports.reserve();
         String seed = "127.0.0.1:" + port;

@@ -114,6 +114,7 @@ class RunsTest {
     }
 
     @Test
+    @Tag("long")
     void theWholeRunIsThereForWhoeverComesBack() throws Exception {
         long session = submit("name = first", 0, false);
 
@@ -178,6 +179,7 @@ class RunsTest {
     }
 
     @Test
+    @Tag("long")
     void aRunThatIsTiedToItsClientEndsWithIt() throws Exception {
         long session = submit("name = long", 2, true);
 

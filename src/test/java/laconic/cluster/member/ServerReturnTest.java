@@ -233,6 +233,7 @@ class ServerReturnTest {
     }
 
     @Test
+    @Tag("long")
     void runsThatAServerDoesNotKeepAreRefusedByName() throws Exception {
         for (long session : new long[] {0, -1, Long.MAX_VALUE}) {
             assertThatThrownBy(() -> ClusterSubmission.resume(members.seed(), Members.PLAIN, session, -1, notices::add))
