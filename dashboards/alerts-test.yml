@@ -20,7 +20,7 @@ tests:
               summary: A run makes no progress.
               description: No round has closed at s:9551 for ten minutes, and no answer is missing. The server itself is at it, or waits for members.
 
-  - name: a run that waits for answers is told by that name only
+  - name: a run that waits for answers is reported by that name only
     interval: 15s
     input_series:
       - { series: 'laconic_run_active{job="laconic", instance="s:9551"}', values: "1x80" }
@@ -36,7 +36,7 @@ tests:
               summary: A run waits for answers.
               description: "No round has closed at s:9551 for ten minutes: too few workers or peers answer."
 
-  - name: a certificate is told of two weeks before it expires, none never
+  - name: a certificate is reported two weeks before it expires, none never
     interval: 15s
     input_series:
       - { series: 'laconic_certificate_left_seconds{job="laconic", instance="w:9561"}', values: "1209700-15x40" }

@@ -1,6 +1,6 @@
 """Trains the same network by PyTorch's answers to slow links and by Laconic, on the hosts that race.sh made.
 
-Each row of the race leaves a file in OUT/RATE, NAME.json. Its looks are [steps, seconds, megabytes that the hosts have sent, test
+Each row of the race leaves a file in OUT/RATE, NAME.json. Its "looks" are [steps, seconds, megabytes that the hosts have sent, test
 accuracy], of the run with the median time. Local SGD is timed before and after Laconic, in case the machine's speed changes.
 """
 
@@ -26,7 +26,7 @@ WARM = 300  # rounds of one step, in which the members' code is compiled
 SHORT = {"20mbit": 5, "100mbit": 15}
 """Only so many steps of ddp and fp16 are timed where all would take minutes."""
 
-Looks = list[list[float]]
+Curve = list[list[float]]
 
 
 def elapsed(readings: Readings, step: int) -> tuple[float, float]:
@@ -36,18 +36,18 @@ def elapsed(readings: Readings, step: int) -> tuple[float, float]:
     return max(ended) - min(began), (sum(after) - sum(before)) / 1e6
 
 
-def cost(looks: Looks) -> tuple[bool, float]:
+def cost(curve: Curve) -> tuple[bool, float]:
     """What makes a run worse: that it misses the aim, then its seconds."""
-    return looks[-1][3] < AIM, looks[-1][1]
+    return curve[-1][3] < AIM, curve[-1][1]
 
 
 class Race:
     def __init__(self, out: pathlib.Path) -> None:
         self._out = out
         self._courses: dict[tuple[str, Setting], dict[int, float]] = {}
-        self._runs: dict[tuple[str, str], list[Looks]] = {}
+        self._runs: dict[tuple[str, str], list[Curve]] = {}
 
-    def looks(self, side: Torch | Laconic, rate: str, name: str, setting: Setting) -> Looks:
+    def curve(self, side: Torch | Laconic, rate: str, name: str, setting: Setting) -> Curve:
         """Times a run until the aim."""
         if (name, setting) not in self._courses:
             limit("10gbit")
@@ -57,15 +57,15 @@ class Race:
         until = SHORT[rate] if estimated(rate, name) else last
         limit(rate)
         readings = side.timed(name, setting, until)
-        looks = [
+        curve = [
             [step, *(round(part * max(1, step / until), 3) for part in elapsed(readings, min(step, until))), accuracy]
             for step, accuracy in course.items() if 0 < step <= last]
-        print(f"{rate} {name}, {setting.local} local steps: {looks[-1]}", flush=True)
-        return looks
+        print(f"{rate} {name}, {setting.local} local steps: {curve[-1]}", flush=True)
+        return curve
 
-    def record(self, rate: str, name: str, setting: Setting, looks: Looks) -> None:
+    def record(self, rate: str, name: str, setting: Setting, curve: Curve) -> None:
         runs = self._runs.setdefault((rate, name), [])
-        runs.append(looks)
+        runs.append(curve)
         (self._out / rate).mkdir(exist_ok=True)
         (self._out / rate / f"{name}.json").write_text(json.dumps({
             "name": name, "setting": setting._asdict(), "looks": sorted(runs, key=cost)[len(runs) // 2],
@@ -73,7 +73,7 @@ class Race:
 
     def best(self, side: Torch | Laconic, rate: str, name: str, *settings: Setting) -> Setting:
         """Times each setting, and records the fastest."""
-        tried = {setting: self.looks(side, rate, name, setting) for setting in settings}
+        tried = {setting: self.curve(side, rate, name, setting) for setting in settings}
         fastest = min(tried, key=lambda setting: cost(tried[setting]))
         self.record(rate, name, fastest, tried[fastest])
         return fastest

@@ -21,9 +21,9 @@ WIDE, HIGH, LEFT, TOP = 350, 200, 45, 30
 LEAST, MOST = 0.6, 0.88
 
 
-def reached(looks, accuracy):
-    """The first look with this accuracy."""
-    return next((look for look in looks if look[ACCURACY] >= accuracy), None)
+def reached(curve, accuracy):
+    """The first evaluation with this accuracy."""
+    return next((point for point in curve if point[ACCURACY] >= accuracy), None)
 
 
 def table(runs):
@@ -31,16 +31,16 @@ def table(runs):
     lines = []
     for rate, of_rate in runs.items():
         there = {name: reached(run["looks"], AIM) for name, run in of_rate.items()}
-        rivals = [look[SECONDS] for name, look in there.items() if look and name != "local"]
+        rivals = [point[SECONDS] for name, point in there.items() if point and name != "local"]
         for name, run in of_rate.items():
             steps, seconds, _, accuracy = run["looks"][-1]
-            look = there[name]
+            point = there[name]
             lines.append({
                 "link": RATES[rate], "run": RUNS[name][0], "rounds": steps, "seconds": seconds, "accuracy": accuracy,
                 "ms_per_round": round(1000 * seconds / steps, 1),
                 "estimated": run.get("estimated", False), "seconds_of_each_run": run.get("seconds"),
-                "seconds_to_ddp": look and look[SECONDS], "megabytes_to_ddp": look and look[MEGABYTES],
-                "times_sooner": look and rivals and name == "local" and round(min(rivals) / look[SECONDS], 2) or None})
+                "seconds_to_ddp": point and point[SECONDS], "megabytes_to_ddp": point and point[MEGABYTES],
+                "times_sooner": point and rivals and name == "local" and round(min(rivals) / point[SECONDS], 2) or None})
     return lines
 
 
@@ -59,12 +59,12 @@ def text(lines):
 def panel(column, row, title, runs, aim):
     """Accuracy against seconds, on a logarithmic axis."""
     x0, y0 = LEFT + column * (WIDE + LEFT), TOP + row * (HIGH + 2 * TOP)
-    points = [look[SECONDS] for run in runs.values() for look in run["looks"] if look[SECONDS] > 0 and look[ACCURACY] >= LEAST]
+    points = [point[SECONDS] for run in runs.values() for point in run["looks"] if point[SECONDS] > 0 and point[ACCURACY] >= LEAST]
     low, high = math.log10(min(points)), math.log10(max(points))
 
-    def place(look):
-        return (f"{x0 + WIDE * (math.log10(look[SECONDS]) - low) / (high - low):.1f},"
-                f"{y0 + HIGH * (MOST - look[ACCURACY]) / (MOST - LEAST):.1f}")
+    def place(point):
+        return (f"{x0 + WIDE * (math.log10(point[SECONDS]) - low) / (high - low):.1f},"
+                f"{y0 + HIGH * (MOST - point[ACCURACY]) / (MOST - LEAST):.1f}")
 
     yield f'<text x="{x0}" y="{y0 - 8}" font-weight="bold">{title}</text>'
     for share in (0.6, 0.7, 0.8):
@@ -78,7 +78,7 @@ def panel(column, row, title, runs, aim):
     y = y0 + HIGH * (MOST - aim) / (MOST - LEAST)
     yield f'<path d="M{x0} {y:.1f}h{WIDE}" stroke="#000" stroke-dasharray="2 3"/>'
     for name, run in runs.items():
-        shown = " ".join(place(look) for look in run["looks"] if look[SECONDS] > 0 and look[ACCURACY] >= LEAST)
+        shown = " ".join(place(point) for point in run["looks"] if point[SECONDS] > 0 and point[ACCURACY] >= LEAST)
         yield f'<polyline points="{shown}" fill="none" stroke="{RUNS[name][1]}" stroke-width="1.8"/>'
 
 

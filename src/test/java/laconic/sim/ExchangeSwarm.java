@@ -156,7 +156,7 @@ final class ExchangeSwarm {
         long lag = log.events.stream().mapToLong(ExchangeLog.Event::lag).max().orElse(0);
         int reportedLag = rows.get(rows.size() - 1).stalenessMax();
         if (lag > lagMax || reportedLag > lagMax || reportedLag < lag) {
-            return "a lag of " + lag + ", told " + reportedLag + ", where " + lagMax + " is allowed";
+            return "a lag of " + lag + ", reported " + reportedLag + ", where " + lagMax + " is allowed";
         }
         if (!faults && (!incidents.isEmpty() || rows.get(rows.size() - 1).resyncBits() > 0)) {
             return "a repair without a fault: " + incidents;

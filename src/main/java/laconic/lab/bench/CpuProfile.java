@@ -34,11 +34,11 @@ final class CpuProfile {
                 "laconic.math.Quantisation",
                 "laconic.math.Formula",
                 "laconic.coding.Sink"),
-        SEND("laconic.cluster.host.Post.send"),
+        SEND("laconic.cluster.host.Router.send"),
         RECEIVE(
-                "laconic.cluster.host.Post.receive",
+                "laconic.cluster.host.Router.receive",
                 "laconic.compress.Payload.decode",
-                "laconic.coding.Source.lambda$look"),
+                "laconic.coding.Source.lambda$scanFloats"),
         FOLD(
                 "laconic.compress.",
                 "laconic.coding.",
