@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import laconic.cluster.host.Program;
 import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.protocol.Control;
-import laconic.cluster.tls.LoggingTrustManager;
+import laconic.cluster.tls.LoggingTrust;
 import laconic.cluster.tls.TlsCredentials;
 import laconic.cluster.web.LivePage;
 import laconic.cluster.web.MemberPages;
@@ -56,7 +56,7 @@ public final class ClusterMember {
         this.assembler = assembler;
         metrics = new NodeMetrics(
                 config.role().configName(), version, config.metrics().limits());
-        metrics.tls(LoggingTrustManager.REFUSED::sum, this::certificateExpiry);
+        metrics.tls(LoggingTrust.REFUSED::sum, this::certificateExpiry);
         page = new LivePage(config.role().configName(), version);
     }
 

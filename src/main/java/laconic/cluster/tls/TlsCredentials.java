@@ -145,7 +145,7 @@ public record TlsCredentials(PrivateKey key, List<X509Certificate> chain, List<X
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(
                 keys.getKeyManagers(),
-                new TrustManager[] {new LoggingTrustManager((X509ExtendedTrustManager) trust.getTrustManagers()[0])},
+                new TrustManager[] {new LoggingTrust((X509ExtendedTrustManager) trust.getTrustManagers()[0])},
                 null);
         context.getServerSessionContext().setSessionTimeout(SESSION_SECONDS);
         context.getClientSessionContext().setSessionTimeout(SESSION_SECONDS);

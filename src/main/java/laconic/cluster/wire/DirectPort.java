@@ -31,7 +31,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.SSLException;
 import laconic.cluster.protocol.ClusterException;
-import laconic.cluster.tls.LoggingTrustManager;
+import laconic.cluster.tls.LoggingTrust;
 import laconic.cluster.tls.TlsEngines;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -233,7 +233,7 @@ public final class DirectPort implements Extension {
     }
 
     private static void refuse(Socket socket, String reason) {
-        LoggingTrustManager.refused("from " + socket.getInetAddress().getHostAddress() + " to the direct port", reason);
+        LoggingTrust.refused("from " + socket.getInetAddress().getHostAddress() + " to the direct port", reason);
     }
 
     /** The socket's input, which answers arriving bytes with heartbeats for the sender's {@link LivenessDetector}. */

@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import laconic.Ports;
 import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.tls.Certificates;
-import laconic.cluster.tls.LoggingTrustManager;
+import laconic.cluster.tls.LoggingTrust;
 import laconic.frame.CompositeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -126,11 +126,11 @@ class DirectPortTest {
     void wrongKeysAreRefusedAndCounted() throws Exception {
         ActorSystem<Void> sender = system(ConfigFactory.empty());
         DirectPort port = receiving(ConfigFactory.empty(), sender);
-        long refused = LoggingTrustManager.REFUSED.sum();
+        long refused = LoggingTrust.REFUSED.sum();
 
         assertThat(connect(sender, port.port(), port.key() + 1).isOpen()).isFalse();
 
-        assertThat(LoggingTrustManager.REFUSED.sum()).isGreaterThan(refused);
+        assertThat(LoggingTrust.REFUSED.sum()).isGreaterThan(refused);
         assertThat(connect(sender, port.port(), port.key()).isOpen()).isTrue();
     }
 
@@ -138,11 +138,11 @@ class DirectPortTest {
     void clientWithoutTlsIsRefusedAndCounted(@TempDir Path directory) throws Exception {
         ActorSystem<Void> sender = system(ConfigFactory.empty());
         DirectPort port = receiving(tls(directory), sender);
-        long refused = LoggingTrustManager.REFUSED.sum();
+        long refused = LoggingTrust.REFUSED.sum();
 
         connect(sender, port.port(), port.key()).ended().join();
 
-        await().until(() -> LoggingTrustManager.REFUSED.sum() > refused);
+        await().until(() -> LoggingTrust.REFUSED.sum() > refused);
     }
 
     @Test

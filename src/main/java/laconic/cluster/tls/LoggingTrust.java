@@ -10,7 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Wraps a TLS trust manager to count refused certificates and log the reason, which Akka does not do. */
-public final class LoggingTrustManager extends X509ExtendedTrustManager {
+public final class LoggingTrust extends X509ExtendedTrustManager {
 
     private interface Check {
         void run() throws CertificateException;
@@ -27,7 +27,7 @@ public final class LoggingTrustManager extends X509ExtendedTrustManager {
 
     private final X509ExtendedTrustManager delegate;
 
-    LoggingTrustManager(X509ExtendedTrustManager delegate) {
+    LoggingTrust(X509ExtendedTrustManager delegate) {
         this.delegate = delegate;
     }
 
