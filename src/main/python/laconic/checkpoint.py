@@ -23,7 +23,7 @@ COST = 50
 
 SavedState = dict[str, Any]
 """The next `round`, the `position`, the `states` of objects, changed `buffers`, and the random generators' states as `drawn`.
-With a delay also the steps `taken` in that round, and beside a checkpoint the worker's own `model`.
+With a delay also the steps `taken` in that round, the fragments that are `unsent`, and beside a checkpoint the worker's own `model`.
 """
 
 

@@ -32,7 +32,7 @@ class CommonModel:
         loop.model.eval()
         loop.evaluating = True
         with loop.rounds.preserving_own_model(), torch.no_grad(), preserving_generators(), loop.buffers.using(buffers):
-            loop.ranges.load()
+            loop.exchange.load()
             numbers = self._evaluate()
             if not isinstance(numbers, Mapping):
                 raise UsageError(f"evaluate must return a dict of numbers, it returned a {type(numbers).__name__}")
@@ -45,7 +45,7 @@ class CommonModel:
     def export(self, path: str, buffers: bytes) -> None:
         loop = self._loop
         with loop.rounds.preserving_own_model(), loop.buffers.using(buffers) as changed:
-            loop.ranges.load()
+            loop.exchange.load()
             trained = [*loop.trained.parameters, *changed]
             tensorfile.write(path, *state.arrays(loop.model, set(map(id, trained))))
 
@@ -57,7 +57,7 @@ class CommonModel:
         warning = residual_check and group.current.on_leader(lambda: residual_check.warning(loop.sharing.worker))
         if warning:
             loop.warn(warning)
-        loop.ranges.load()
+        loop.exchange.load()
         loop.buffers.load_mean(buffers)
         if not loop.left and loop.interface != "laconic.steps":  # The script still has to leave its block.
             self._final = [p.detach().to("cpu", copy=True) for p in loop.trained.parameters], buffers

@@ -229,18 +229,6 @@ def runs_on_leader(method: Method) -> Method:
     return cast(Method, in_leader)
 
 
-def sets_parameters(method: Method) -> Method:
-    """The method runs in the leader. All processes then get the leader's `self.parameters`."""
-    in_leader = runs_on_leader(method)
-
-    @functools.wraps(method)
-    def then_broadcast(self: Any, *arguments: Any, **named: Any) -> None:
-        in_leader(self, *arguments, **named)
-        current.broadcast(self.parameters)
-
-    return cast(Method, then_broadcast)
-
-
 _last_broadcast: list[Any] = []
 """Retained so that gloo's threads do not free its tensors. That needs the GIL, and aborts a process that is exiting."""
 

@@ -23,6 +23,7 @@ from laconic.buffers import Buffers
 from laconic.channel import Channel, SilentChannel, describe_error, open_channel
 from laconic.common_model import CommonModel, Evaluate
 from laconic.errors import UsageError
+from laconic.exchange import Exchange
 from laconic.logged_metrics import LoggedMetrics
 from laconic.peers import Peers
 from laconic.protocol import check, memory
@@ -111,6 +112,7 @@ class Loop:
             self.recovery.find_objects(caller)
             self.buffers: Buffers = self.recovery.buffers
             self.ranges = Ranges(trained, self._begin["vectors"], self.channel.send, self.receive)
+            self.exchange = Exchange(trained, self.ranges.common)
             self.peers.publish_start()
         self.started = True
         self.channel.send(
@@ -126,6 +128,7 @@ class Loop:
                 "loop": True,
                 "ends": ends,
                 "range": self.ranges.length,
+                "spans": True,
             }
         )
         request = self.next_round()

@@ -136,6 +136,7 @@ class Recovery:
         return {
             "round": self._loop.round,
             "taken": self._loop.rounds.taken if self._loop.rounds.delay else 0,
+            "unsent": self._loop.rounds.unsent,
             "position": asdict(self.position),
             "states": checkpoint.states_of(self.objects),
             "buffers": self.buffers.values(self.buffers.changed),
@@ -224,7 +225,7 @@ class Recovery:
             )
         self._joined = True
         if own and own["round"] == round:
-            loop.rounds.taken = own.get("taken", 0)
+            loop.rounds.taken, loop.rounds.unsent = own.get("taken", 0), own.get("unsent", 0)
             if own.get("model") and not returning:
                 loop.rounds.restore(own["model"])
         self._average_restored()

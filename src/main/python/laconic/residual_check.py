@@ -2,14 +2,11 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 import numpy as np
+import torch
 
-if TYPE_CHECKING:
-    import torch
-
-    from laconic.ranges import Ranges
+from laconic.exchange import Common
+from laconic.trained_parameters import Spans
 
 SAMPLE = 4096
 
@@ -20,26 +17,25 @@ SHARE_MAX = 0.5
 class ResidualCheck:
     """Compares a sample of coordinates of the initial model, the worker's last report and the final model."""
 
-    def __init__(self, size: int, ranges: Ranges) -> None:
-        """`ranges` must give the initial model now."""
-        self._ranges = ranges
+    def __init__(self, size: int, common: Common) -> None:
+        """`common` must give the initial model now."""
+        self._model = common
         self._stride = size // SAMPLE | 1  # odd, so that the sample is not one column
-        self._first = self._own = self._common()
+        self._first = self._common()
+        self._own = self._first.copy()
 
     def _common(self) -> np.ndarray:
-        parts = []
+        return np.concatenate([self._sample(piece.place.start, values) for piece, values in self._model()])
 
-        def take(start: int, numbers: torch.Tensor) -> None:
-            parts.append(numbers.numpy()[-start % self._stride :: self._stride].astype(np.float64))
+    def _sample(self, start: int, values: torch.Tensor) -> np.ndarray:
+        return values.numpy()[-start % self._stride :: self._stride].astype(np.float64)
 
-        self._ranges.each(take)
-        return np.concatenate(parts)
-
-    def reported(self, model: np.ndarray) -> None:
-        self._own = model[:: self._stride].astype(np.float64)
+    def reported(self, vector: torch.Tensor, spans: Spans) -> None:
+        for start, stop in spans:
+            self._own[-(-start // self._stride) : -(-stop // self._stride)] = self._sample(start, vector[start:stop])
 
     def warning(self, worker: int) -> str | None:
-        """The warning, or None. `ranges` must give the final model now."""
+        """The warning, or None. `common` must give the final model now."""
         moved, unsent = np.linalg.norm(self._own - self._first), np.linalg.norm(self._own - self._common())
         if not moved or unsent <= SHARE_MAX * moved:
             return None

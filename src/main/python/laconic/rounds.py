@@ -1,6 +1,7 @@
 """Decides when a training loop reports its local steps, and when it merges the server's answer.
 
 Without a delay the loop waits for the next model. With one it continues, and merges the answer some steps later.
+With fragments a round reports one of them. A turn is as many rounds as there are fragments.
 """
 
 from __future__ import annotations
@@ -9,7 +10,6 @@ from contextlib import AbstractContextManager, nullcontext
 from typing import TYPE_CHECKING, Any
 
 from laconic import group, status
-from laconic.merging import MergeVector
 from laconic.residual_check import ResidualCheck
 from laconic.round_timer import RoundTimer
 from laconic.wait_budget import WaitBudget
@@ -23,7 +23,7 @@ AUTO = -1
 """The value of `delay` for a loop that merges an answer as soon as it arrives."""
 
 AHEAD_ROUNDS, AHEAD_STEPS = 4, 32
-"""Such a loop waits only when it is ahead by so many rounds plus so many steps. The request's `ahead` overrides the limit."""
+"""Such a loop waits only when it is ahead by so many rounds plus so many steps."""
 
 
 class Rounds:
@@ -33,7 +33,8 @@ class Rounds:
         self._loop = loop
         self.steps = self.taken = 0  # of the open round: the steps requested, and the steps taken
         self.delay = 0
-        self.merging: MergeVector | None = None  # None if each answer replaces the model
+        self.fragments = 1
+        self.unsent = 0  # the fragments that still have to report the steps of earlier rounds
         self.residual_check: ResidualCheck | None = None
         """None unless the model has the residual, and this process began with the run."""
         self.restored_step: int | None = None
@@ -49,17 +50,19 @@ class Rounds:
 
     def begin(self, request: dict[str, Any]) -> None:
         """Opens this process's first round."""
-        if "vector" in request:
-            self.merging = MergeVector(self._loop.trained, request["vector"])
-            if request["residual"] and self._loop.round == self._loop.first_round:
-                self.residual_check = group.current.on_leader(lambda: ResidualCheck(self._loop.trained.size, self._loop.ranges))
+        loop = self._loop
+        loop.exchange.open(request["vector"], merges=request["residual"] or request["delay"] != 0)
+        if request["residual"] and loop.round == loop.first_round:
+            self.residual_check = group.current.on_leader(lambda: ResidualCheck(loop.trained.size, loop.ranges.common))
+        self.fragments = request["fragments"]
         self._open(request, merges=False)
 
     def describe(self, steps: str) -> str:
         """The exchange schedule as a phrase for the user. steps: what a round counts."""
         if self.delay == AUTO:
             return f"while the loop goes on; rounds count {steps}, and follow the link"
-        return f"after every {self.steps} {steps}" + (f"; the answer is merged {self.delay} later" if self.delay else "")
+        part = f"1/{self.fragments} of them " if self.fragments > 1 else ""
+        return f"{part}after every {self.steps} {steps}" + (f"; the answer is merged {self.delay} later" if self.delay else "")
 
     def start_clock(self) -> None:
         self._timer, self._wait_budget = RoundTimer(), WaitBudget()
@@ -71,8 +74,7 @@ class Rounds:
 
     def before_step(self) -> None:
         """Adds the residual back to the model after `average`."""
-        if self._averaged and self.merging:
-            self.merging.restore_residual()
+        self._loop.exchange.restore_residual()
         self._averaged = False
 
     @property
@@ -80,13 +82,17 @@ class Rounds:
         """Whether `exchange` has something to do."""
         return self.taken >= self.steps or self._ahead and self.taken >= self.delay
 
+    @property
+    def _owed(self) -> int:
+        """The rounds until every coordinate has been reported with all steps so far."""
+        return self.fragments if self.taken else self.unsent
+
     def exchange(self) -> None:
         """Merges the last answer if it is due, and reports the open round if it has all its steps."""
-        with self._timer.waiting():
+        with self._timer.counting("waited"):
             if self.delay == AUTO and self._ahead and self.taken == self.steps:
                 self._wait_budget.wait(self._loop.channel.has_line)
-            ahead_max = self._request.get("ahead", AHEAD_ROUNDS * self.steps + AHEAD_STEPS)
-            self._merge(wait=self.delay != AUTO or self.taken >= ahead_max)
+            self._merge(wait=self.delay != AUTO or self.taken >= AHEAD_ROUNDS * self.steps + AHEAD_STEPS)
             if not self._ahead and self.taken >= self.steps:
                 self._report()
                 if not self.delay:
@@ -95,41 +101,51 @@ class Rounds:
 
     def exchange_now(self) -> None:
         """Reports the steps so far, and waits for the answer."""
-        with self._timer.waiting():
+        with self._timer.counting("waited"):
             self._merge()
             self._report()
             self._merge()
 
     def average(self) -> None:
-        """Gives the script the common parameters."""
+        """Gives the script the common parameters, after a whole turn."""
         self._averaging = True
-        with self._timer.waiting():
+        with self._timer.counting("waited"):
             self._merge()
             if self.delay == AUTO:
                 self._wait_for_others(leaves=False)
-            elif self.taken:
-                self.exchange_now()
-            if self.merging and not self._loop.ended:
-                self.merging.replace(self._loop.ranges.each, self._request["residual"])
+            else:
+                self._send_owed(leaving=0)
+            if self._loop.exchange.merges and not self._loop.ended:
+                self._loop.exchange.restart(keep_residual=self._request["residual"])
         self._averaging, self._averaged = False, True
 
     def finish(self) -> bool:
-        """The script has no more steps. Returns whether its last ones are still to be reported."""
+        """The script has no more steps. Returns whether its last round is still to be reported."""
         loop = self._loop
-        with self._timer.waiting():
+        with self._timer.counting("waited"):
             self._merge()
             if self.delay == AUTO and not loop.ended:
                 if self._averaged:  # The script may have changed the model since.
-                    loop.ranges.load()
+                    loop.exchange.load()
                 self._wait_for_others(leaves=True)
-        return bool(self.taken) and not loop.ended and not loop.recovery.is_left_behind()
+            else:
+                self._send_owed(leaving=1)
+        return bool(self._owed) and not loop.ended and not loop.recovery.is_left_behind()
+
+    def _send_owed(self, leaving: int) -> None:
+        while self._owed > leaving and not self._loop.ended:
+            self.exchange_now()
 
     def _wait_for_others(self, leaves: bool) -> None:
-        """A barrier: takes part in rounds without steps until all workers are here. Their steps per round may have differed."""
+        """A barrier: takes part in rounds without steps until all workers are here, and have reported all their steps."""
         loop = self._loop
         self._waiting = {"since": loop.round + 1, "leaves": leaves}
         while not loop.ended:
+            if self._owed:
+                self._waiting["since"] = loop.round + self._owed
             self.exchange_now()
+            if self._owed:
+                continue
             present = [each for each in loop.peers.gathered("waiting") if each and each["round"] >= loop.round]
             step = loop.recovery.position.step
             awaited = [each for each in present if leaves or step not in (each.get("restored"), self.restored_step)]
@@ -139,7 +155,7 @@ class Rounds:
 
     def is_changed(self) -> bool:
         """Whether the script has changed the common parameters since it got them."""
-        return (self._averaged or not self.merging) and self._loop.ranges.differ()
+        return (self._averaged or not self._loop.exchange.merges) and self._loop.exchange.differs()
 
     def _report(self) -> None:
         loop = self._loop
@@ -154,22 +170,20 @@ class Rounds:
     def close(self) -> None:
         """Reports the open round: the parameters, buffers, status and logged numbers."""
         loop = self._loop
+        with self._timer.counting("trained"):  # A GPU may still be busy with the round's steps.
+            loop.trained.synchronize()
         with loop.reporting_errors():
             logged, progress = status.of_worker(loop)
-        compared = loop.round == loop.first_round and loop.sharing.workers > 1 and loop.ranges.differ()
-        if self.merging:
-            self.merging.report()
+        if loop.round == loop.first_round and loop.sharing.workers > 1 and loop.exchange.differs():
+            self._update = loop.exchange.digest()
+            loop.peers.publish("update", self._update)
+        with self._timer.counting("copied"):
+            loop.exchange.report(self._request["report"])
             if self.residual_check:
-                self.residual_check.reported(self.merging.vector)
-            digest = self.merging.digest() if compared else ""
-        else:
-            digest = loop.ranges.send(compared)
-        if compared:
-            self._update = digest
-            loop.peers.publish("update", digest)
-        loop.round += 1
-        loop.recovery.find_changes()
-        loop.peers.publish_buffers()
+                self.residual_check.reported(loop.exchange.vector, self._request["report"])
+            loop.round, self.unsent = loop.round + 1, max(0, self._owed - 1)
+            loop.recovery.find_changes()
+            loop.peers.publish_buffers()
         if self.delay:
             self._unfrozen = {name: value.clone() for name, value in loop.buffers.values(loop.buffers.trained).items()}
         if self.delay == AUTO:
@@ -185,7 +199,7 @@ class Rounds:
         loop = self._loop
         request = loop.next_round(wait) if self._ahead else None
         if request:
-            self._open(request, request.get("merge", False))
+            self._open(request, request["merge"])
             if self._update:
                 update, self._update = self._update, None
                 loop.peers.compare_update(update)
@@ -198,28 +212,30 @@ class Rounds:
 
     def _open(self, request: dict[str, Any], merges: bool) -> None:
         self._request, self._ahead = request, False
-        self.steps, self.delay = request["count"], request.get("delay", 0)
-        if not self.merging:
-            self._loop.ranges.load()
-        elif merges:
-            self.merging.merge()
-        else:
-            self.merging.replace(self._loop.ranges.each)
+        self.steps, self.delay = request["count"], request["delay"]
+        if self.fragments != request["fragments"]:  # The new fragments need a whole turn.
+            self.fragments, self.unsent = request["fragments"], self.unsent and request["fragments"]
+        with self._timer.counting("copied"):
+            if merges:
+                self._loop.exchange.merge(request["changed"])
+            else:
+                self._loop.exchange.restart()
 
     def preserving_own_model(self) -> AbstractContextManager[None]:
         """A `with` block that may load the common model into the script's model. It restores the worker's own if that is still needed."""
-        return self.merging.preserving() if self.merging and not (self._loop.left or self._loop.failed) else nullcontext()
+        loop = self._loop
+        return loop.exchange.preserving() if loop.exchange.merges and not (loop.left or loop.failed) else nullcontext()
 
     def saved(self) -> dict[str, Any] | None:
         """The checkpoint state of a loop that has not merged the answer yet; None if there is nothing to merge."""
-        if not self.merging or not self._ahead:
+        if not self._loop.exchange.merges or not self._ahead:
             return None
-        return {**self.merging.saved(), "averaging": self._averaging, "unfrozen": self._unfrozen}
+        return {**self._loop.exchange.saved(), "averaging": self._averaging, "unfrozen": self._unfrozen}
 
     def restore(self, saved: dict[str, Any]) -> None:
         """Resumes from `saved`, just before the merge of this process's first round."""
-        if self.merging and self._request["merge"]:
-            self.merging.restore(saved)
+        if self._request["merge"]:
+            self._loop.exchange.restore(saved)
             self._ahead = True
             self._unfrozen = {name: value.to(self._loop.buffers[name].device) for name, value in saved["unfrozen"].items()}
             if saved["averaging"]:

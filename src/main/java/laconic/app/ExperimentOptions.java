@@ -25,7 +25,7 @@ final class ExperimentOptions {
 
     /** Matches an override that sets the method, or assumes one server and rounds of known length. */
     private static final String OF_ROUNDS =
-            "\\s*(method|local|participation|mode|slices|faults|stop|evaluate|keep)\\b.*";
+            "\\s*(method|local|participation|mode|slices|fragments|faults|stop|evaluate|keep)\\b.*";
 
     private static final String AUTOMATIC = "\\s*local\\b.*steps\\s*[=:]\\s*\"?auto.*";
 

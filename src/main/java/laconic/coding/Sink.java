@@ -103,6 +103,21 @@ public final class Sink {
         position += 4 * count;
     }
 
+    /** The first {@code count} bits of some words, and zeros up to the end of a byte. */
+    public void mask(int[] words, int count) {
+        ints(words, count / Integer.SIZE);
+        if (count % Integer.SIZE > 0) {
+            bits(words[count / Integer.SIZE] & (1 << count) - 1, count % Integer.SIZE);
+            align();
+        }
+    }
+
+    /** The bytes that another sink has. */
+    public void append(Sink other) {
+        System.arraycopy(other.bytes, 0, reserve(other.position), position, other.position);
+        position += other.position;
+    }
+
     /** Writes factor · x_j as {@link #float32} for {@code count} numbers. */
     public Float32Summary floats(double factor, double[] x, int from, int count) {
         last(Math.multiplyExact(4, count));

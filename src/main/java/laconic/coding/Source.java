@@ -83,6 +83,19 @@ public final class Source {
         position += 4 * count;
     }
 
+    /** Reads what {@link Sink#mask} wrote at a position, without moving the cursor. Returns the position behind it. */
+    public int mask(int at, int count, int[] words) {
+        int whole = count / Integer.SIZE;
+        for (int w = 0; w < whole; w++) {
+            words[w] = (int) Sink.INT.get(bytes, at + 4 * w);
+        }
+        int length = (count + Byte.SIZE - 1) / Byte.SIZE;
+        for (int k = 4 * whole; k < length; k++) {
+            words[whole] = (k % 4 == 0 ? 0 : words[whole]) | u8At(at + k) << Byte.SIZE * k;
+        }
+        return at + length;
+    }
+
     public float float32() throws DecodeException {
         require(4);
         position += 4;

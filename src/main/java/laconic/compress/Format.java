@@ -2,6 +2,7 @@ package laconic.compress;
 
 import laconic.coding.DecodeException;
 import laconic.math.Draw;
+import laconic.math.Span;
 
 /**
  * Validates and decodes the bytes of a {@link Payload}, a compressed vector, in version 1 of the wire format.
@@ -55,6 +56,14 @@ final class Format {
     static double theoryBits(byte[] bytes, int dimension, Draw draw, Levels levels) {
         try {
             return new Input(bytes, dimension, false, levels).read(dimension, draw, null, 0, 0);
+        } catch (DecodeException e) {
+            throw new IllegalStateException("a payload that was checked does not decode", e);
+        }
+    }
+
+    static Span span(byte[] bytes, int dimension, Levels levels) {
+        try {
+            return new Input(bytes, dimension, false, levels).span(dimension);
         } catch (DecodeException e) {
             throw new IllegalStateException("a payload that was checked does not decode", e);
         }

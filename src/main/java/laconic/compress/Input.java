@@ -3,6 +3,7 @@ package laconic.compress;
 import laconic.coding.DecodeException;
 import laconic.coding.Source;
 import laconic.math.Draw;
+import laconic.math.Span;
 
 /** Reads one compressed vector's bytes: tracks position and wire type, and passes each part to the decoder of its kind. */
 final class Input {
@@ -19,6 +20,7 @@ final class Input {
 
     private final int head;
     private int depth;
+    private boolean fragment;
 
     /** Starts at the head of a payload for {@code dimension} coordinates. */
     Input(byte[] bytes, int dimension, boolean check, Levels levels) throws DecodeException {
@@ -45,7 +47,13 @@ final class Input {
         if (kind >= Kind.COUNT) {
             throw new DecodeException("no payload kind " + kind);
         }
-        if (++depth > Format.DEPTH_MAX) {
+        if (kind == Kind.FRAGMENT.ordinal()) { // It stands before a payload's part, and does not count as a level.
+            if (depth > 0) {
+                throw new DecodeException("a fragment within a part");
+            }
+            fragment = true;
+        }
+        if (++depth > Format.DEPTH_MAX + (fragment ? 1 : 0)) {
             throw new DecodeException("parts within parts beyond depth " + Format.DEPTH_MAX);
         }
         return Kind.of(kind).node();
@@ -102,6 +110,14 @@ final class Input {
         Ranged part = open().ranged(this, m);
         depth--;
         return part;
+    }
+
+    /** The coordinates of the payload that may not be zero. Call it first. */
+    Span span(int dimension) throws DecodeException {
+        int kind = head & KIND;
+        return kind == Kind.FRAGMENT.ordinal()
+                ? FragmentCode.span(this, dimension)
+                : kind == Kind.ZERO.ordinal() ? Span.EMPTY : Span.all(dimension);
     }
 
     /** A value of the wire type; finite. */

@@ -20,7 +20,9 @@ enum Kind {
     SCALED(new ScaledCode()),
     BLOCKS(new BlocksCode()),
     LOW_RANK(new LowRankCode()),
-    INTEGER(new IntegerCode());
+    INTEGER(new IntegerCode()),
+    FRAGMENT(new FragmentCode()),
+    BLOCK_SIGNS(new BlockSignsCode());
 
     private static final Kind[] KINDS = values();
 

@@ -2,6 +2,7 @@ package laconic.compress;
 
 import laconic.math.Draw;
 import laconic.math.Formula;
+import laconic.math.Span;
 
 /** The base of the compressors' encoders, which can nest their output in another encoder's payload. It owns buffers for one length. */
 abstract class NodeEncoder implements Compressor.Encoder {
@@ -77,6 +78,13 @@ abstract class NodeEncoder implements Compressor.Encoder {
     public final Payload encode(double[] x, double[] y, Draw draw) {
         begin(x);
         return end(write(x, y, draw, out), draw);
+    }
+
+    /** Compresses a span that is shorter than x. The payload is zero elsewhere. */
+    final Payload encode(double[] x, Span span, Draw draw) {
+        begin(x);
+        FragmentCode.write(span, out);
+        return end(write(x, span.from(), span.length(), draw, out), draw);
     }
 
     private void begin(double[] x) {

@@ -3,6 +3,7 @@ package laconic.compress;
 import java.util.Arrays;
 import laconic.coding.DecodeException;
 import laconic.math.Draw;
+import laconic.math.Span;
 
 /**
  * A compressed vector: its validated bytes, with the random numbers that decoding needs. Both ends of a stream apply the decoded bytes, so
@@ -101,6 +102,11 @@ public final class Payload {
     /** Adds as {@link #addTo} does where few coordinates are {@link #touched}, and returns by how much that changes the digest of v. */
     public long move(double[] v, double rate) {
         return entries().move(v, rate);
+    }
+
+    /** A span outside which this vector is zero: that of a fragment, none for the zero vector, and else all coordinates. */
+    public Span span() {
+        return bytes.length == 0 ? Span.EMPTY : Format.span(bytes, dimension, levels);
     }
 
     /** Whether a part of the vector can be added by itself. */

@@ -13,8 +13,7 @@ final class AutomaticSettings {
 
     /** Evaluations are rare because they stall the short rounds. A lost worker must not shrink the others' steps. */
     private static final String KEYS =
-            "local { steps = auto, delay = auto }, evaluate.every = 500, durability.every = 20, participation.lost = leave\n"
-                    + AutomaticChoice.FIRST.method();
+            "local { steps = auto, delay = auto }, evaluate.every = 500, durability.every = 20, participation.lost = leave\n";
 
     /** A single worker exchanges nothing. */
     private static final String ALONE = "local.steps = 16, method.type = sgd";
@@ -46,7 +45,7 @@ final class AutomaticSettings {
                 ? Hocon.as(ExperimentKeys.WORKERS.kind(), root.get("workers")).orElse(1L)
                 : 1;
         if (workers == 1) { // Or the key is invalid; parsing reports that later.
-            return parsed(ALONE).withFallback(file).root();
+            return parsed(ALONE).withFallback(file.withoutPath("fragments")).root();
         }
         for (String key : List.of("participation.fraction", "participation.deadline", "mode")) {
             String section = key.replaceFirst("\\..*", "");
@@ -56,8 +55,12 @@ final class AutomaticSettings {
                                 "needs a method, such as method.type = sgd with local.steps = 16: the automatic settings wait for all workers");
             }
         }
+        // Release 024cb729 has begun a run whose layers are known, and which has no fragments.
+        boolean earlier = value(root, "problem", "layers") != null && value(root, "fragments") == null;
+        String chosen = (earlier ? "" : "fragments = auto\n")
+                + new AutomaticChoice(1, 1, 1).method(earlier ? 1 : AutomaticChoice.outerRate((int) workers));
         return (value(root, "slices") == null ? parsed("slices = " + workers).withFallback(file) : file)
-                .withFallback(parsed(KEYS))
+                .withFallback(parsed(KEYS + chosen))
                 .root();
     }
 

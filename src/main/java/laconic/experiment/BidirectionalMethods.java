@@ -178,8 +178,8 @@ final class BidirectionalMethods {
                         r.n(),
                         r.x0(),
                         new Optimiser.Sgd(r.givenSteps(), r.momentum(), r.nesterov()),
-                        r.chosenOr(r.contractive(UP)),
-                        r.chosenOr(r.contractive(DOWN)))
+                        r.inFragments(UP),
+                        r.inFragments(DOWN))
                 .with(r.residual());
     }
 

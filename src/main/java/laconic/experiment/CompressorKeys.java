@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import laconic.compress.Bernoulli;
+import laconic.compress.BlockSigns;
 import laconic.compress.Blocks;
 import laconic.compress.Compressor;
 import laconic.compress.Norm;
@@ -42,6 +43,8 @@ final class CompressorKeys {
             "grid",
             Kind.listOf(Kind.number("a number from 1e-30 to 1e30", x -> x >= 1e-30 && x <= 1e30)),
             "one period of magnitudes, ascending; it repeats, scaled by the ratio of its ends");
+    static final Key<Long> BITS = Key.of(
+            "bits", Kind.whole(1, BlockSigns.BITS_MAX), 1L, "signs for each entry, each of what the earlier ones left");
     static final Key<Long> RANK = Key.of("rank", Kind.whole(1, 64), 2L, "rank of the approximation");
     static final Key<List<Long>> BLOCKS =
             Key.optional("blocks", blocks(), "sizes of separately compressed blocks; a single number repeats");
@@ -67,6 +70,10 @@ final class CompressorKeys {
         return SCALING.contains(part.name()) && part.settings().get(BLOCKS) == null
                 ? part.with(part.settings().with(BLOCKS, LAYERS, null))
                 : part;
+    }
+
+    static boolean isByLayers(Part<Function<Settings, Compressor>> part) {
+        return part.settings().has(BLOCKS) && LAYERS.equals(part.settings().get(BLOCKS));
     }
 
     static List<Key<?>> of(Key<?>... own) {

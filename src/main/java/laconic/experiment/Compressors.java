@@ -1,6 +1,7 @@
 package laconic.experiment;
 
 import static laconic.experiment.CompressorKeys.BASE;
+import static laconic.experiment.CompressorKeys.BITS;
 import static laconic.experiment.CompressorKeys.DITHERING_LEVELS;
 import static laconic.experiment.CompressorKeys.EACH;
 import static laconic.experiment.CompressorKeys.GRID;
@@ -22,6 +23,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import laconic.compress.AdaptiveRandom;
 import laconic.compress.Bernoulli;
+import laconic.compress.BlockSigns;
 import laconic.compress.Compressor;
 import laconic.compress.Dithering;
 import laconic.compress.ExponentialRounding;
@@ -164,6 +166,13 @@ final class Compressors {
                     "Karimireddy et al. 2019, arXiv:1901.09847; alpha = |x|_1^2 / (d |x|_2^2), at least 1/d",
                     of(),
                     s -> new ScaledSign()),
+            new Entry<>(
+                    "block-signs",
+                    "contractive",
+                    "signs with a 16-bit scale for each 256 entries; small and fast",
+                    "Guo, Yao, Zhao, Chen 2017, arXiv:1706.02021, direct approximation; alpha is at least about 1/256",
+                    of(BITS),
+                    s -> new BlockSigns(s.get(BITS).intValue())),
             new Entry<>(
                     "power-sgd",
                     "contractive",

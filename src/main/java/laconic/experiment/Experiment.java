@@ -245,6 +245,12 @@ public final class Experiment {
         return range == null ? 0 : range.intValue();
     }
 
+    /** The rounds in which every coordinate is sent once; 0 without fragments, and negative if the run chooses. */
+    public int fragments() {
+        Long fragments = settings.get(ExperimentKeys.FRAGMENTS);
+        return fragments == null ? 0 : fragments.intValue();
+    }
+
     /** Whether each evaluation sends a script's model to a worker and gets its file back. Known after assembly. */
     public boolean sendsModel() {
         return !Boolean.FALSE.equals(settings.get(ExperimentKeys.EVALUATE).get(ExperimentKeys.SEND_MODEL));

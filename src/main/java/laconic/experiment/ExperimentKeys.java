@@ -70,6 +70,10 @@ public final class ExperimentKeys {
                     + " for a script's model of more than ten million parameters, else all. At most "
                     + ScriptSetup.RANGES_MAX
                     + " ranges");
+    static final Key<Long> FRAGMENTS = Key.optional(
+            "fragments",
+            LocalConfig.orAuto(Kind.whole(1, Integer.MAX_VALUE)),
+            "parts of the model, of which each round of double-squeeze carries the next; auto with the automatic settings");
     static final Key<Settings> NETWORK =
             Settings.section("network", NetworkConfig.KEYS, "the simulated network; other hosts use the real one");
     public static final Key<Settings> FAULTS =
@@ -137,6 +141,7 @@ public final class ExperimentKeys {
             MODE,
             SLICES,
             RANGE,
+            FRAGMENTS,
             TOPOLOGY,
             MEMBERSHIP,
             NETWORK,

@@ -31,7 +31,7 @@ public final class LocalConfig {
 
     private LocalConfig() {}
 
-    private static Kind<Long> orAuto(Kind<Long> number) {
+    static Kind<Long> orAuto(Kind<Long> number) {
         return Kind.of(
                 number.allowed() + ", or auto",
                 value -> "auto".equals(value.unwrapped())
@@ -59,7 +59,9 @@ public final class LocalConfig {
         return new LocalStepPlan(
                 experiment.isAutomatic() ? LocalStepPlan.AUTO : experiment.localSteps(),
                 experiment.localDelay(),
-                hasResidualInModel(experiment.settings()));
+                hasResidualInModel(experiment.settings()),
+                experiment.fragments(),
+                Math.max(1, experiment.slices()));
     }
 
     /** Refuses settings that need a script with a training loop. */

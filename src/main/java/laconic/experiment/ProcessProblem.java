@@ -96,9 +96,8 @@ public final class ProcessProblem {
     private ProcessProblem() {}
 
     private static ScriptModel model(ModelProcesses processes, Problems.Given given, Settings s) {
-        if (given.rounds().isAutomatic()) {
-            processes.enableCalibration();
-        }
+        processes.setAutomatic(given.rounds()
+                .automatic(given.workers(), processes.begun().join().dimension()));
         int rows = s.get(EVALUATION_ROWS) == null
                 ? Integer.MAX_VALUE
                 : s.get(EVALUATION_ROWS).intValue();

@@ -9,7 +9,9 @@ import java.util.function.DoubleSupplier;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import laconic.compress.Compressor;
+import laconic.compress.Fragments;
 import laconic.compress.Wire;
+import laconic.math.Span;
 import laconic.method.DoubleSqueeze;
 import laconic.method.Optimiser;
 import laconic.method.StepSize;
@@ -33,6 +35,10 @@ public final class Recipe {
     private final ScriptKind script;
     private final Map<String, Double> used = new LinkedHashMap<>();
     private Settings settings;
+    /** Null if every round carries the whole model. */
+    private Fragments fragments;
+    /** The problem's first coordinate in the whole model. */
+    private int offset;
 
     /**
      * @param mixing of gossip methods; null where there is a server
@@ -59,9 +65,17 @@ public final class Recipe {
         this.mixing = mixing;
     }
 
-    /** This configuration with all computed values, for a part of the problem's coordinates. */
-    public Recipe of(Problem part) {
-        return new Recipe(method, settings, part, mixing, fraction, asynchronous, local, script);
+    /** This configuration with all computed values, for the part of the problem that begins at a coordinate. */
+    public Recipe of(Problem part, int from) {
+        Recipe recipe = new Recipe(method, settings, part, mixing, fraction, asynchronous, local, script);
+        recipe.fragments = fragments;
+        recipe.offset = from;
+        return recipe;
+    }
+
+    /** Makes each round carry one fragment. Call it before the method is made. */
+    public void sendIn(Fragments of) {
+        fragments = of;
     }
 
     /** n, workers or peers. */
@@ -122,9 +136,15 @@ public final class Recipe {
         return script.loop() ? DoubleSqueeze.Residual.IN_LOOP : DoubleSqueeze.Residual.IN_MODEL;
     }
 
-    /** The automatically chosen compressor if there is one; else {@code given}. */
-    Compressor chosenOr(Compressor given) {
-        return script.calibration() == null ? given : script.calibration();
+    /** The contractive compressor under a key, or the automatically chosen one, for each round's fragment. */
+    Compressor inFragments(Key<Part<Function<Settings, Compressor>>> key) {
+        Compressor given = contractive(key);
+        if (fragments == null) {
+            return given;
+        }
+        return fragments.compressor(
+                Span.all(problem.dimension()).shifted(offset),
+                script.automatic() == null ? round -> given : script.automatic()::compressor);
     }
 
     double localStep() {

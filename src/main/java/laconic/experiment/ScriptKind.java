@@ -1,9 +1,11 @@
 package laconic.experiment;
 
-import laconic.process.calibration.Calibration;
+import laconic.process.calibration.RoundSettings;
 
 /**
- * The facts about a user's script that a method needs: whether it has a training loop, and its calibration. The calibration chooses the
- * automatic settings; it is null if the experiment sets them, or the script runs elsewhere.
+ * The facts about a user's script that a method needs.
+ *
+ * @param loop whether the script has a training loop
+ * @param automatic chooses the compressors; null if the experiment gives them
  */
-public record ScriptKind(boolean loop, Calibration calibration) {}
+public record ScriptKind(boolean loop, RoundSettings automatic) {}

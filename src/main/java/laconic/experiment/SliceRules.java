@@ -5,10 +5,11 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import laconic.compress.Compressor;
+import laconic.method.DoubleSqueeze;
 import laconic.method.ServerMethod;
 
 /**
- * Checks whether an experiment's model can be cut into slices or ranges. The method must be {@link ServerMethod.Coordinatewise}. Compressors
+ * Checks whether an experiment's model can be cut into slices, ranges or fragments. The method must be {@link ServerMethod.Coordinatewise}. Compressors
  * must work on a part of a vector.
  */
 public final class SliceRules {
@@ -19,6 +20,7 @@ public final class SliceRules {
     private SliceRules() {}
 
     static void check(Settings experiment) {
+        checkFragments(experiment);
         Long slices = experiment.get(ExperimentKeys.SLICES);
         if (slices == null) {
             return;
@@ -32,6 +34,35 @@ public final class SliceRules {
             throw place.refuse("= " + slices + " contradicts mode.type = asynchronous: slices share their rounds");
         }
         checkCompressors(experiment, "slices");
+    }
+
+    private static void checkFragments(Settings experiment) {
+        Long fragments = experiment.get(ExperimentKeys.FRAGMENTS);
+        if (fragments == null) {
+            return;
+        }
+        Place place = experiment.place(ExperimentKeys.FRAGMENTS);
+        Part<MethodMaker> method = experiment.get(ExperimentKeys.METHOD);
+        if (LocalConfig.isAutomatic(experiment) != (fragments == LocalConfig.AUTO)) {
+            throw place.refuse(
+                    fragments == LocalConfig.AUTO
+                            ? "= auto is for the automatic settings, which have no method and no number for local.steps"
+                            : "= " + fragments + " needs a number for local.steps, and method.type = double-squeeze");
+        }
+        if (!Methods.is(method.entry(), DoubleSqueeze.class)) {
+            throw place.refuse("= " + fragments + " contradicts method.type = " + method.name()
+                    + "; take double-squeeze, whose residuals hold what waits for its turn");
+        }
+        checkCompressors(experiment, "fragments");
+        for (Key<Part<Function<Settings, Compressor>>> key : List.of(MethodKeys.UP, MethodKeys.DOWN)) {
+            Part<Function<Settings, Compressor>> compressor = method.settings().get(key);
+            if (Extensions.all().has(compressor.entry()) || CompressorKeys.isByLayers(compressor)) {
+                throw method.settings()
+                        .place(key)
+                        .refuse("= " + compressor.name() + " cannot compress a fragment; take block-signs, or another"
+                                + " built-in compressor with a number for blocks, such as blocks = 256");
+            }
+        }
     }
 
     /** Refuses a method or compressor that needs the whole vector, which {@code key} cuts. Messages call the pieces {@code parts}. */

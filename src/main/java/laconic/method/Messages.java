@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 import laconic.compress.Payload;
 import laconic.math.ParallelPasses;
+import laconic.math.Span;
 import laconic.math.Vectors;
 import laconic.replica.Reader;
 import laconic.replica.Stream;
@@ -72,10 +73,11 @@ public final class Messages {
     /** Sums a few entries at a time, which stay in the processor's nearest cache. */
     private static void addParts(List<Payload> messages, double[] weights, int n, double rate, double[] v) {
         boolean sparse = messages.stream().allMatch(message -> message.touched() != null);
-        ParallelPasses.each(v.length, (start, end) -> {
+        Span span = messages.stream().map(Payload::span).reduce(Span.EMPTY, Span::hull);
+        ParallelPasses.each(span.length(), (start, end) -> {
             double[] part = new double[Math.min(end - start, BLOCK)];
-            for (int from = start; from < end; from += BLOCK) {
-                int to = Math.min(end, from + BLOCK);
+            for (int from = span.from() + start; from < span.from() + end; from += BLOCK) {
+                int to = Math.min(span.from() + end, from + BLOCK);
                 for (int r = 0; r < weights.length; r++) {
                     messages.get(r).addTo(part, 0, weights[r], from, to);
                 }

@@ -6,6 +6,7 @@ import laconic.coding.StateWriter;
 import laconic.compress.NonFiniteException;
 import laconic.compress.Payload;
 import laconic.math.Ranges;
+import laconic.math.Span;
 import laconic.math.Vectors;
 import laconic.method.Oracle;
 
@@ -58,14 +59,15 @@ public interface Gradients extends NodeFuture {
     default void settle(boolean counted) {}
 
     /**
-     * Reports what was sent of one range of the last displacement, for a method that leaves the residual to the source. Called before that
-     * range of the model changes, and possibly again afterwards.
+     * Announces coordinates of the model before they change, for a method that leaves the residual to the source. The first call after a
+     * step says what the step's uplink has sent of a range. Coordinates may be announced again, also after they have changed.
      *
-     * @param from the range's first coordinate
+     * @param offset the range's first coordinate
      * @param x the range of the model
-     * @param counted the payload that the server counted; null for none
+     * @param span the coordinates, counted within the range
+     * @param counted the payload that the server has counted; null for none
      */
-    default void sent(int from, double[] x, Payload counted) {}
+    default void beforeChange(int offset, double[] x, Span span, Payload counted) {}
 
     /** The node has written a checkpoint of its model before the next gradient. A training loop then saves its own state, too. */
     default void checkpointed() {}

@@ -8,6 +8,7 @@ import laconic.coding.StateWriter;
 import laconic.compress.NonFiniteException;
 import laconic.compress.Payload;
 import laconic.math.Ranges;
+import laconic.math.Span;
 import laconic.method.Oracle;
 
 /**
@@ -143,8 +144,8 @@ public final class StepGradients {
         waiting = false;
     }
 
-    public void sent(int from, double[] x, Payload counted) {
-        source.sent(from, x, counted);
+    public void beforeChange(int offset, double[] x, Span span, Payload counted) {
+        source.beforeChange(offset, x, span, counted);
     }
 
     /** Resets the source to its initial state, as in a new process. */

@@ -4,6 +4,7 @@ import laconic.coding.DecodeException;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 import laconic.compress.Payload;
+import laconic.math.Span;
 
 /** A wrapper of a gradient source, with which a host simulates or measures compute time. By default it delegates to the source. */
 public interface WatchedGradients extends Gradients {
@@ -41,8 +42,8 @@ public interface WatchedGradients extends Gradients {
     }
 
     @Override
-    default void sent(int from, double[] x, Payload counted) {
-        source().sent(from, x, counted);
+    default void beforeChange(int offset, double[] x, Span span, Payload counted) {
+        source().beforeChange(offset, x, span, counted);
     }
 
     @Override

@@ -86,6 +86,10 @@ final class ChannelSession {
             throw new IOException("the model has " + dimension + " parameters and a state of " + state
                     + " numbers: at most " + ModelDescription.DIMENSION_MAX + " are possible");
         }
+        if (begun.path("loop").asBoolean() && !begun.path("spans").asBoolean()) {
+            throw new IOException(
+                    source + " has the Python package of an earlier release: take the one that came with Laconic");
+        }
         int range = begun.path("range").intValue();
         memory = new SharedMemory(file, range > 0 ? 2L * range : 2 * dimension + state);
         transfer = range > 0

@@ -1,26 +1,44 @@
 package laconic.process;
 
+import laconic.compress.Fragments;
+import laconic.node.slice.Slices;
 import laconic.process.calibration.Calibration;
+import laconic.process.calibration.EarlierChoice;
+import laconic.process.calibration.RoundSettings;
 
 /**
- * How many local steps a worker takes in a round, and how it merges the server's answer into its model.
+ * How many local steps a worker takes in a round, which coordinates it sends, and how it merges the server's answer into its model.
  *
  * @param steps local steps in a round; 0 for gradients, or {@link #AUTO}
  * @param delay steps that a training loop takes between its uplink and the merge, or {@link #AUTO}
  * @param residualInModel whether what a training loop has not sent stays in its model
+ * @param fragments the rounds of a turn, or {@link #AUTO}; 0 if the experiment has no fragments
+ * @param slices 1 for one server, or none
  */
-public record LocalStepPlan(int steps, int delay, boolean residualInModel) {
+public record LocalStepPlan(int steps, int delay, boolean residualInModel, int fragments, int slices) {
 
     /** Marks a number that the run chooses itself. */
     public static final int AUTO = -1;
 
-    /** Whether a {@link Calibration} chooses steps and compression. */
-    public boolean isAutomatic() {
-        return steps == AUTO;
-    }
-
     /** Whether a training loop merges each answer into its model. Otherwise the answer replaces the model. */
     boolean merges() {
         return delay != 0 || residualInModel;
+    }
+
+    /** The automatic settings of a run; null if the experiment fixes the settings. */
+    public RoundSettings automatic(int workers, int dimension) {
+        if (steps != AUTO) {
+            return null;
+        }
+        return fragments == 0
+                ? new EarlierChoice(workers)
+                : new Calibration(workers, (dimension - 1) / slices + 1, System::nanoTime);
+    }
+
+    /** @param automatic null if the experiment fixes the settings, or if no worker is on this machine */
+    public Fragments fragments(int dimension, RoundSettings automatic) {
+        return new Fragments(
+                Slices.bounds(dimension, slices),
+                automatic == null ? round -> Math.max(1, fragments) : automatic::fragments);
     }
 }

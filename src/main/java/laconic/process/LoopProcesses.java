@@ -9,7 +9,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import laconic.process.calibration.Calibration;
+import laconic.process.calibration.RoundSettings;
 import laconic.process.vector.Parameters;
 
 /** Runs one training-loop process for each worker of this JVM. Workers cannot share one: it holds optimizer state and a data position. */
@@ -30,9 +30,9 @@ final class LoopProcesses implements ModelProcesses.Backend {
      *
      * @param first reused if it belongs to one of these workers, else closed
      * @param workers the workers of this JVM
-     * @param calibration null if the experiment fixes the settings
+     * @param automatic null if the experiment fixes the settings
      */
-    LoopProcesses(ProcessLauncher launcher, ModelProcess first, SortedSet<Integer> workers, Calibration calibration)
+    LoopProcesses(ProcessLauncher launcher, ModelProcess first, SortedSet<Integer> workers, RoundSettings automatic)
             throws IOException {
         this.launcher = launcher;
         if (!launcher.canStart() && workers.size() > 1) {
@@ -50,7 +50,7 @@ final class LoopProcesses implements ModelProcesses.Backend {
             ModelProcess process = worker == firstWorker ? first : launcher.loop(worker, rank, model);
             loops.put(
                     worker,
-                    new TrainingLoop(worker, launcher.setup(), process, model.dimension(), loops::get, calibration));
+                    new TrainingLoop(worker, launcher.setup(), process, model.dimension(), loops::get, automatic));
         }
         forwarder.scheduleWithFixedDelay(
                 () -> loops.values().forEach(TrainingLoop::forward),

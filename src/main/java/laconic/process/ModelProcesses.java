@@ -2,6 +2,7 @@ package laconic.process;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -10,7 +11,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import laconic.node.Report;
-import laconic.process.calibration.Calibration;
+import laconic.process.calibration.RoundSettings;
 import laconic.process.channel.JsonChannel;
 import laconic.process.channel.ProcessException;
 import laconic.process.vector.Parameters;
@@ -50,8 +51,8 @@ public final class ModelProcesses implements AutoCloseable {
     private final int maxProcesses;
     private final ModelProcess first;
     private final TreeSet<Integer> workers = new TreeSet<>();
-    private final Map<Integer, MergeVector> mergeVectors = new HashMap<>();
-    private volatile Calibration calibration;
+    private final Map<Integer, LoopVector> vectors = new HashMap<>();
+    private volatile RoundSettings automatic;
     private volatile Backend kind;
     private volatile Parameters last;
     /** Tests whether a vector is the run's initial model; null if the first process has that model. */
@@ -86,20 +87,24 @@ public final class ModelProcesses implements AutoCloseable {
         workers.add(worker);
     }
 
-    /** Makes the run choose its settings automatically. Call it before any request. */
-    public void enableCalibration() {
-        calibration = new Calibration();
+    /** Gives the run its automatic settings; null for none. Call it before any request. */
+    public void setAutomatic(RoundSettings settings) {
+        automatic = settings;
     }
 
     /** Null if the experiment fixes the settings. */
-    public Calibration calibration() {
-        return calibration;
+    public RoundSettings automatic() {
+        return automatic;
     }
 
-    /** The merge vector of a worker's training loop. Like the loop, it outlives the worker's node. */
-    synchronized MergeVector mergeVector(int worker, boolean residualInModel) {
-        return mergeVectors.computeIfAbsent(
-                worker, absent -> new MergeVector(begun().join().dimension(), residualInModel));
+    /** The vector of a worker's training loop. Like the loop, it outlives the worker's node. */
+    synchronized LoopVector vector(int worker, LocalStepPlan plan) {
+        int dimension = begun().join().dimension();
+        Path folder = launcher.canStart()
+                ? null
+                : launcher.script().file().toAbsolutePath().getParent();
+        return vectors.computeIfAbsent(
+                worker, absent -> new LoopVector(dimension, plan, plan.fragments(dimension, automatic), folder));
     }
 
     /** As {@link ModelProcess#ask}, on the worker's process. */
@@ -129,7 +134,7 @@ public final class ModelProcesses implements AutoCloseable {
         if (kind == null) {
             ModelDescription model = first.begun().join();
             kind = model.loop()
-                    ? new LoopProcesses(launcher, first, workers, calibration)
+                    ? new LoopProcesses(launcher, first, workers, automatic)
                     : new ServingProcesses(launcher, first, launcher.maxProcesses(model, workers.size(), maxProcesses));
             if (isStart == null) {
                 setStart(model.start());
@@ -254,7 +259,7 @@ public final class ModelProcesses implements AutoCloseable {
             kind.close(last);
         }
         synchronized (this) {
-            mergeVectors.values().forEach(MergeVector::discard);
+            vectors.values().forEach(LoopVector::discard);
         }
         launcher.discard();
     }

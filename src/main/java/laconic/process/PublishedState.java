@@ -20,8 +20,8 @@ final class PublishedState {
     /** A message for the user. */
     record Notice(Report.Script.Kind kind, String text) {}
 
-    /** A round's steps, and the seconds that the loop trained and waited. {@code status} is as in {@link TimeSpent#status}. */
-    record Times(int steps, double trained, double waited, Map<String, Double> status) {}
+    /** A round's steps, and the seconds that the loop trained, waited, and of these copied. For the status see {@link TimeSpent}. */
+    record Times(int steps, double trained, double waited, double copied, Map<String, Double> status) {}
 
     /** A loop that stays idle this long after a lookup began is not sampled in this round, and will publish nothing. */
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -68,6 +68,7 @@ final class PublishedState {
                     fields.get("steps").intValue(),
                     fields.get("trained").doubleValue(),
                     fields.get("waited").doubleValue(),
+                    fields.path("copied").doubleValue(),
                     TimeSpent.statusOf(fields)));
         } else if (fields.has("understood")) {
             addNotice(Report.Script.Kind.UNDERSTOOD, fields.get("understood").textValue());

@@ -12,8 +12,10 @@ public record ScriptModel(
         double weightDecay,
         boolean isAlone) {
 
-    public WorkerModel worker(int number) {
-        return new WorkerModel(processes, evaluator, number, rounds, weightDecay);
+    public WorkerModel<?> worker(int number) {
+        return description().loop()
+                ? new LoopModel(processes, evaluator, number, rounds)
+                : new ServedModel(processes, evaluator, number, rounds.steps(), weightDecay);
     }
 
     public ModelDescription description() {

@@ -16,7 +16,7 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import laconic.node.Report;
-import laconic.process.calibration.Calibration;
+import laconic.process.calibration.RoundSettings;
 import laconic.process.channel.JsonChannel;
 import laconic.process.channel.OutputTail;
 import laconic.process.channel.ScriptExit;
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * Drives one worker's training script: forwards requests to its process, exchanges values and buffers with other workers, and ends it. The
  * first reachable worker gathers values and averages buffers for all. It caches the result, so that all workers get the same.
  */
-public final class TrainingLoop {
+public final class TrainingLoop implements RoundSettings.Worker {
 
     private static final Logger LOG = LoggerFactory.getLogger("laconic.process");
 
@@ -56,7 +56,7 @@ public final class TrainingLoop {
     private final Map<String, CompletableFuture<byte[]>> gathered = new HashMap<>();
     private final TreeMap<Long, CompletableFuture<byte[]>> trainingMeans = new TreeMap<>();
     private final TreeMap<Long, CompletableFuture<byte[]>> evaluationMeans = new TreeMap<>();
-    private final Calibration calibration;
+    private final RoundSettings automatic;
 
     /** When the loop reported its last round, by {@code System.nanoTime}. */
     private volatile long reportedNanos;
@@ -67,13 +67,11 @@ public final class TrainingLoop {
     /** The run's initial model x⁰; null until this JVM has it. */
     private volatile StoredVector start;
 
-    private volatile boolean returning;
-    private int askedLast;
     private long forwarded;
 
     /**
      * @param localLoops finds a worker's loop in this JVM; returns null for a remote worker
-     * @param calibration null if the experiment fixes the settings
+     * @param automatic null if the experiment fixes the settings
      */
     TrainingLoop(
             int worker,
@@ -81,8 +79,8 @@ public final class TrainingLoop {
             ModelProcess process,
             int dimension,
             IntFunction<TrainingLoop> localLoops,
-            Calibration calibration) {
-        this.calibration = calibration;
+            RoundSettings automatic) {
+        this.automatic = automatic;
         this.worker = worker;
         workers = setup.workers();
         range = setup.range();
@@ -97,9 +95,8 @@ public final class TrainingLoop {
     public void joinRun(RemoteCalls of, LoopSettings settings) {
         calls = of;
         process.joinRun(settings);
-        returning = settings.returning();
-        if (calibration != null && settings.folder() != null) {
-            calibration.persistIn(settings.folder().resolve("worker-" + worker + ".choice"));
+        if (automatic != null && settings.folder() != null) {
+            automatic.readStored(settings.folder().resolve("worker-" + worker + ".choice"));
         }
     }
 
@@ -118,8 +115,8 @@ public final class TrainingLoop {
             newest = new Newest(steps.round(), x, new CompletableFuture<>());
             if (before != null) {
                 before.replaced.complete(null);
+                measure(before.round);
             }
-            measure();
             CompletableFuture<Map<String, Double>> answer = process.ask(scriptRequest, x, state, into);
             answer.thenRun(() -> reportedNanos = System.nanoTime());
             return answer;
@@ -127,8 +124,8 @@ public final class TrainingLoop {
         return process.ask(scriptRequest, x, state, into);
     }
 
-    /** Records the last round's times and advances the calibration. The arrival of the next model ends that round's exchange. */
-    private void measure() {
+    /** Records a round's times. The arrival of the next model ends that round's exchange. */
+    private void measure(long round) {
         PublishedState.Times times = published.takeTimes();
         if (times == null || reportedNanos == 0) {
             return;
@@ -136,21 +133,25 @@ public final class TrainingLoop {
         double exchange = (System.nanoTime() - reportedNanos) / 1e9;
         unreported.accumulateAndGet(
                 new TimeSpent(1, times.trained(), times.waited(), exchange, times.status()), TimeSpent::plus);
-        if (calibration == null || calibration.hasChosen()) {
-            return;
+        if (automatic != null) {
+            automatic.onRound(
+                    this, new RoundSettings.Times(round, times.steps(), times.trained(), times.copied(), exchange));
         }
-        if (returning) { // The others may have chosen, and worker 0 may be away.
-            askedLast = (askedLast + 1) % workers;
-            call(askedLast, "choice", JsonChannel.NO_BYTES).thenAccept(calibration::followIfChosen);
-        }
-        if (worker == 0) {
-            String choice = calibration.recordRound(times.steps(), times.trained(), exchange);
-            if (choice != null) {
-                published.addNotice(Report.Script.Kind.CHOICE, choice);
-            }
-        } else if (localLoops.apply(0) == null) {
-            call(0, "choice", JsonChannel.NO_BYTES).thenAccept(calibration::follow);
-        }
+    }
+
+    @Override
+    public int number() {
+        return worker;
+    }
+
+    @Override
+    public CompletableFuture<byte[]> call(int other, byte[] argument) {
+        return call(other, RoundSettings.TOPIC, argument);
+    }
+
+    @Override
+    public void announce(String choice) {
+        published.addNotice(Report.Script.Kind.CHOICE, choice);
     }
 
     /** The time spent since the last call. */
@@ -241,7 +242,7 @@ public final class TrainingLoop {
             case "state" -> process.state(argument);
             case "stop" ->
                 CompletableFuture.completedFuture(JsonChannel.NO_BYTES).whenComplete((none, e) -> process.askToStop());
-            case "choice" -> CompletableFuture.completedFuture(calibration.bytes());
+            case RoundSettings.TOPIC -> CompletableFuture.completedFuture(automatic.answer(worker, argument));
             case "start" ->
                 CompletableFuture.completedFuture(startRange(Integer.parseInt(words[1]), Integer.parseInt(words[2])));
             default -> CompletableFuture.completedFuture(null);

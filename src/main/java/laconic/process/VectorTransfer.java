@@ -65,8 +65,8 @@ sealed interface VectorTransfer {
     }
 
     /**
-     * For a training loop, which has its own parameters. The shared memory holds two ranges, so that this JVM and the process can copy at
-     * the same time. The answer's array first holds x, and then x minus the parameters after the steps.
+     * For a training loop, which has its own parameters and reports them through its {@link LoopVector}. This memory carries whole models:
+     * the first one from the loop, and the common one to the loop. It holds two ranges, so that both ends can copy at the same time.
      */
     final class ByRanges implements VectorTransfer {
 
@@ -74,9 +74,7 @@ sealed interface VectorTransfer {
         private final int dimension;
         private final int range;
         private final float[] block = new float[BLOCK];
-        private final float[] other = new float[BLOCK];
         private Parameters x;
-        private float[] answer;
         private StoredVector start;
 
         ByRanges(SharedMemory memory, int dimension, int range) {
@@ -86,9 +84,8 @@ sealed interface VectorTransfer {
         }
 
         @Override
-        public void offer(Parameters point, float[] state, float[] into) {
+        public void offer(Parameters point, float[] state, float[] answer) {
             x = point;
-            answer = into;
         }
 
         @Override
@@ -104,54 +101,24 @@ sealed interface VectorTransfer {
         public byte[] onCopy(JsonNode line) throws IOException {
             int index = line.get("range").intValue();
             long first = (long) index * range;
-            if (index < 0 || first >= dimension || x == null && start == null) {
+            boolean reads = line.path("copy").asText().equals("read");
+            if (index < 0 || first >= dimension || (reads ? x : start) == null) {
                 throw new IOException("a process has said " + line + " out of turn");
             }
             int count = (int) Math.min(range, dimension - first);
             long slot = index % 2 * (long) range;
-            switch (line.path("copy").asText()) {
-                case "read" -> read((int) first, count, slot);
-                case "write" -> write((int) first, count, slot);
-                default -> {
-                    if (answer.length > 0) { // The steps begin at x as the script has rounded it.
-                        memory.get(slot, answer, (int) first, count);
-                    }
+            if (reads) {
+                for (int done = 0; done < count; done += BLOCK) {
+                    int some = Math.min(BLOCK, count - done);
+                    x.read((int) first + done, some, block, 0);
+                    memory.put(slot + done, block, 0, some);
                 }
-            }
-            return JsonChannel.NO_BYTES;
-        }
-
-        private void read(int first, int count, long slot) {
-            for (int done = 0; done < count; done += BLOCK) {
-                int some = Math.min(BLOCK, count - done);
-                float[] into = answer.length > 0 ? answer : block;
-                int at = answer.length > 0 ? first + done : 0;
-                x.read(first + done, some, into, at);
-                memory.put(slot + done, into, at, some);
-            }
-        }
-
-        private void write(int first, int count, long slot) {
-            if (start != null) {
+            } else {
                 float[] numbers = new float[count];
                 memory.get(slot, numbers, 0, count);
                 start.append(numbers, count);
-                return;
             }
-            for (int done = 0; done < count && answer.length > 0; done += BLOCK) {
-                int some = Math.min(BLOCK, count - done);
-                memory.get(slot + done, block, 0, some);
-                // The JIT compiler vectorizes only if all arrays have the same index.
-                System.arraycopy(answer, first + done, other, 0, some);
-                subtract(other, block, some);
-                System.arraycopy(other, 0, answer, first + done, some);
-            }
-        }
-
-        private static void subtract(float[] x, float[] y, int count) {
-            for (int j = 0; j < count; j++) {
-                x[j] -= y[j];
-            }
+            return JsonChannel.NO_BYTES;
         }
     }
 }

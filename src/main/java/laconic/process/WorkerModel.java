@@ -1,228 +1,171 @@
 package laconic.process;
 
-import java.lang.invoke.VarHandle;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.function.IntPredicate;
 import java.util.function.Supplier;
-import laconic.coding.DecodeException;
-import laconic.coding.StateReader;
-import laconic.coding.StateWriter;
 import laconic.compress.NonFiniteException;
-import laconic.compress.Payload;
-import laconic.math.Float32Summary;
-import laconic.math.Kernels;
-import laconic.math.ParallelPasses;
 import laconic.math.Ranges;
 import laconic.method.Oracle;
 import laconic.node.AsyncEvaluator;
 import laconic.node.DeclinedException;
 import laconic.node.Gradients;
-import laconic.node.Message;
 import laconic.node.Report;
 import laconic.objective.Layer;
 import laconic.process.vector.Parameters;
-import laconic.process.vector.StepState;
 
 /**
- * Supplies one worker's gradients and evaluations by requesting them from the process of a user's script.
+ * Supplies one worker's gradients and evaluations by requesting them from the process of a user's script. It tracks the requests of a
+ * step. {@link ServedModel} and {@link LoopModel} make them, and read their results.
  *
  * <p>The trained vector is z = x − x⁰. So every vector starts at zero, and a node without a process need not know the initial model x⁰.
  * With local steps, the gradient is their displacement.
+ *
+ * @param <R> where a request's result is
  */
-public final class WorkerModel implements Gradients, AsyncEvaluator {
+public abstract sealed class WorkerModel<R> implements Gradients, AsyncEvaluator permits ServedModel, LoopModel {
 
-    private final ModelProcesses processes;
-    private final ModelDescription model;
-    private final ScriptEvaluator evaluator;
-    private final int worker;
-    private final LocalStepPlan rounds;
+    /** A request of this step, and its future result. */
+    record Answer<R>(
+            ScriptRequest request, RequestParameters x, R result, CompletableFuture<Map<String, Double>> future) {}
 
-    /** Null if each new common model replaces the script's model. */
-    private final MergeVector merged;
+    final ModelProcesses processes;
+    final ModelDescription model;
+    final ScriptEvaluator evaluator;
+    final int worker;
 
-    private final double weightDecay;
-    private final StepState state;
-    private final List<Answer> answers = new ArrayList<>();
+    private final List<Answer<R>> answers = new ArrayList<>();
     private long round;
     private boolean hasLeft;
     private boolean asked;
-    private boolean checkpointed;
 
     /** A finished answer. The next request reuses its arrays, because allocating costs more than the transfer to the process. */
-    private Answer spare;
+    private Answer<R> spare;
 
     /** Whether the last call found its answer pending. If it is the only answer, the next call takes it without comparing points. */
     private boolean awaited;
 
     private CompletableFuture<?> newest = CompletableFuture.completedFuture(null);
 
-    /** A request of this step, and its future result. */
-    private record Answer(
-            ScriptRequest request,
-            RequestParameters x,
-            float[] gradient,
-            float[] state,
-            CompletableFuture<Map<String, Double>> future) {}
-
-    /** The parameters of a request. Another thread may {@link #copy} them while the worker overwrites them. */
-    private static final class RequestParameters implements Parameters {
-
-        private final Parameters point;
-        /** The backing array; null if the worker's replica is read directly. */
-        private final float[] array;
-
-        private volatile boolean overwritten;
-
-        RequestParameters(Parameters point, float[] array) {
-            this.point = point;
-            this.array = array;
-        }
-
-        @Override
-        public void read(int from, int count, float[] into, int at) {
-            point.read(from, count, into, at);
-        }
-
-        @Override
-        public Parameters copy(int dimension) {
-            Parameters copy = overwritten ? null : point.copy(dimension);
-            VarHandle.acquireFence();
-            return overwritten ? null : copy;
-        }
-    }
-
     /**
      * @param processes whose first process has completed its handshake
      * @param evaluator shared by all workers of these processes
-     * @param localSteps steps of the script's own optimizer in place of each gradient; 0 for gradients
-     * @param weightDecay λ ≥ 0: gradients are those of f + λ/2 ‖x‖²
      */
-    public WorkerModel(
-            ModelProcesses processes, ScriptEvaluator evaluator, int worker, int localSteps, double weightDecay) {
-        this(processes, evaluator, worker, new LocalStepPlan(localSteps, 0, false), weightDecay);
-    }
-
-    public WorkerModel(
-            ModelProcesses processes, ScriptEvaluator evaluator, int worker, LocalStepPlan rounds, double weightDecay) {
+    WorkerModel(ModelProcesses processes, ScriptEvaluator evaluator, int worker) {
         this.processes = processes;
         this.evaluator = evaluator;
+        this.worker = worker;
         model = processes.begun().join();
         processes.addWorker(worker);
-        this.worker = worker;
-        this.rounds = rounds;
-        merged = model.loop() && rounds.merges() ? processes.mergeVector(worker, rounds.residualInModel()) : null;
-        if (merged != null) {
-            merged.invalidate();
-        }
-        this.weightDecay = weightDecay;
-        state = new StepState(model.state());
+    }
+
+    /**
+     * Sends a request about the model x = x⁰ + z.
+     *
+     * @param spare a result that may be overwritten; null for none
+     * @param earlier this step's other answers
+     */
+    abstract Answer<R> ask(long round, RequestParameters x, Ranges z, R spare, List<Answer<R>> earlier);
+
+    /**
+     * Takes an answer that has arrived, and returns its gradient.
+     *
+     * @param whole whether the gradient is read in one piece. Only reading then has to check that it is finite
+     */
+    abstract Oracle.Gradient accept(Answer<R> answer, boolean whole);
+
+    /** The step no longer wants an answer, which may still be pending. */
+    void drop(Answer<R> answer) {
+        answer.future.cancel(false);
+    }
+
+    /** What must be done before the next request can be made; null for nothing. */
+    CompletableFuture<?> obstacle() {
+        return null;
+    }
+
+    /** Whether the method asks at the worker's replica, which stays as it is during the step and needs no copy. */
+    boolean asksAtReplica() {
+        return false;
+    }
+
+    /** Whether the process has answered its last request, and so is not ahead of this worker's node. */
+    final boolean isLevel() {
+        return asked && !awaited;
     }
 
     @Override
-    public void begin(long next) {
+    public final void begin(long next) {
         round = next;
         dropAnswers();
     }
 
-    /** Drops this step's answers. A request that has not started is cancelled, unless the loop merges. */
+    @Override
+    public void settle(boolean counted) {
+        dropAnswers();
+    }
+
     private void dropAnswers() {
-        for (Answer answer : answers) {
+        for (Answer<R> answer : answers) {
             spare = answer.future.isDone() && !evaluator.retainsParameters() ? answer : spare;
-            if (merged == null) {
-                answer.future.cancel(false);
-            }
-            answer.x.overwritten |= answer.x.array == null;
+            drop(answer);
+            answer.x.onStepEnded();
         }
         answers.clear();
     }
 
     @Override
-    public boolean gradient(double[] x, double[] into) {
-        Answer answer = answer(() -> {
-            Parameters point = processes.runStart().plus(Ranges.of(x));
-            return answers.stream()
-                    .filter(each -> isAt(point, each))
-                    .findFirst()
-                    .orElseGet(() -> ask(copied(point), Ranges.of(x)));
-        });
-        if (answer == null) {
-            return false;
+    public final boolean gradient(double[] x, double[] into) {
+        Answer<R> answer = answer(() -> asksAtReplica() ? atReplica(Ranges.of(x)) : atCopy(Ranges.of(x)));
+        if (answer != null) {
+            accept(answer, true).read(0, into);
         }
-        if (merged != null) {
-            readMerged(answer, 0, into);
-            accept(answer);
-            return true;
-        }
-        long seen = Kernels.over(
-                into.length, (kernels, from, count) -> kernels.widen(answer.gradient, into, from, from + count));
-        if (!new Float32Summary(seen).finite()) {
-            throw notFinite(answer, j -> Float.isFinite(answer.gradient[j]));
-        }
-        decay(answer, 0, into);
-        accept(answer);
-        return true;
+        return answer != null;
     }
 
     @Override
-    public Oracle.Gradient gradient(Ranges x) {
-        Answer answer = answer(() -> answers.isEmpty()
-                ? ask(new RequestParameters(processes.runStart().plus(x), null), x)
-                : answers.get(0));
-        if (answer == null) {
-            return null;
-        }
-        if (merged != null) {
-            accept(answer);
-            return (first, into) -> readMerged(answer, first, into);
-        }
-        float[] gradient = answer.gradient;
-        if (ParallelPasses.sum(gradient.length, (from, to) -> isFinite(gradient, from, to) ? 0 : 1) > 0) {
-            throw notFinite(answer, j -> Float.isFinite(answer.gradient[j]));
-        }
-        accept(answer);
-        return (first, into) -> {
-            ParallelPasses.each(into.length, (from, to) -> widen(gradient, first, into, from, to));
-            decay(answer, first, into);
-        };
+    public final Oracle.Gradient gradient(Ranges x) {
+        Answer<R> answer = answer(() -> atReplica(x));
+        return answer == null ? null : accept(answer, false);
     }
 
-    private void readMerged(Answer answer, int first, double[] into) {
-        if (!merged.displacement(answer.x, first, into)) {
-            throw notFinite(answer, j -> j < first || Double.isFinite(into[j - first]));
-        }
+    private Answer<R> atReplica(Ranges z) {
+        return answers.isEmpty()
+                ? ask(RequestParameters.view(processes.runStart().plus(z)), z)
+                : answers.get(0);
     }
 
-    private static boolean isFinite(float[] vector, int from, int to) {
-        int carry = 0; // The largest exponent overflows into the sign.
-        for (int j = from; j < to; j++) {
-            carry |= (Float.floatToRawIntBits(vector[j]) & Integer.MAX_VALUE) + (1 << 23);
-        }
-        return carry >= 0;
+    /** Copies the point, because the method may change it before the process has read it. */
+    private Answer<R> atCopy(Ranges z) {
+        Parameters point = processes.runStart().plus(z);
+        return answers.stream()
+                .filter(each -> each.x.equalsPoint(point))
+                .findFirst()
+                .orElseGet(() -> ask(RequestParameters.copyOf(point, z.length(), spare == null ? null : spare.x), z));
     }
 
-    private static void widen(float[] vector, int offset, double[] into, int from, int to) {
-        for (int j = from; j < to; j++) {
-            into[j] = vector[offset + j];
-        }
+    private Answer<R> ask(RequestParameters x, Ranges z) {
+        asked = true;
+        Answer<R> answer = ask(round, x, z, spare == null ? null : spare.result, answers);
+        spare = null;
+        answers.add(answer);
+        return answer;
     }
 
     /** The process's answer; null while it is pending. */
-    private Answer answer(Supplier<Answer> findOrAsk) {
+    private Answer<R> answer(Supplier<Answer<R>> findOrAsk) {
         if (!hasLeft) {
             if (!asked && !hasStart()) {
                 return null;
             }
-            if (merged != null && answers.isEmpty() && !merged.pendingRequest().isDone()) {
-                newest = merged.pendingRequest();
+            CompletableFuture<?> obstacle = answers.isEmpty() ? obstacle() : null;
+            if (obstacle != null) {
+                newest = obstacle;
                 return null;
             }
-            Answer answer = awaited && answers.size() == 1 ? answers.get(0) : findOrAsk.get();
+            Answer<R> answer = awaited && answers.size() == 1 ? answers.get(0) : findOrAsk.get();
             awaited = !answer.future.isDone();
             if (awaited) {
                 newest = answer.future;
@@ -240,11 +183,6 @@ public final class WorkerModel implements Gradients, AsyncEvaluator {
         throw new DeclinedException(Report.Outcome.STOPPED, Report.Finished.LOOP_OVER);
     }
 
-    private void accept(Answer answer) {
-        state.next(answer.state);
-        evaluator.recordAnswer(worker, answer.x, answer.state, answer.future.join());
-    }
-
     private boolean hasStart() {
         CompletableFuture<Void> start = processes.start(worker);
         newest = start;
@@ -256,79 +194,10 @@ public final class WorkerModel implements Gradients, AsyncEvaluator {
         return start.isDone() && !start.isCompletedExceptionally();
     }
 
-    private boolean isAt(Parameters x, Answer answer) {
-        float[] range = new float[Math.min(model.dimension(), VectorTransfer.BLOCK)];
-        for (int from = 0; from < model.dimension(); from += range.length) {
-            int count = Math.min(range.length, model.dimension() - from);
-            x.read(from, count, range, 0);
-            if (!Arrays.equals(range, 0, count, answer.x.array, from, from + count)) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    /** Copies the point, because the method may change it before the process has read it. */
-    private RequestParameters copied(Parameters point) {
-        if (spare != null) {
-            spare.x.overwritten = true;
-        }
-        float[] x = spare == null || spare.x.array == null ? new float[model.dimension()] : spare.x.array;
-        point.read(0, x.length, x, 0);
-        return new RequestParameters(Parameters.of(x), x);
-    }
-
-    private Answer ask(RequestParameters x, Ranges z) {
-        asked = true;
-        float[] gradient = spare == null ? new float[merged == null ? model.dimension() : 0] : spare.gradient;
-        float[] moved = state.committed(spare == null ? new float[model.state()] : spare.state);
-        spare = null;
-        ScriptRequest request = rounds.steps() == 0 ? new ScriptRequest.Gradient(worker, round) : steps(x, z);
-        Answer answer = new Answer(request, x, gradient, moved, processes.ask(worker, request, x, moved, gradient));
-        answers.add(answer);
-        if (merged != null) {
-            merged.onRequestSent(answer.future);
-        }
-        return answer;
-    }
-
-    private ScriptRequest steps(Parameters x, Ranges z) {
-        Map<String, Object> extraFields = new HashMap<>();
-        if (merged != null) {
-            extraFields.putAll(merged.prepare(x, z));
-            extraFields.put("delay", rounds.delay());
-        }
-        if (checkpointed) {
-            checkpointed = false;
-            extraFields.put("keep", true);
-        }
-        if (rounds.isAutomatic() && !processes.calibration().hasChosen()) {
-            extraFields.put("ahead", 1);
-        }
-        int count = rounds.isAutomatic() ? processes.calibration().choice().steps() : rounds.steps();
-        return new ScriptRequest.Steps(worker, round, count, extraFields);
-    }
-
-    /** Adds the weight decay to the gradient's coordinates from {@code first} on. */
-    private void decay(Answer answer, int first, double[] into) {
-        if (weightDecay > 0) {
-            float[] x = new float[into.length];
-            answer.x.read(first, x.length, x, 0);
-            for (int j = 0; j < x.length; j++) {
-                into[j] += weightDecay * x[j];
-            }
-        }
-    }
-
-    /** Names the first layer that holds an infinity or NaN. */
-    private NonFiniteException notFinite(Answer answer, IntPredicate finite) {
-        int j = 0;
-        while (finite.test(j)) {
-            j++;
-        }
-        int first = j;
+    /** Names the layer of a coordinate that holds an infinity or NaN. */
+    final NonFiniteException notFinite(Answer<R> answer, int coordinate) {
         Layer layer = model.layers().stream()
-                .filter(each -> first < each.offset() + each.size())
+                .filter(each -> coordinate < each.offset() + each.size())
                 .findFirst()
                 .orElseThrow();
         return new NonFiniteException(
@@ -336,56 +205,12 @@ public final class WorkerModel implements Gradients, AsyncEvaluator {
     }
 
     @Override
-    public void whenDone(Runnable callback) {
+    public final void whenDone(Runnable callback) {
         newest.whenComplete((answer, e) -> callback.run());
     }
 
     @Override
-    public void await() {
+    public final void await() {
         newest.handle((answer, e) -> answer).join();
-    }
-
-    @Override
-    public void settle(boolean counted) {
-        state.settle(counted);
-        dropAnswers();
-    }
-
-    @Override
-    public void sent(int from, double[] x, Payload counted) {
-        merged.sent(from, x, counted);
-    }
-
-    @Override
-    public void checkpointed() {
-        checkpointed = model.loop();
-    }
-
-    @Override
-    public void save(StateWriter out) {
-        if (asked && !awaited) { // else the loop is ahead of the checkpoint
-            processes.saveState(worker);
-        }
-        if (model.state() > 0) {
-            state.save(out);
-        }
-        if (merged != null) {
-            merged.save(out);
-        }
-    }
-
-    @Override
-    public void load(StateReader in) throws DecodeException {
-        if (model.state() > 0) {
-            state.load(in);
-        }
-        if (merged != null) {
-            merged.load(in);
-        }
-    }
-
-    @Override
-    public Pending at(Message.EvaluationRequest request, Ranges held) {
-        return evaluator.at(worker, request, held, state.committed(new float[model.state()]));
     }
 }

@@ -5,11 +5,13 @@ import java.util.function.Consumer;
 import laconic.coding.DecodeException;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
+import laconic.compress.FragmentCompressor;
 import laconic.compress.Payload;
 import laconic.math.Draw;
 import laconic.math.Formula;
 import laconic.math.ParallelPasses;
 import laconic.math.Randomness;
+import laconic.math.Span;
 import laconic.math.Vectors;
 
 /**
@@ -121,7 +123,8 @@ public class Replica implements Reader {
 
     /** Decodes an increment, and checks that its bytes fit the stream. */
     public final Payload decode(Increment increment) throws DecodeException {
-        return increment.bits() == 0 && stream.way() == Stream.Way.UP
+        boolean mayBeEmpty = stream.way() == Stream.Way.UP || stream.compressor() instanceof FragmentCompressor;
+        return increment.bits() == 0 && mayBeEmpty
                 ? Payload.nothing(stream.width(), draw(increment.round()))
                 : Payload.decode(increment.bytes(), stream.width(), draw(increment.round()));
     }
@@ -193,20 +196,29 @@ public class Replica implements Reader {
                 return;
             }
             if (touched == null && payload.hasParts()) {
-                digest = ParallelPasses.sum(now.length, (start, end) -> {
-                    long sum = 0;
-                    for (int from = start; from < end; from += Formula.PART) {
-                        int to = Math.min(end, from + Formula.PART);
-                        payload.addTo(now, from, rate, from, to);
-                        sum += Vectors.digest(now, from, to);
-                    }
-                    return sum;
-                });
+                moveSpan(payload, rate);
                 return;
             }
         }
         stream.fold().move(now, payload, version);
         digestKnown = false;
+    }
+
+    /** Adds a payload and updates the digest in one pass over the payload's span. A flipped bit shows when its fragment has its turn. */
+    private void moveSpan(Payload payload, double rate) {
+        Span span = payload.span();
+        boolean whole = span.length() == now.length;
+        long grown = ParallelPasses.sum(span.length(), (start, end) -> {
+            long sum = 0;
+            for (int from = span.from() + start; from < span.from() + end; from += Formula.PART) {
+                int to = Math.min(span.from() + end, from + Formula.PART);
+                sum -= whole ? 0 : Vectors.digest(now, from, to);
+                payload.addTo(now, from, rate, from, to);
+                sum += Vectors.digest(now, from, to);
+            }
+            return sum;
+        });
+        digest = whole ? grown : digest + grown;
     }
 
     /** The whole state, for a reader that has none. */
@@ -242,8 +254,14 @@ public class Replica implements Reader {
      * @throws DecodeException if the stream's encoder does not write such an increment, or the state has another length
      */
     public final boolean accept(CatchUp catchUp) throws DecodeException {
+        return accept(catchUp, span -> {});
+    }
+
+    /** The same for a fold that {@linkplain Fold#adds adds}. {@code changing} gets coordinates just before they change. */
+    public final boolean accept(CatchUp catchUp, Consumer<Span> changing) throws DecodeException {
         if (catchUp instanceof CatchUp.Snapshot snapshot) {
             if (snapshot.version() > version) {
+                changing.accept(Span.all(now.length));
                 restore(snapshot);
             }
             return true;
@@ -254,7 +272,9 @@ public class Replica implements Reader {
         }
         for (int k = (int) (version - replay.from()); k < replay.increments().size(); k++) {
             Increment increment = replay.increments().get(k);
-            fold(increment, decode(increment));
+            Payload payload = decode(increment);
+            changing.accept(payload.span());
+            fold(increment, payload);
         }
         return true;
     }

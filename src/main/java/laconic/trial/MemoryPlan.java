@@ -72,7 +72,7 @@ record MemoryPlan(int dimension, int slices, int n, boolean ranged, Need server,
             int replicas = mixing == null ? 1 : mixing.neighbours(0).length + 1;
             return new MemoryPlan(d, 0, n, false, roughly(shared, 1, n), roughly(replicas, 2, replicas));
         }
-        ServerMethod sample = RangeRules.whole(experiment, recipe, problem.part(0, Math.min(d, SAMPLE)));
+        ServerMethod sample = RangeRules.whole(experiment, recipe, problem, 0, Math.min(d, SAMPLE));
         Plan plan = new Plan(n, new SeededRandomness(0, n), experiment.wire(), 1);
         ServerStreams ofServer = new ServerStreams(plan, sample.streams());
         sample.server(ofServer);

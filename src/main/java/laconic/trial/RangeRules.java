@@ -94,18 +94,18 @@ final class RangeRules {
     /** The method for the coordinates {@code from} … {@code to} − 1. The recipe must include all computed values. */
     static ServerMethod method(Experiment experiment, Recipe recipe, Problem problem, int from, int to) {
         if (!applies(experiment, problem.dimension())) {
-            return whole(experiment, recipe, problem.part(from, to));
+            return whole(experiment, recipe, problem, from, to);
         }
         List<ServerMethod> ranges = new ArrayList<>();
         for (long first = from; first < to; first += experiment.range()) {
-            ranges.add(whole(
-                    experiment, recipe, problem.part((int) first, (int) Math.min(to, first + experiment.range()))));
+            ranges.add(whole(experiment, recipe, problem, (int) first, (int) Math.min(to, first + experiment.range())));
         }
         return new RangedMethod(ranges);
     }
 
-    /** The method for a part of the problem, as one range. */
-    static ServerMethod whole(Experiment experiment, Recipe recipe, Problem part) {
-        return (ServerMethod) experiment.method().entry().builder().maker().apply(recipe.of(part));
+    /** The same as one range. */
+    static ServerMethod whole(Experiment experiment, Recipe recipe, Problem problem, int from, int to) {
+        return (ServerMethod)
+                experiment.method().entry().builder().maker().apply(recipe.of(problem.part(from, to), from));
     }
 }

@@ -37,6 +37,7 @@ import laconic.node.slice.Slices;
 import laconic.objective.Problem;
 import laconic.process.ScriptSetup;
 import laconic.process.Scripts;
+import laconic.process.calibration.RoundSettings;
 import laconic.topology.Mixing;
 import laconic.topology.MixingMatrix;
 
@@ -107,6 +108,8 @@ final class TrialAssembler {
             LocalConfig.checkServed(experiment.settings());
         }
         Part<MethodMaker> how = experiment.method();
+        RoundSettings automatic =
+                made.script() == null ? null : made.script().processes().automatic();
         Recipe recipe = new Recipe(
                 how.name(),
                 how.settings(),
@@ -116,9 +119,10 @@ final class TrialAssembler {
                 experiment.participation().fraction(),
                 experiment.asynchronous(),
                 experiment.settings().get(ExperimentKeys.LOCAL),
-                new ScriptKind(
-                        loop,
-                        made.script() == null ? null : made.script().processes().calibration()));
+                new ScriptKind(loop, automatic));
+        if (experiment.fragments() != 0 || experiment.isAutomatic()) {
+            recipe.sendIn(LocalConfig.rounds(experiment).fragments(problem.dimension(), automatic));
+        }
         Method method = how.entry().builder().maker().apply(recipe);
         if (ranged) {
             method = RangeRules.method(experiment, recipe, problem, 0, problem.dimension());

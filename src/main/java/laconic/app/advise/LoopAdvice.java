@@ -3,21 +3,27 @@ package laconic.app.advise;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import laconic.compress.BlockSigns;
 import laconic.process.calibration.AutomaticChoice;
+import laconic.process.calibration.RoundCosts;
 import laconic.trial.Trial;
 
 /**
- * The local steps and compression that the automatic settings would choose for a training loop on a given link.
+ * The local steps, fragments and bits that the automatic settings would choose for a training loop on a given link.
  *
  * @param step seconds of the script's step
  * @param exchange seconds of one exchange with the chosen settings
  */
-public record LoopAdvice(AutomaticChoice choice, double step, double exchange) {
+public record LoopAdvice(AutomaticChoice choice, int workers, double step, double exchange) {
+
+    /** About how long a loop stops to copy and merge one parameter. */
+    private static final double PAUSE_SECONDS = 1e-9;
 
     /** The overrides for probing an experiment that has automatic settings. */
     public static final List<String> PROBED = List.of(
             "local={ steps = 4 }",
-            AutomaticChoice.FIRST.method().replaceFirst(" ", "="),
+            new AutomaticChoice(1, 1, 1).method(1).replaceFirst(" ", "="),
+            "fragments=1",
             "slices=null",
             "stop={ rounds = 16 }",
             "evaluate.every=16");
@@ -26,20 +32,35 @@ public record LoopAdvice(AutomaticChoice choice, double step, double exchange) {
     public static LoopAdvice of(Probe probe, Link link) {
         Trial trial = probe.trial();
         double step = probe.gradientSeconds() / trial.localSteps();
-        double fixed = Math.max(0, probe.pathSeconds() - probe.gradientSeconds())
-                + 2 * link.latencySeconds()
-                + link.lostSeconds(trial.n() * (trial.n() - 1.0), 2);
-        double perBit = 2.0 * (trial.n() - 1) / trial.n() * trial.dimension() / Math.min(link.up(), link.down());
-        AutomaticChoice choice = AutomaticChoice.of(step, fixed, perBit, fixed + perBit * Float.SIZE);
-        return new LoopAdvice(choice, step, fixed + perBit * AutomaticChoice.bits(choice.ratio()));
+        double fixed = 2 * link.latencySeconds() + link.lostSeconds(trial.n() * (trial.n() - 1.0), 2);
+        double work = Math.max(0, probe.pathSeconds() - probe.gradientSeconds()); // for signs of the whole model
+        double perLoad = work / BlockSigns.OVERHEAD
+                + 2.0 * (trial.n() - 1) / trial.n() * trial.dimension() / Math.min(link.up(), link.down());
+        AutomaticChoice choice = AutomaticChoice.of(
+                new RoundCosts(step, fixed, perLoad, 0, PAUSE_SECONDS * trial.dimension()),
+                (trial.dimension() - 1) / trial.n() + 1,
+                Double.POSITIVE_INFINITY);
+        return new LoopAdvice(choice, trial.n(), step, fixed + perLoad * choice.load());
     }
 
     public String text() {
-        return "the automatic settings here: " + choice.explained(step, exchange) + "\n" + choice.keys();
+        return "the automatic settings here: " + choice.explained(workers, step, exchange) + "\n"
+                + choice.keys(workers);
     }
 
     public Map<String, Object> fields() {
-        return new TreeMap<>(
-                Map.of("local_steps", choice.steps(), "ratio", choice.ratio(), "step_s", step, "exchange_s", exchange));
+        return new TreeMap<>(Map.of(
+                "local_steps",
+                choice.steps(),
+                "fragments",
+                choice.fragments(),
+                "bits",
+                choice.bits(),
+                "ratio",
+                1.0 / choice.fragments(),
+                "step_s",
+                step,
+                "exchange_s",
+                exchange));
     }
 }

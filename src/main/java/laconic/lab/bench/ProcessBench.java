@@ -15,7 +15,7 @@ import laconic.process.Script;
 import laconic.process.ScriptEvaluator;
 import laconic.process.ScriptSetup;
 import laconic.process.Scripts;
-import laconic.process.WorkerModel;
+import laconic.process.ServedModel;
 
 /**
  * The benchmark {@code bench process}: times the round trip of a gradient request to a script that computes nothing. The baseline is a copy
@@ -46,8 +46,8 @@ public final class ProcessBench {
                 ScriptSetup setup = new ScriptSetup(1, 1, ScriptSetup.Split.CONTIGUOUS, false);
                 Script script = Scripts.beside(directory).script("nothing.py", List.of());
                 try (ModelProcesses processes = new ModelProcesses(script, setup, 1, ModelProcess.TIMEOUT)) {
-                    WorkerModel worker =
-                            new WorkerModel(processes, new ScriptEvaluator(processes, 1, false, false), 0, 0, 0);
+                    ServedModel worker =
+                            new ServedModel(processes, new ScriptEvaluator(processes, 1, false, false), 0, 0, 0);
                     double[] x = new double[d];
                     double[] into = new double[d];
                     double asked = median(k -> {

@@ -44,6 +44,7 @@ public final class WorkerNode implements Node {
 
     private WorkerStreams streams;
     private ServerMethod.WorkerHalf half;
+    private ResidualFeed feed;
     private int term;
     private int incarnation;
     private long round;
@@ -87,6 +88,7 @@ public final class WorkerNode implements Node {
         sent = null;
         streams = new WorkerStreams(plan, method.streams(), worker);
         half = method.worker(worker, streams);
+        feed = new ResidualFeed(method, streams, gradients);
     }
 
     @Override
@@ -164,6 +166,7 @@ public final class WorkerNode implements Node {
     /** Switches to a replacement server, which has started from {@code replicas}: this worker's, or another's. */
     public void changeServer(List<Replica> replicas) {
         endStep(false);
+        feed.beforeReplacing();
         streams.adopt(replicas);
         term = 0;
         incarnation = 0;
@@ -216,6 +219,7 @@ public final class WorkerNode implements Node {
 
     private void join(Outbox out) {
         endStep(false);
+        feed.beforeReplacing();
         unverified = false;
         // Bits that an earlier uplink has reported are counted already.
         lostBits -= lostBitsReported;
@@ -312,9 +316,7 @@ public final class WorkerNode implements Node {
         lostBits += sent == null || counted ? 0 : sent.payloadBits();
         sent = null;
         leaveNotice = null;
-        if (method.leavesResidual()) {
-            streams.reportSent(method.modelStreams(), counted, gradients);
-        }
+        feed.sent(counted);
         settle(counted);
         gradients.settle(counted);
     }
@@ -367,7 +369,7 @@ public final class WorkerNode implements Node {
             Replica end = streams.ends().get(s);
             CatchUp offer = downlink.offers().get(s);
             try {
-                if (!end.accept(offer) || end.version() != offer.version()) {
+                if (!end.accept(offer, span -> feed.beforeChange(end, span)) || end.version() != offer.version()) {
                     return reportMismatch(
                             Report.Incident.Kind.GAP, downlink, end.stream() + " is at version " + end.version(), out);
                 }

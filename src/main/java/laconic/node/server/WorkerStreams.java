@@ -1,13 +1,11 @@
 package laconic.node.server;
 
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import laconic.math.Draw;
 import laconic.math.Purpose;
 import laconic.method.ServerMethod;
 import laconic.node.Plan;
-import laconic.node.StepGradients;
 import laconic.replica.Local;
 import laconic.replica.Proposal;
 import laconic.replica.Reader;
@@ -73,19 +71,6 @@ public final class WorkerStreams implements ServerMethod.WorkerEnds {
         for (Replica end : ends) {
             if (end instanceof Proposal uplink) {
                 uplink.endStep(round);
-            }
-        }
-    }
-
-    /** Reports to the gradient source what the pending uplink carried of each range of the model. */
-    void reportSent(List<Stream> model, boolean counted, StepGradients gradients) {
-        int from = 0;
-        Iterator<Stream> ranges = model.iterator();
-        for (Replica end : ends) {
-            if (end instanceof Proposal uplink) {
-                double[] x = down(ranges.next()).now();
-                gradients.sent(from, x, counted ? uplink.pendingPayload() : null);
-                from += x.length;
             }
         }
     }

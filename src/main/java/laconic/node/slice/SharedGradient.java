@@ -10,6 +10,7 @@ import laconic.coding.StateWriter;
 import laconic.compress.NonFiniteException;
 import laconic.compress.Payload;
 import laconic.math.Ranges;
+import laconic.math.Span;
 import laconic.method.Oracle;
 import laconic.node.DeclinedException;
 import laconic.node.Gradients;
@@ -136,8 +137,8 @@ final class SharedGradient {
             }
 
             @Override
-            public void sent(int from, double[] x, Payload counted) {
-                source.sent(offset + from, x, counted);
+            public void beforeChange(int from, double[] x, Span span, Payload counted) {
+                source.beforeChange(offset + from, x, span, counted);
             }
 
             @Override

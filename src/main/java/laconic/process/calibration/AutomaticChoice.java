@@ -1,106 +1,118 @@
 package laconic.process.calibration;
 
-import java.math.BigDecimal;
-import java.math.MathContext;
 import java.util.Comparator;
 import java.util.Locale;
-import java.util.stream.DoubleStream;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import laconic.compress.BlockSigns;
 import laconic.compress.Compressor;
-import laconic.compress.ExponentialRounding;
 import laconic.compress.Identity;
-import laconic.compress.Size;
-import laconic.compress.TopK;
 
 /**
- * The local steps and compression ratio that a run chooses from measured times, so that updates reach other workers soonest.
+ * The settings that a run chooses from its {@link RoundCosts}, so that an update reaches the other workers soonest.
  *
  * @param steps local steps in a round
- * @param ratio the share of the entries that a message contains; 1 for no compression
+ * @param fragments the rounds of a turn
+ * @param bits for each entry of a fragment; {@link #DENSE} for no compression
  */
-public record AutomaticChoice(int steps, double ratio) {
+public record AutomaticChoice(int steps, int fragments, int bits) {
 
-    /** The initial choice, which suits the slowest link. */
-    public static final AutomaticChoice FIRST = new AutomaticChoice(1, 0.0025);
+    public static final int DENSE = Float.SIZE;
 
-    /** Above this ratio, a sparse message hardly saves anything. */
-    static final double RATIO_MAX = 0.5;
+    /** The share of a round that its exchange may take. The rest is for exchanges that take longer than usual. */
+    static final double EXCHANGE_SHARE = 0.8;
 
-    /**
-     * An entry waits 1 / ratio rounds to be sent, and one round for the answer. The wait for the answer harms training this many times as
-     * much. Manually tuned settings suggest 11 to 20.
-     */
-    private static final double DELAY_WEIGHT = 16;
+    /** The share of its training time that a loop may spend on copying and merging. */
+    static final double PAUSE_SHARE = 0.05;
 
-    /** The steps by which a round exceeds its plan, on average. This matters most for the shortest rounds. */
-    private static final double OVERRUN_STEPS = 0.25;
+    /** A step of waiting for the answer harms training this many times as much as a step of waiting for the turn. */
+    private static final double DELAY_WEIGHT = 4;
 
-    /** Rounds may be longer by this factor if that makes compression unnecessary. */
-    private static final int LONGER_IF_DENSE = 2;
+    /** The entries of each slice in the smallest messages. The slowest link carries them at once. */
+    private static final int SMALLEST_ENTRIES = 1024;
 
-    /** An entry's bits besides log₂(1 / ratio): the rest of its position, its sign and its exponent. */
-    private static final double ENTRY_BITS = 4;
+    private static final int STEPS_MAX = 1_000_000;
+    private static final double OUTER_RATE_MAX = 1.5;
 
-    /**
-     * The best choice for these measured times, all in seconds.
-     *
-     * @param step one step of the script
-     * @param fixed an exchange of empty messages: latency and Laconic's own work
-     * @param perBit the extra time of an exchange for one more bit per parameter
-     * @param dense an exchange without compression
-     */
-    public static AutomaticChoice of(double step, double fixed, double perBit, double dense) {
-        AutomaticChoice best = DoubleStream.iterate(RATIO_MAX, ratio -> ratio >= FIRST.ratio, ratio -> 0.98 * ratio)
-                .map(ratio ->
-                        BigDecimal.valueOf(ratio).round(new MathContext(2)).doubleValue())
-                .mapToObj(ratio -> new AutomaticChoice(steps(fixed + perBit * bits(ratio), step), ratio))
+    /** The choice with the smallest messages, for slices of this length. */
+    static AutomaticChoice smallest(int steps, int sliceLength) {
+        return new AutomaticChoice(steps, (sliceLength - 1) / SMALLEST_ENTRIES + 1, 1);
+    }
+
+    /** The best choice with a {@link #load} of at most {@code loadMax}, for slices of this length. */
+    public static AutomaticChoice of(RoundCosts costs, int sliceLength, double loadMax) {
+        AutomaticChoice smallest = smallest(STEPS_MAX, sliceLength);
+        return IntStream.iterate(1, steps -> steps <= STEPS_MAX, steps -> steps + 1 + steps / 16)
+                .boxed()
+                .flatMap(steps -> IntStream.of(DENSE, 4, 2, 1)
+                        .mapToObj(bits -> fitting(costs, steps, bits, smallest.fragments, loadMax)))
+                .filter(Objects::nonNull)
                 .min(Comparator.comparingDouble(AutomaticChoice::lateness))
-                .orElseThrow();
-        return steps(dense, step) <= LONGER_IF_DENSE * best.steps ? new AutomaticChoice(steps(dense, step), 1) : best;
+                .orElse(smallest);
     }
 
-    /** How many steps an entry waits, weighted by their harm. */
-    private double lateness() {
-        return (steps + OVERRUN_STEPS) * (DELAY_WEIGHT + 1 / ratio);
+    /** The choice with the fewest fragments that fit into rounds of these steps; null if none does. */
+    private static AutomaticChoice fitting(RoundCosts costs, int steps, int bits, int fragmentsMax, double loadMax) {
+        double exchange = EXCHANGE_SHARE * steps * costs.step() - costs.exchange();
+        double pause = PAUSE_SHARE * steps * costs.step() - costs.pause();
+        double load = new AutomaticChoice(steps, 1, bits).load();
+        double fragments = Math.max(
+                load / loadMax, Math.max(load * costs.exchangePerLoad() / exchange, costs.pausePerModel() / pause));
+        return exchange > 0 && pause > 0 && fragments <= fragmentsMax
+                ? new AutomaticChoice(steps, (int) Math.max(1, Math.ceil(fragments - 1e-9)), bits)
+                : null;
     }
 
-    /** The fewest steps that cover an exchange. */
-    private static int steps(double exchange, double step) {
-        return (int) Math.max(1, Math.min(1_000_000, Math.ceil(exchange / step - 1e-9)));
+    /** The bits of a round's message for each parameter of the model. */
+    public double load() {
+        return (bits == DENSE ? bits : bits * BlockSigns.OVERHEAD) / fragments;
     }
 
-    /** About how many bits a message has for each parameter. */
-    public static double bits(double ratio) {
-        return ratio == 1 ? Float.SIZE : ratio * (ENTRY_BITS - StrictMath.log(ratio) / StrictMath.log(2));
+    /** The steps that an entry waits, weighted by their harm. What a few bits leave unsent waits for further turns. */
+    double lateness() {
+        return steps * (fragments * (1 + 0.5 / (bits * bits)) + DELAY_WEIGHT);
     }
 
     Compressor compressor() {
-        return ratio == 1 ? new Identity() : new TopK(Size.ratio(ratio)).then(ExponentialRounding.biased(2));
+        return bits == DENSE ? new Identity() : new BlockSigns(bits);
+    }
+
+    /**
+     * The factor on the workers' mean displacement. Adam divides by the size of a worker's own gradient, which is larger than the mean
+     * gradient, so averaging shortens its steps. The members of a run compare this number, so the rule cannot change while runs go on.
+     */
+    public static double outerRate(int workers) {
+        return Math.min(OUTER_RATE_MAX, 1 + workers / 8.0);
     }
 
     /** The section {@code method} of an experiment with this compression. */
-    public String method() {
-        String compressor = ratio == 1
-                ? "{ type = identity }"
-                : "{ type = top-k, ratio = " + ratio + ", then { type = exponential-rounding, unbiased = false } }";
-        return "method { type = double-squeeze, residual-in-model = true\n         up " + compressor
-                + "\n         down " + compressor + " }\n";
+    public String method(double outerRate) {
+        String compressor = bits == DENSE ? "{ type = identity }" : "{ type = block-signs, bits = " + bits + " }";
+        return "method { type = double-squeeze, residual-in-model = true, step = " + outerRate + "\n         up "
+                + compressor + "\n         down " + compressor + " }\n";
     }
 
     /** The keys of an experiment with these settings. */
-    public String keys() {
-        return "local { steps = " + steps + ", delay = auto }\n" + method();
+    public String keys(int workers) {
+        return "local { steps = " + steps + ", delay = auto }\nfragments = " + fragments + "\n"
+                + method(outerRate(workers));
     }
 
     /** The settings in words, with the seconds of a step and of an exchange. */
-    public String explained(double step, double exchange) {
-        return String.format(Locale.ROOT, "%s; a step takes %.3g s, and an exchange %.3g s", this, step, exchange);
+    public String explained(int workers, double step, double exchange) {
+        return String.format(
+                Locale.ROOT,
+                "%s, with an outer rate of %s; a step takes %.3g s, and an exchange %.3g s",
+                this,
+                outerRate(workers),
+                step,
+                exchange);
     }
 
     @Override
     public String toString() {
-        String share =
-                BigDecimal.valueOf(ratio).movePointRight(2).stripTrailingZeros().toPlainString();
-        return (ratio == 1 ? "no compression" : "Top-" + share + " %") + " after every "
-                + (steps == 1 ? "step" : steps + " steps");
+        return (fragments == 1 ? "the whole model" : "1/" + fragments + " of the model") + " after every "
+                + (steps == 1 ? "step" : steps + " steps") + ", "
+                + (bits == DENSE ? "without compression" : bits == 1 ? "as signs" : "with " + bits + " bits an entry");
     }
 }

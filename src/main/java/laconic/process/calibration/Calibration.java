@@ -1,217 +1,193 @@
 package laconic.process.calibration;
 
-import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.ToDoubleFunction;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 import laconic.compress.Compressor;
-import laconic.compress.Payload;
-import laconic.compress.Wire;
-import laconic.math.Draw;
 import laconic.node.Report;
 
 /**
- * Times a run's first exchanges to choose local steps and compression, and acts as the compressor for the current {@link AutomaticChoice}.
- * Each JVM has one. Worker 0's JVM measures, and the others follow. Messages are self-describing, so JVMs may switch in different rounds.
+ * Finds and follows the automatic settings while the loops train. Worker 0 leads: it collects the workers' times of the last rounds, asks
+ * its {@link Chooser}, and tells all from which round on the new settings hold. If the calls of the leader stop, the next worker leads.
  *
- * <p>The ratio grows until exchanges take clearly longer. Then the smallest messages are measured again, with JIT-compiled code. These
- * rounds train as usual: what is not sent stays in the workers' models. The loops are at most one step ahead meanwhile. So they report
- * together, and an oversized message costs time but does not raise the loss.
+ * <p>The settings of a round never change once somebody has asked for them.
  */
-public final class Calibration implements Compressor.Contractive {
+public final class Calibration implements RoundSettings {
 
-    /** Measured rounds for each ratio. One more round precedes them, in which the other workers receive the ratio. */
+    /** The fewest rounds of a measurement. */
     private static final int ROUNDS = 3;
 
-    private static final int GROWTH = 4;
-    private static final int BYTES = Integer.BYTES + Double.BYTES + 1;
+    /** New settings begin so many rounds after the newest one, so that all workers learn of them in time. */
+    private static final int NOTICE_ROUNDS = 2;
 
-    /** Decoding and adding an entry at all its readers takes about twice as long as encoding it. */
-    private static final int WORK_PER_ENCODING = 3;
+    /** The time between two measurements once the run has chosen. */
+    private static final long WATCH_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    private enum Phase {
-        GROWING,
-        SMALLEST,
-        DENSE,
-        CHOSEN
+    /** Worker k leads after k times so many rounds and nanoseconds without a call from a lower worker. */
+    private static final int SILENT_ROUNDS = 16;
+
+    private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(20);
+
+    private static final int SCHEDULE_MAX = 64;
+    private static final int CALL_BYTES = 2 * Long.BYTES + 5 * Integer.BYTES;
+
+    private final int workers;
+    private final int sliceLength;
+    private final LongSupplier clock;
+    private final Map<Integer, RecentTimes> recent = new HashMap<>();
+
+    /** The settings by their first round. */
+    private final TreeMap<Long, AutomaticChoice> schedule = new TreeMap<>();
+
+    private long newestRound = -1;
+
+    /** Null while this JVM follows. */
+    private Chooser chooser;
+
+    private int leader;
+    /** The first round of the next measurement. */
+    private long measuredFrom;
+
+    private boolean collecting;
+    /** When the last measurement was made here, or the leader last called; null before the first round. */
+    private Long calledNanos;
+
+    private int silentRounds;
+
+    /** @param clock in nanoseconds */
+    public Calibration(int workers, int sliceLength, LongSupplier clock) {
+        this.workers = workers;
+        this.sliceLength = sliceLength;
+        this.clock = clock;
+        schedule.put(Long.MIN_VALUE, AutomaticChoice.smallest(1, sliceLength));
     }
 
-    /** Medians over the rounds of one ratio, in seconds. */
-    private record Measured(double ratio, double exchange, double encoding) {}
-
-    private final AtomicLong encodingNanos = new AtomicLong();
-    private final List<Measured> rounds = new ArrayList<>();
-    private volatile AutomaticChoice choice = AutomaticChoice.FIRST;
-    private Phase phase = Phase.GROWING;
-    private double trainSeconds;
-    private long trainSteps;
-    private double quickest = Double.POSITIVE_INFINITY;
-    private Measured largest;
-    private double fixed;
-    private double perBit;
-    /** Where the choice is stored; null for nowhere. */
-    private Path file;
-
-    public AutomaticChoice choice() {
-        return choice;
+    private synchronized AutomaticChoice at(long round) {
+        newestRound = Math.max(newestRound, round);
+        return schedule.get(schedule.floorKey(Math.max(round, schedule.firstKey())));
     }
 
-    public synchronized boolean hasChosen() {
-        return phase == Phase.CHOSEN;
+    @Override
+    public int steps(long round) {
+        return at(round).steps();
     }
 
-    /**
-     * Records a round of worker 0.
-     *
-     * @param seconds the time of the round's steps
-     * @param exchange seconds from the worker's report until the next model arrived
-     * @return the text of a {@link Report.Script.Kind#CHOICE} if this round decided the choice; else null
-     */
-    public synchronized String recordRound(int steps, double seconds, double exchange) {
-        if (phase == Phase.CHOSEN) {
-            return null;
+    @Override
+    public int fragments(long round) {
+        return at(round).fragments();
+    }
+
+    @Override
+    public Compressor compressor(long round) {
+        return at(round).compressor();
+    }
+
+    private AutomaticChoice latest() {
+        return schedule.lastEntry().getValue();
+    }
+
+    private void change(long from, AutomaticChoice choice) {
+        if (!choice.equals(latest())) {
+            schedule.put(Math.max(Math.max(from, newestRound + 1), schedule.lastKey()), choice);
         }
-        rounds.add(new Measured(choice.ratio(), exchange, encodingNanos.getAndSet(0) / 1e9));
-        if (quickest < Double.POSITIVE_INFINITY || rounds.size() > 1) { // The first step loads libraries.
-            trainSteps += steps;
-            trainSeconds += seconds;
+        if (schedule.size() > SCHEDULE_MAX) {
+            schedule.pollFirstEntry();
         }
-        if (phase == Phase.DENSE && !suitsDense(trainSeconds / trainSteps, exchange)) {
-            return choose(trainSeconds / trainSteps, exchange); // Further such rounds would hold up the loops.
+    }
+
+    @Override
+    public synchronized void onRound(Worker worker, Times times) {
+        recent.computeIfAbsent(worker.number(), absent -> new RecentTimes()).add(times);
+        long now = clock.getAsLong();
+        calledNanos = calledNanos == null ? now : calledNanos;
+        int number = worker.number();
+        if (chooser == null
+                && ++silentRounds > (long) number * SILENT_ROUNDS
+                && now - calledNanos >= number * SILENT_NANOS) {
+            lead(number, times.round());
         }
-        if (rounds.size() <= ROUNDS || trainSteps == 0) {
-            return null;
+        if (chooser != null
+                && number == leader
+                && !collecting
+                && times.round() + 1 >= measuredFrom + ROUNDS
+                && (!chooser.hasChosen() || now - calledNanos >= WATCH_NANOS)) {
+            calledNanos = now;
+            measure(worker, Math.max(measuredFrom, times.round() + 1 - RecentTimes.ROUNDS), times.round() + 1);
         }
-        Measured median = new Measured(choice.ratio(), median(Measured::exchange), median(Measured::encoding));
-        rounds.clear();
-        double step = trainSeconds / trainSteps;
-        return switch (phase) {
-            case GROWING -> grow(median, step);
-            case SMALLEST -> fit(median, step);
-            default -> choose(step, median.exchange);
-        };
     }
 
-    private double median(ToDoubleFunction<Measured> of) {
-        return rounds.stream()
-                .skip(rounds.size() - ROUNDS)
-                .mapToDouble(of)
-                .sorted()
-                .toArray()[ROUNDS / 2];
+    private void lead(int number, long round) {
+        chooser = new Chooser(sliceLength);
+        leader = number;
+        change(newestRound + NOTICE_ROUNDS, AutomaticChoice.smallest(1, sliceLength));
+        measuredFrom = Math.max(round, schedule.lastKey());
     }
 
-    private String grow(Measured at, double step) {
-        quickest = Math.min(quickest, at.exchange);
-        largest = at;
-        if (at.ratio == AutomaticChoice.RATIO_MAX || at.exchange - quickest > Math.max(step, quickest / 2)) {
-            phase = Phase.SMALLEST;
-            choice = AutomaticChoice.FIRST;
-        } else {
-            choice = new AutomaticChoice(1, Math.min(AutomaticChoice.RATIO_MAX, GROWTH * at.ratio));
+    private void measure(Worker worker, long from, long to) {
+        Chooser asking = chooser;
+        collecting = true;
+        measuredFrom = to;
+        List<CompletableFuture<byte[]>> replies = callAll(worker, from, (int) (to - from));
+        CompletableFuture.allOf(replies.toArray(CompletableFuture[]::new))
+                .thenRun(() -> onReplies(
+                        worker,
+                        asking,
+                        replies.stream().map(CompletableFuture::join).toList()));
+    }
+
+    private synchronized void onReplies(Worker worker, Chooser asking, List<byte[]> replies) {
+        collecting = false;
+        Measurement measured = RecentTimes.combine(latest(), replies);
+        if (chooser != asking || Double.isNaN(measured.exchange())) {
+            return;
         }
-        return null;
-    }
-
-    /** Fits a line through the times of the smallest and largest messages. Dense messages are tried only if they may be chosen. */
-    private String fit(Measured smallest, double step) {
-        double longer = Math.max(0, largest.exchange - smallest.exchange);
-        perBit = longer / (AutomaticChoice.bits(largest.ratio) - AutomaticChoice.bits(smallest.ratio));
-        fixed = Math.max(0, smallest.exchange - perBit * AutomaticChoice.bits(smallest.ratio));
-        double dense = fixed + perBit * AutomaticChoice.bits(1);
-        boolean ownWork = WORK_PER_ENCODING * (largest.encoding - smallest.encoding) > longer;
-        if (!ownWork && !suitsDense(step, dense)) {
-            return choose(step, dense);
+        AutomaticChoice next = chooser.next(measured);
+        if (!next.equals(latest())) {
+            change(newestRound + NOTICE_ROUNDS, next);
+            measuredFrom = schedule.lastKey();
+            callAll(worker, measuredFrom, 0);
         }
-        phase = Phase.DENSE;
-        choice = new AutomaticChoice(1, 1);
-        return null;
+        Measurement news = chooser.takeNews();
+        if (news != null) {
+            worker.announce(Report.Script.CHOSEN + news.choice().explained(workers, news.step(), news.exchange()) + "\n"
+                    + news.choice().keys(workers));
+        }
     }
 
-    /** Whether dense messages would be chosen if their exchange took half as long. */
-    private boolean suitsDense(double step, double dense) {
-        return AutomaticChoice.of(step, fixed, perBit, dense / 2).ratio() == 1;
-    }
-
-    private String choose(double step, double dense) {
-        phase = Phase.CHOSEN;
-        choice = AutomaticChoice.of(step, fixed, perBit, dense);
-        write();
-        double exchange = choice.ratio() == 1 ? dense : fixed + perBit * AutomaticChoice.bits(choice.ratio());
-        return Report.Script.CHOSEN + choice.explained(step, exchange) + "\n" + choice.keys();
-    }
-
-    /** The encoded choice, for {@link #follow} in other JVMs. */
-    public synchronized byte[] bytes() {
-        return ByteBuffer.allocate(BYTES)
-                .putInt(choice.steps())
-                .putDouble(choice.ratio())
-                .put((byte) (hasChosen() ? 1 : 0))
+    /** Tells all workers the latest settings, and asks for their times of {@code count} rounds. */
+    private List<CompletableFuture<byte[]>> callAll(Worker worker, long from, int count) {
+        byte[] argument = ByteBuffer.allocate(CALL_BYTES)
+                .putInt(leader)
+                .putLong(schedule.lastKey())
+                .putInt(latest().steps())
+                .putInt(latest().fragments())
+                .putInt(latest().bits())
+                .putLong(from)
+                .putInt(count)
                 .array();
-    }
-
-    /** Adopts the leader's {@link #bytes}, which are null if it has not replied. */
-    public synchronized void follow(byte[] leader) {
-        if (leader != null && !hasChosen()) {
-            ByteBuffer encoded = ByteBuffer.wrap(leader);
-            choice = new AutomaticChoice(encoded.getInt(), encoded.getDouble());
-            if (encoded.get() == 1) {
-                phase = Phase.CHOSEN;
-                write();
-            }
-        }
-    }
-
-    /** Adopts only a final choice, because the other JVM may be measuring too. */
-    public void followIfChosen(byte[] other) {
-        follow(other != null && other.length == BYTES && other[BYTES - 1] == 1 ? other : null);
-    }
-
-    /** Loads the choice that an earlier process stored in this file, and stores a new choice there. */
-    public synchronized void persistIn(Path path) {
-        try {
-            followIfChosen(Files.readAllBytes(path));
-        } catch (IOException e) {
-            // No stored choice, so the run measures.
-        }
-        file = path;
-    }
-
-    private void write() {
-        try {
-            if (file != null) {
-                Files.write(file, bytes());
-            }
-        } catch (IOException e) {
-            // The next process asks the others, or measures again.
-        }
+        return IntStream.range(0, workers)
+                .mapToObj(other -> worker.call(other, argument))
+                .toList();
     }
 
     @Override
-    public double alpha(int dimension) {
-        return ((Contractive) AutomaticChoice.FIRST.compressor()).alpha(dimension);
-    }
-
-    @Override
-    public Encoder encoder(int dimension, Wire wire) {
-        return new Encoder() {
-            private AutomaticChoice of;
-            private Encoder encoder;
-
-            @Override
-            public Payload encode(double[] x, Draw draw) {
-                long began = System.nanoTime();
-                if (of != choice) {
-                    of = choice;
-                    encoder = of.compressor().encoder(dimension, wire);
-                }
-                Payload payload = encoder.encode(x, draw);
-                encodingNanos.addAndGet(System.nanoTime() - began);
-                return payload;
-            }
-        };
+    public synchronized byte[] answer(int worker, byte[] argument) {
+        ByteBuffer in = ByteBuffer.wrap(argument);
+        int caller = in.getInt();
+        long begins = in.getLong();
+        AutomaticChoice choice = new AutomaticChoice(in.getInt(), in.getInt(), in.getInt());
+        if (caller < (chooser == null ? worker : leader)) {
+            chooser = null;
+            calledNanos = clock.getAsLong();
+            silentRounds = 0;
+            change(begins, choice);
+        }
+        return recent.getOrDefault(worker, new RecentTimes()).bytes(in.getLong(), in.getInt());
     }
 }

@@ -1,2 +1,2 @@
-/** Chooses local steps and compression by measuring the link. Begin with {@link laconic.process.calibration.Calibration}. */
+/** Chooses local steps, fragments and bits by measuring the link. Begin with {@link laconic.process.calibration.Calibration}. */
 package laconic.process.calibration;

@@ -1,0 +1,112 @@
+package laconic.compress;
+
+import java.util.Arrays;
+import laconic.coding.Sink;
+import laconic.math.Draw;
+import laconic.math.Kernels;
+import laconic.math.ParallelPasses;
+
+/**
+ * Sends each entry's sign, with one 16-bit scale for each block of 256 entries: the mean magnitude of those that are not zero. A zero
+ * stays zero. Each further bit sends the signs of what the earlier bits have left (Guo et al. 2017, arXiv:1706.02021).
+ *
+ * @param bits signs for each entry, from 1 to {@link #BITS_MAX}
+ */
+public record BlockSigns(int bits) implements Compressor.Contractive {
+
+    public static final int BITS_MAX = 8;
+
+    /** The entries that share a scale. With 4096, plain SGD trains clearly worse. */
+    static final int BLOCK = 256;
+
+    /** The bits of a message for each bit of an entry, with the scale's share. */
+    public static final double OVERHEAD = 1 + (double) Short.SIZE / BLOCK;
+
+    public BlockSigns {
+        if (bits < 1 || bits > BITS_MAX) {
+            throw new IllegalArgumentException("bits = " + bits + " is not from 1 to " + BITS_MAX);
+        }
+    }
+
+    /** That of {@link ScaledSign} on a block, less a little for the rounded scale. */
+    @Override
+    public double alpha(int dimension) {
+        return 0.999 / Math.min(dimension, BLOCK);
+    }
+
+    @Override
+    public Encoder encoder(int dimension, Wire wire) {
+        return new NodeEncoder(dimension, wire) {
+            @Override
+            boolean write(double[] x, int offset, int m, Draw draw, Output out) {
+                Piece[] pieces = new Piece[(m - 1) / ParallelPasses.LENGTH + 1];
+                ParallelPasses.each(m, (from, to) -> {
+                    Piece piece = new Piece(Kernels.of(dimension), to - from, out);
+                    pieces[from / ParallelPasses.LENGTH] = piece;
+                    for (int at = from; at < to; at += BLOCK) {
+                        piece.write(x, offset + at, Math.min(BLOCK, to - at));
+                    }
+                });
+                Piece[] written =
+                        Arrays.stream(pieces).filter(each -> each != null).toArray(Piece[]::new);
+                out.tag(Kind.BLOCK_SIGNS);
+                out.sink.u8(bits);
+                out.sink.last(Arrays.stream(written)
+                        .mapToInt(each -> each.sink.position())
+                        .sum());
+                Arrays.stream(written).forEach(each -> out.sink.append(each.sink));
+                return Arrays.stream(written).anyMatch(each -> each.any);
+            }
+        };
+    }
+
+    /** Encodes consecutive blocks in one thread. */
+    private final class Piece {
+
+        private final Kernels kernels;
+        private final Output out;
+        private final Sink sink = new Sink();
+        private final double[] rest = new double[BLOCK];
+        private final double[] sums = new double[4];
+        private final int[] below = new int[BlockSignsCode.WORDS];
+        private final int[] zero = new int[BlockSignsCode.WORDS];
+        private boolean any;
+
+        Piece(Kernels kernels, int length, Output out) {
+            this.kernels = kernels;
+            this.out = out;
+            sink.last((length / BLOCK + 1) * bits * (Short.BYTES + BLOCK / Byte.SIZE));
+        }
+
+        void write(double[] x, int from, int count) {
+            if (bits == 1 && count == BLOCK) {
+                writeSigns(x, from, count);
+                return;
+            }
+            System.arraycopy(x, from, rest, 0, count);
+            Arrays.fill(rest, count, BLOCK, 0);
+            for (int bit = 0; bit < bits; bit++) {
+                double scale = writeSigns(rest, 0, count);
+                if (scale == 0) {
+                    return;
+                }
+                kernels.addSigns(below, zero, 0, below.length, Double.doubleToRawLongBits(-scale), rest, 0);
+            }
+        }
+
+        /** Returns the scale. x has a whole block from {@code from} on, with zeros behind the {@code count} entries. */
+        private double writeSigns(double[] x, int from, int count) {
+            Arrays.fill(sums, 0);
+            kernels.signs(x, from, 0, below.length, below, zero, sums);
+            int nonZeros = BLOCK;
+            for (int word : zero) {
+                nonZeros -= Integer.bitCount(word);
+            }
+            double mean = out.finite((float) ((sums[0] + sums[1] + sums[2] + sums[3]) / Math.max(1, nonZeros)));
+            double scale = out.finite(BlockSignsCode.rounded(mean));
+            BlockSignsCode.write(scale, count, below, nonZeros < count ? zero : null, sink);
+            any |= scale > 0;
+            return scale;
+        }
+    }
+}

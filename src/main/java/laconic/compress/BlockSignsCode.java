@@ -1,0 +1,151 @@
+package laconic.compress;
+
+import static laconic.compress.BlockSigns.BLOCK;
+
+import laconic.coding.DecodeException;
+import laconic.coding.Sink;
+import laconic.coding.Source;
+import laconic.math.Draw;
+import laconic.math.Kernels;
+import laconic.math.ParallelPasses;
+
+/**
+ * The wire format of {@link BlockSigns}: the number of bits, and for each block that many planes. A plane is a bfloat16 scale and a mask of
+ * the entries that are not positive. If some are zero, the scale has its sign bit set, and a mask of the zeros follows. A scale of 0 has no
+ * mask, and ends its block.
+ */
+final class BlockSignsCode implements Code {
+
+    /** The words of a block's mask. */
+    static final int WORDS = BLOCK / Integer.SIZE;
+
+    private static final int HAS_ZEROS = 0x8000;
+    private static final int[] NO_ZEROS = new int[WORDS];
+
+    /** The nearest bfloat16 of a finite float32 ≥ 0. */
+    static double rounded(double scale) {
+        return Float.intBitsToFloat(Float.floatToRawIntBits((float) scale) + 0x8000 & 0xFFFF0000);
+    }
+
+    /** Writes a plane of {@code count} entries. {@code zero} is null if none of them is zero. */
+    static void write(double scale, int count, int[] below, int[] zero, Sink sink) {
+        int head = Float.floatToRawIntBits((float) scale) >>> Short.SIZE | (scale > 0 && zero != null ? HAS_ZEROS : 0);
+        sink.u8(head);
+        sink.u8(head >>> Byte.SIZE);
+        if (scale > 0) {
+            sink.mask(below, count);
+            if (zero != null) {
+                sink.mask(zero, count);
+            }
+        }
+    }
+
+    private static int head(Source source, int at) {
+        return source.u8At(at) | source.u8At(at + 1) << Byte.SIZE;
+    }
+
+    private static double scale(int head) {
+        return Float.intBitsToFloat((head & ~HAS_ZEROS) << Short.SIZE);
+    }
+
+    @Override
+    public double read(Input in, int m, Draw draw, double[] v, int offset, double rate) throws DecodeException {
+        int begin = in.source.position();
+        Ranged blocks = ranged(in, m);
+        if (v != null) {
+            ParallelPasses.each(m, (from, to) -> blocks.addTo(v, offset + from, rate, from, to));
+        }
+        return (double) Byte.SIZE * (in.source.position() - begin - 1);
+    }
+
+    /** Finds where each block begins, and checks the bytes if they are to be checked. */
+    @Override
+    public Ranged ranged(Input in, int m) throws DecodeException {
+        Source source = in.source;
+        int bits = in.count(1, BlockSigns.BITS_MAX);
+        int blocks = (m - 1) / BLOCK + 1;
+        source.require((long) Short.BYTES * blocks);
+        int[] starts = new int[blocks + 1];
+        boolean any = false;
+        for (int b = 0; b < blocks; b++) {
+            starts[b] = source.position();
+            int count = Math.min(BLOCK, m - b * BLOCK);
+            for (int bit = 0; bit < bits && skipPlane(in, count); bit++) {
+                any = true;
+            }
+        }
+        if (!any) {
+            throw new DecodeException("a zero vector written out");
+        }
+        starts[blocks] = source.position();
+        return new Planes(source.here(), starts, m);
+    }
+
+    /** Returns false for a scale of 0. */
+    private static boolean skipPlane(Input in, int count) throws DecodeException {
+        Source source = in.source;
+        int head = source.u8() | source.u8() << Byte.SIZE;
+        if (head == 0) {
+            return false;
+        }
+        int masks = source.position();
+        int bytes = maskBytes(count) * (head >= HAS_ZEROS ? 2 : 1);
+        source.require(bytes);
+        source.position(masks + bytes);
+        if (!(Input.finite(scale(head)) > 0)) {
+            throw new DecodeException("a scale that is not above zero");
+        }
+        if (in.check && (head >= HAS_ZEROS || count < BLOCK)) {
+            checkMasks(source, masks, count, head >= HAS_ZEROS);
+        }
+        return true;
+    }
+
+    private static void checkMasks(Source source, int at, int count, boolean hasZeros) throws DecodeException {
+        int bytes = maskBytes(count);
+        int zeros = 0;
+        int stray = source.u8At(at + bytes - 1) >>> count - Byte.SIZE * (bytes - 1);
+        for (int k = 0; hasZeros && k < bytes; k++) {
+            int zero = source.u8At(at + bytes + k);
+            zeros += Integer.bitCount(zero);
+            stray |= zero & ~source.u8At(at + k);
+        }
+        if (stray != 0 || hasZeros && (zeros == 0 || zeros == count)) {
+            throw new DecodeException("signs that are not as written");
+        }
+    }
+
+    private static int maskBytes(int count) {
+        return (count + Byte.SIZE - 1) / Byte.SIZE;
+    }
+
+    /** @param starts the first byte of each block, and the end of the last one */
+    private record Planes(Source source, int[] starts, int m) implements Ranged {
+
+        @Override
+        public void addTo(double[] v, int at, double rate, int from, int to) {
+            Kernels kernels = Kernels.of(m);
+            int[] below = new int[WORDS];
+            int[] zero = new int[WORDS];
+            for (int b = from / BLOCK; (long) b * BLOCK < to; b++) {
+                int first = b * BLOCK;
+                int count = Math.min(BLOCK, m - first);
+                int begin = Math.max(from, first) - first;
+                int end = Math.min(to - first, count);
+                for (int plane = starts[b]; plane < starts[b + 1] && head(source, plane) != 0; ) {
+                    int head = head(source, plane);
+                    plane = source.mask(plane + Short.BYTES, count, below);
+                    plane = head >= HAS_ZEROS ? source.mask(plane, count, zero) : plane;
+                    int[] zeros = head >= HAS_ZEROS ? zero : NO_ZEROS;
+                    int target = at + first + begin - from;
+                    if (end - begin == BLOCK) {
+                        long step = Double.doubleToRawLongBits(rate * scale(head));
+                        kernels.addSigns(below, zeros, 0, WORDS, step, v, target);
+                    } else {
+                        new Signs(scale(head), below, zeros, 0).addTo(v, target, rate, begin, end);
+                    }
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,38 @@
+package laconic.math;
+
+/** The consecutive coordinates {@code from} … {@code to} − 1 of a vector. */
+public record Span(int from, int to) {
+
+    public static final Span EMPTY = new Span(0, 0);
+
+    /** All coordinates of a vector. */
+    public static Span all(int length) {
+        return new Span(0, length);
+    }
+
+    public int length() {
+        return to - from;
+    }
+
+    public boolean isEmpty() {
+        return from == to;
+    }
+
+    public Span shifted(int by) {
+        return new Span(from + by, to + by);
+    }
+
+    /** The coordinates that are in both spans. */
+    public Span and(Span other) {
+        int first = Math.max(from, other.from);
+        int end = Math.min(to, other.to);
+        return first < end ? new Span(first, end) : EMPTY;
+    }
+
+    /** The shortest span that contains both. */
+    public Span hull(Span other) {
+        return isEmpty()
+                ? other
+                : other.isEmpty() ? this : new Span(Math.min(from, other.from), Math.max(to, other.to));
+    }
+}

@@ -1,0 +1,64 @@
+package laconic.node.server;
+
+import java.util.IdentityHashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import laconic.compress.Payload;
+import laconic.math.Span;
+import laconic.method.ServerMethod;
+import laconic.node.StepGradients;
+import laconic.replica.Proposal;
+import laconic.replica.Replica;
+import laconic.replica.Stream;
+
+/**
+ * Tells a training loop's gradient source what a worker has sent, and which coordinates of the model are about to change. The loop merges
+ * both into its own model. Does nothing unless the method {@linkplain ServerMethod#leavesResidual leaves the residual} to the loop.
+ */
+final class ResidualFeed {
+
+    /** A range of the model, and the uplink that belongs to it. */
+    private record Range(int offset, double[] x, Proposal uplink) {}
+
+    private final StepGradients gradients;
+    private final Map<Replica, Range> ranges = new IdentityHashMap<>();
+    private final List<Replica> ends;
+
+    ResidualFeed(ServerMethod method, WorkerStreams streams, StepGradients gradients) {
+        this.gradients = gradients;
+        ends = streams.ends();
+        Iterator<Stream> model = method.modelStreams().iterator();
+        int offset = 0;
+        for (Replica end : ends) {
+            if (method.leavesResidual() && end instanceof Proposal uplink) {
+                Replica x = (Replica) streams.down(model.next());
+                ranges.put(x, new Range(offset, x.now(), uplink));
+                offset += x.now().length;
+            }
+        }
+    }
+
+    /** The step ends. {@code counted} is whether the server has counted its uplink. */
+    void sent(boolean counted) {
+        for (Replica end : ends) {
+            Range range = ranges.get(end);
+            if (range != null) {
+                Payload payload = counted ? range.uplink.pendingPayload() : null;
+                gradients.beforeChange(range.offset, range.x, payload == null ? Span.EMPTY : payload.span(), payload);
+            }
+        }
+    }
+
+    void beforeChange(Replica replica, Span span) {
+        Range range = ranges.get(replica);
+        if (range != null) {
+            gradients.beforeChange(range.offset, range.x, span, null);
+        }
+    }
+
+    /** All replicas are about to be replaced. */
+    void beforeReplacing() {
+        ends.forEach(end -> beforeChange(end, Span.all(end.now().length)));
+    }
+}

@@ -1,0 +1,123 @@
+package laconic.process;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import laconic.coding.DecodeException;
+import laconic.coding.StateReader;
+import laconic.coding.StateWriter;
+import laconic.compress.Payload;
+import laconic.math.Ranges;
+import laconic.math.Span;
+import laconic.method.Oracle;
+import laconic.node.Message;
+import laconic.process.calibration.RoundSettings;
+
+/** A worker's model in its training loop. The displacement of a round's steps comes through the {@link LoopVector}. */
+final class LoopModel extends WorkerModel<LoopModel.Result> {
+
+    private static final float[] NONE = {};
+
+    /** The vector has the displacement until the next request. If that is of the same step, the displacement is copied here first. */
+    static final class Result {
+        private Oracle.Gradient copy;
+    }
+
+    private final LocalStepPlan plan;
+    private final LoopVector vector;
+    private boolean checkpointed;
+
+    LoopModel(ModelProcesses processes, ScriptEvaluator evaluator, int worker, LocalStepPlan plan) {
+        super(processes, evaluator, worker);
+        this.plan = plan;
+        vector = processes.vector(worker, plan);
+        vector.invalidate();
+    }
+
+    @Override
+    Answer<Result> ask(long round, RequestParameters x, Ranges z, Result spare, List<Answer<Result>> earlier) {
+        for (Answer<Result> each : earlier) {
+            if (each.result().copy == null) {
+                double[] displacement = new double[model.dimension()];
+                read(each, 0, displacement);
+                each.result().copy = Oracle.Gradient.of(displacement);
+            }
+        }
+        Map<String, Object> fields = new HashMap<>(vector.prepare(round, x, z));
+        fields.put("delay", plan.delay());
+        if (checkpointed) {
+            checkpointed = false;
+            fields.put("keep", true);
+        }
+        RoundSettings automatic = processes.automatic();
+        ScriptRequest request = new ScriptRequest.Steps(
+                worker, round, automatic == null ? plan.steps() : automatic.steps(round), fields);
+        CompletableFuture<Map<String, Double>> future = processes.ask(worker, request, x, NONE, NONE);
+        vector.onRequestSent(future);
+        return new Answer<>(request, x, new Result(), future);
+    }
+
+    @Override
+    Oracle.Gradient accept(Answer<Result> answer, boolean whole) {
+        evaluator.recordAnswer(worker, answer.x(), NONE, answer.future().join());
+        return answer.result().copy != null ? answer.result().copy : (first, into) -> read(answer, first, into);
+    }
+
+    private void read(Answer<Result> answer, int first, double[] into) {
+        int coordinate = vector.displacement(answer.x(), first, into);
+        if (coordinate >= 0) {
+            throw notFinite(answer, coordinate);
+        }
+    }
+
+    /** A request with a merge is not cancelled, because the next merge builds on it. */
+    @Override
+    void drop(Answer<Result> answer) {
+        if (!plan.merges()) {
+            super.drop(answer);
+        }
+    }
+
+    @Override
+    CompletableFuture<?> obstacle() {
+        return vector.pendingRequest().isDone() ? null : vector.pendingRequest();
+    }
+
+    @Override
+    boolean asksAtReplica() {
+        return plan.residualInModel();
+    }
+
+    @Override
+    public void beforeChange(int offset, double[] x, Span span, Payload counted) {
+        vector.beforeChange(offset, x, span, counted);
+    }
+
+    @Override
+    public void checkpointed() {
+        checkpointed = true;
+    }
+
+    @Override
+    public void save(StateWriter out) {
+        if (isLevel()) {
+            processes.saveState(worker);
+        }
+        if (plan.merges()) {
+            vector.save(out);
+        }
+    }
+
+    @Override
+    public void load(StateReader in) throws DecodeException {
+        if (plan.merges()) {
+            vector.load(in);
+        }
+    }
+
+    @Override
+    public Pending at(Message.EvaluationRequest request, Ranges held) {
+        return evaluator.at(worker, request, held, NONE);
+    }
+}

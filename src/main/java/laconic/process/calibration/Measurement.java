@@ -1,0 +1,20 @@
+package laconic.process.calibration;
+
+/**
+ * The seconds that some rounds with one choice took.
+ *
+ * @param step of the slowest worker; NaN if no worker took a step
+ * @param exchange from the last worker's report until its answer
+ * @param pause for which a loop stopped in a round, to copy and merge
+ */
+record Measurement(AutomaticChoice choice, double step, double exchange, double pause) {
+
+    /** The share of a round that its exchange took. Above 1 the loops take more steps than planned. */
+    double exchangeShare() {
+        return exchange / (choice.steps() * step);
+    }
+
+    double pauseShare() {
+        return pause / (choice.steps() * step);
+    }
+}

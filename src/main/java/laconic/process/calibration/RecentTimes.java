@@ -1,0 +1,86 @@
+package laconic.process.calibration;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.DoubleStream;
+import java.util.stream.LongStream;
+
+/** Holds one worker's times of its last rounds, and combines those of all workers into a {@link Measurement}. */
+final class RecentTimes {
+
+    /** The most rounds of a measurement. */
+    static final int ROUNDS = 9;
+
+    private static final int RETAINED = 8 * ROUNDS;
+    private static final int BYTES = Byte.BYTES + Integer.BYTES + 3 * Float.BYTES;
+
+    private final TreeMap<Long, RoundSettings.Times> rounds = new TreeMap<>();
+
+    void add(RoundSettings.Times times) {
+        rounds.tailMap(times.round()).clear(); // The run has returned to a checkpoint.
+        rounds.put(times.round(), times);
+        if (rounds.size() > RETAINED) {
+            rounds.pollFirstEntry();
+        }
+    }
+
+    /** The times of {@code count} rounds from {@code from} on, as far as they are known. */
+    byte[] bytes(long from, int count) {
+        Map<Long, RoundSettings.Times> wanted = rounds.subMap(from, from + count);
+        ByteBuffer out = ByteBuffer.allocate(BYTES * wanted.size());
+        wanted.forEach((round, times) -> out.put((byte) (round - from))
+                .putInt(times.steps())
+                .putFloat((float) times.trained())
+                .putFloat((float) times.pause())
+                .putFloat((float) times.exchange()));
+        return out.array();
+    }
+
+    private static List<RoundSettings.Times> read(byte[] bytes) {
+        List<RoundSettings.Times> all = new ArrayList<>();
+        for (ByteBuffer in = ByteBuffer.wrap(bytes); in.remaining() >= BYTES; ) {
+            all.add(new RoundSettings.Times(in.get(), in.getInt(), in.getFloat(), in.getFloat(), in.getFloat()));
+        }
+        return all;
+    }
+
+    /**
+     * Takes medians over the rounds. A worker that reports early waits for the others, so only a round's shortest exchange counts.
+     *
+     * @param replies each worker's {@link #bytes}; null from a worker that is lost
+     */
+    static Measurement combine(AutomaticChoice choice, List<byte[]> replies) {
+        List<List<RoundSettings.Times>> workers =
+                replies.stream().filter(Objects::nonNull).map(RecentTimes::read).toList();
+        double exchange = median(LongStream.range(0, ROUNDS).mapToDouble(round -> workers.stream()
+                .flatMap(List::stream)
+                .filter(times -> times.round() == round)
+                .mapToDouble(RoundSettings.Times::exchange)
+                .min()
+                .orElse(Double.NaN)));
+        return new Measurement(
+                choice,
+                slowest(workers, times -> times.steps() == 0 ? Double.NaN : times.trained() / times.steps()),
+                exchange,
+                slowest(workers, RoundSettings.Times::pause));
+    }
+
+    private static double slowest(List<List<RoundSettings.Times>> workers, ToDoubleFunction<RoundSettings.Times> of) {
+        return workers.stream()
+                .mapToDouble(own -> median(own.stream().mapToDouble(of)))
+                .filter(seconds -> !Double.isNaN(seconds))
+                .max()
+                .orElse(Double.NaN);
+    }
+
+    /** Of the values that are known; the lower one of two. */
+    private static double median(DoubleStream values) {
+        double[] known = values.filter(value -> !Double.isNaN(value)).sorted().toArray();
+        return known.length == 0 ? Double.NaN : known[(known.length - 1) / 2];
+    }
+}

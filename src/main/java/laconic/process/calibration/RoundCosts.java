@@ -1,0 +1,33 @@
+package laconic.process.calibration;
+
+/**
+ * The seconds that a round takes, as straight lines in the size of its messages.
+ *
+ * @param step one step of the script
+ * @param exchange an exchange of empty messages: latency, headers and Laconic's own work
+ * @param exchangePerLoad what an exchange takes more for each unit of {@link AutomaticChoice#load}
+ * @param pause for which the loop stops in a round with empty messages
+ * @param pausePerModel for which it stops longer to copy and merge the whole model
+ */
+public record RoundCosts(double step, double exchange, double exchangePerLoad, double pause, double pausePerModel) {
+
+    /** The lines through two measurements. The first has the smaller messages. */
+    static RoundCosts through(Measurement small, Measurement large, double step) {
+        double perLoad = slope(
+                large.exchange() - small.exchange(),
+                large.choice().load() - small.choice().load());
+        double perModel = slope(
+                large.pause() - small.pause(),
+                1.0 / large.choice().fragments() - 1.0 / small.choice().fragments());
+        return new RoundCosts(
+                step,
+                Math.max(0, large.exchange() - perLoad * large.choice().load()),
+                perLoad,
+                Math.max(0, large.pause() - perModel / large.choice().fragments()),
+                perModel);
+    }
+
+    private static double slope(double rise, double run) {
+        return rise > 0 && run > 0 ? rise / run : 0;
+    }
+}

@@ -1,0 +1,51 @@
+package laconic.process.calibration;
+
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import laconic.compress.Compressor;
+
+/**
+ * Gives each round of a run with automatic settings its steps, fragments and compressor. Each JVM has one for all its workers. Messages
+ * describe themselves, so JVMs need not change their settings in the same round.
+ */
+public interface RoundSettings {
+
+    /** The topic of the calls between the workers' settings. */
+    String TOPIC = "choice";
+
+    /**
+     * The seconds of one worker's round.
+     *
+     * @param trained for all its steps
+     * @param pause for which the loop stopped to copy and merge
+     * @param exchange from the loop's report until the next model arrived
+     */
+    record Times(long round, int steps, double trained, double pause, double exchange) {}
+
+    /** What a worker offers its settings. */
+    interface Worker {
+
+        int number();
+
+        /** Calls {@link #answer} at a worker. The result is null if that worker cannot be reached. */
+        CompletableFuture<byte[]> call(int worker, byte[] argument);
+
+        /** Reports the text of a {@link laconic.node.Report.Script.Kind#CHOICE}. */
+        void announce(String choice);
+    }
+
+    int steps(long round);
+
+    int fragments(long round);
+
+    Compressor compressor(long round);
+
+    /** A worker of this JVM has finished a round. */
+    void onRound(Worker worker, Times times);
+
+    /** Handles another worker's call to a worker of this JVM. */
+    byte[] answer(int worker, byte[] argument);
+
+    /** Names the file in which an earlier process of a worker may have stored its settings. */
+    default void readStored(Path file) {}
+}
