@@ -7,7 +7,7 @@
 # PORT (2841) is the server's. It needs Maven, and a clone with its history.
 set -euo pipefail
 
-last=467f363 # the commit of the last release
+last=024cb729 # the commit of the last release
 here=$(cd -P -- "$(dirname -- "$0")" && pwd)
 root=$(cd -- "$here/../.." && pwd)
 old=$root/target/releases/$last
@@ -19,10 +19,14 @@ mkdir -p -- "$out"
 if [[ ! -x $old/laconic ]]; then
     git -C "$root" cat-file -e "$last^{commit}" 2>/dev/null \
         || { echo "this clone has no commit $last; git fetch --unshallow gets the history" >&2; exit 2; }
-    mkdir -p -- "$old"
+    mkdir -p -- "$old/.mvn"
     git -C "$root" archive "$last" | tar -x -C "$old"
+    # These sources are no checkout, so Maven would take the commit of the one around them.
+    printf '%s\n' -Dmaven.gitcommitid.skip=true "-Dgit.commit.id.abbrev=$last" >>"$old/.mvn/maven.config"
 fi
-"$old/laconic" --version
+version=$("$old/laconic" --version)
+echo "$version"
+[[ $version == *"($last)" ]] || { echo "$old is no build of $last; delete it" >&2; exit 1; }
 "$root/laconic" --version
 
 export LACONIC_SEEDS=127.0.0.1:$port LACONIC_STATE=$out/state LACONIC_METRICS_ENABLED=off
