@@ -11,7 +11,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import laconic.ChildProcess;
 import laconic.Ports;
 import laconic.cluster.member.ClusterMember;
 import laconic.cluster.member.MemberConfig;
@@ -33,7 +35,7 @@ class StoredRunsTest {
 
     static Stream<Path> interrupted() throws IOException {
         List<Path> runs = new ArrayList<>();
-        for (String release : List.of("be0df7d", "4b8f47a", "467f363")) {
+        for (String release : List.of("be0df7d", "4b8f47a", "467f363", "024cb729")) {
             try (Stream<Path> all = Files.list(RELEASED.resolve(release).resolve("interrupted"))) {
                 all.sorted().forEach(runs::add);
             }
@@ -83,10 +85,96 @@ class StoredRunsTest {
         assertThat(summary(run).get("accuracy").asDouble()).isGreaterThan(0.98);
     }
 
+    @Tag("long")
+    @Test
+    void resumesATrainingLoopWithADelay() throws IOException, InterruptedException {
+        PythonScripts.assumePython("torch");
+        Path run = directory.resolve("run");
+        copy(RELEASED.resolve("024cb729/loop"), run);
+
+        Cli resumed = Cli.run("resume", run, "--script", run.resolve("train.py"));
+
+        assertThat(resumed.code()).as(resumed.err()).isZero();
+        assertThat(resumed.out()).contains("continuing after round 50");
+        assertThat(resumed.out() + resumed.err()).doesNotContain("saved state", "has missed steps");
+        assertLoopsContinued(run);
+    }
+
+    /** Both members were killed, so the model is in the workers' checkpoints only. */
+    @Tag("long")
+    @Test
+    void theSameJoinContinuesWithTheAutomaticSettings() throws IOException, InterruptedException {
+        PythonScripts.assumePython("torch");
+        Path home = directory.resolve("join");
+        copy(RELEASED.resolve("024cb729/join"), home);
+        Path run = home.resolve("runs/train-20261226-194333");
+        replacePorts(run.resolve("checkpoint/server/members"));
+        Path log = directory.resolve("members.log");
+        ProcessBuilder join = new ProcessBuilder(
+                        ChildProcess.java(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Main.class.getName(),
+                        "join",
+                        "--server",
+                        "127.0.0.1:" + Ports.handOver(Ports.reserve()),
+                        "--members",
+                        "2",
+                        "train.py")
+                .directory(home.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
+        join.environment().put("LACONIC_STATE", home.resolve("state").toString());
+        List<Process> members = new ArrayList<>();
+        try {
+            members.add(join.start());
+            members.add(join.start());
+            for (Process member : members) {
+                boolean ended = member.waitFor(3, TimeUnit.MINUTES);
+                assertThat(ended).as(Files.readString(log)).isTrue();
+                assertThat(member.exitValue()).as(Files.readString(log)).isZero();
+            }
+        } finally {
+            members.forEach(StoredRunsTest::kill);
+        }
+
+        assertThat(log).content().contains("continuing the run in " + home.relativize(run));
+        assertThat(run.getParent().toFile().list()).hasSize(1);
+        assertThat(run.resolve("experiment.conf"))
+                .content()
+                .containsOnlyOnce("Laconic has chosen")
+                .contains("Top-24 % after every 3 steps");
+        assertLoopsContinued(run);
+    }
+
+    /** The server calls its former members, whose ports may be another program's by now. */
+    private static void replacePorts(Path members) throws IOException {
+        List<String> lines = new ArrayList<>();
+        for (String member : Files.readAllLines(members)) {
+            lines.add(member.replaceFirst(":\\d+/", ":" + Ports.reserve() + "/"));
+        }
+        Files.write(members, lines);
+    }
+
+    private static void kill(Process member) {
+        List<ProcessHandle> scripts = member.descendants().toList();
+        member.destroyForcibly().onExit().join();
+        scripts.forEach(ProcessHandle::destroyForcibly);
+    }
+
+    /** The script of 024cb729 prints the step at which it begins. Its bits depend on the processor, so the accuracy counts. */
+    private static void assertLoopsContinued(Path run) throws IOException {
+        for (String printed : List.of("script.txt", "script-1.txt")) {
+            assertThat(run.resolve(printed)).content().containsPattern("begins at step [1-9]");
+        }
+        assertThat(summary(run).get("accuracy").asDouble()).isGreaterThanOrEqualTo(0.95);
+    }
+
     /** The members that hosted its workers are gone, so that others take their places. */
     @Tag("long")
     @ParameterizedTest
-    @ValueSource(strings = {"be0df7d", "4b8f47a", "467f363"})
+    @ValueSource(strings = {"be0df7d", "4b8f47a", "467f363", "024cb729"})
     void aServerTakesUpItsRun(String release) throws Exception {
         Path state = directory.resolve("state");
         copy(RELEASED.resolve(release).resolve("state"), state);
