@@ -42,7 +42,8 @@ final class ResumeOverrides {
             done = checkpoint.newest().map(GlobalSnapshot::round).orElse(0L);
         }
         ResumeRules.check(old, longer, done, folder.hasEnded() ? folder.stopReason() : "");
-        String text = noted(longer.text(), withoutChoice(before).replaceFirst("^# goes on with .*\\R", ""));
+        String text =
+                noted(longer.text(), Report.Script.withoutChoice(before).replaceFirst("^# goes on with .*\\R", ""));
         String originLine = String.format(ORIGIN_LINE, contract(before).replaceFirst(".* ", ""), hash(text));
         return new ResumeOverrides(folder, longer, originLine + text);
     }
@@ -76,11 +77,7 @@ final class ResumeOverrides {
 
     /** Hashes an experiment's text without comments and without the settings that its run has added. */
     static String hash(String text) {
-        return Experiment.hash(withoutChoice(text).replaceAll("(?m)^\\s*#.*\\R", ""));
-    }
-
-    private static String withoutChoice(String text) {
-        return text.replaceFirst("(?ms)^" + Report.Script.CHOSEN + ".*", "");
+        return Experiment.hash(Report.Script.withoutChoice(text).replaceAll("(?m)^\\s*#.*\\R", ""));
     }
 
     /** Copies the comments on computed values from {@code earlier} to the same lines of {@code text}. */

@@ -44,6 +44,8 @@ public final class LiveRun implements Consumer<Report> {
     private String end = "";
     private String waiting = "begins";
     private String name = "";
+    /** The newest automatic settings, in words. */
+    private String choice = "";
     /** What the round that is open has of its answers; null while it does not wait for long. */
     private String wanted;
     /** The latest note about the cluster since the newest round; null for none. */
@@ -143,6 +145,8 @@ public final class LiveRun implements Consumer<Report> {
             incident(incident);
         } else if (LoopProgress.isProgressReport(report)) {
             wanted = loops.accept(report) ? null : wanted; // Slices report few of their rounds.
+        } else if (report instanceof Report.Script script && script.kind() == Report.Script.Kind.CHOICE) {
+            choice = Report.Script.choiceIn(script.text());
         } else if (report instanceof Report.Finished finished) {
             active = false;
             end = Report.Finished.isTrainedToEnd(finished.reason())
@@ -252,6 +256,7 @@ public final class LiveRun implements Consumer<Report> {
             states.add(state(i));
         }
         view.put("states", states);
+        view.put("choice", choice);
         view.put("loops", loops.view(newest));
         view.put("edges", outline.edges());
         view.put("events", new ArrayList<>(events));

@@ -26,6 +26,9 @@ public record LoopProgress(List<Line> lines) {
     public static final String HEADER =
             Arrays.stream(Field.values()).map(Field::key).collect(Collectors.joining(",", "", "\n"));
 
+    /** The lines of earlier releases end with {@link Field#WINDOW_S}. */
+    private static final int EARLIER_COLUMNS = Field.WINDOW_S.ordinal() + 1;
+
     /** The number of lines retained for each worker. */
     private static final int RECENT = 6;
 
@@ -57,7 +60,11 @@ public record LoopProgress(List<Line> lines) {
         PEER_WAIT_SHARE,
         LINK_BUSY_SHARE,
         /** The length of the window; 0 in a line that repeats an earlier one. */
-        WINDOW_S;
+        WINDOW_S,
+        /** The payloads that the worker has sent to other nodes. */
+        SENT_MBIT_PER_S,
+        /** The shortest of the hub's recent small calls to the worker. */
+        ROUND_TRIP_S;
 
         /** The name in the header, and in JSON. */
         public String key() {
@@ -99,12 +106,13 @@ public record LoopProgress(List<Line> lines) {
     /** Reads the file or a part of it. Skips the header, and a line that a crash has cut short. */
     public static LoopProgress parse(String text) {
         List<Line> lines = new ArrayList<>();
-        for (String[] cells : text.lines().map(line -> line.split(",", -1)).toList()) {
-            if (cells.length == Field.values().length
+        String whole = text.substring(0, text.lastIndexOf('\n') + 1);
+        for (String[] cells : whole.lines().map(line -> line.split(",", -1)).toList()) {
+            if ((cells.length == Field.values().length || cells.length == EARLIER_COLUMNS)
                     && Arrays.stream(cells).allMatch(cell -> cell.matches("(-?[0-9]+(\\.[0-9]+)?)?"))) {
                 Line line = new Line();
                 for (Field field : Field.values()) {
-                    String cell = cells[field.ordinal()];
+                    String cell = field.ordinal() < cells.length ? cells[field.ordinal()] : "";
                     line.set(field, cell.isEmpty() ? Double.NaN : Double.parseDouble(cell));
                 }
                 lines.add(line);
@@ -147,7 +155,7 @@ public record LoopProgress(List<Line> lines) {
         return lines.stream().collect(Collectors.groupingBy(Line::worker, TreeMap::new, Collectors.toList()));
     }
 
-    /** One line for each worker: its latest position, and its means over time. */
+    /** One line for each worker: its latest position and round trip, and its means over time. */
     public LoopProgress merged() {
         return new LoopProgress(
                 byWorker().values().stream().map(LoopProgress::merged).toList());
@@ -166,7 +174,8 @@ public record LoopProgress(List<Line> lines) {
                 }
                 sum += weight * line.get(field);
                 weights += weight;
-                all.set(field, field.compareTo(Field.TRAIN_LOSS) <= 0 ? line.get(field) : sum / weights);
+                boolean latest = field.compareTo(Field.TRAIN_LOSS) <= 0 || field == Field.ROUND_TRIP_S;
+                all.set(field, latest ? line.get(field) : sum / weights);
             }
         }
         return all.set(Field.WINDOW_S, new LoopProgress(own).sum(Field.WINDOW_S));

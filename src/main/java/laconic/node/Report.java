@@ -156,6 +156,20 @@ public sealed interface Report {
         /** Begins the text of a {@link Kind#CHOICE}. */
         public static final String CHOSEN = "# Laconic has chosen ";
 
+        /** The sentence of the choice in a report's text or an experiment file; empty if there is none. */
+        public static String choiceIn(String text) {
+            return text.lines()
+                    .filter(line -> line.startsWith(CHOSEN))
+                    .findFirst()
+                    .orElse("")
+                    .replaceFirst("^# ", "");
+        }
+
+        /** An experiment file without the choice at its end. */
+        public static String withoutChoice(String text) {
+            return text.replaceFirst("(?ms)^" + CHOSEN + ".*", "");
+        }
+
         public enum Kind {
             /** Lines that the script printed. */
             OUTPUT,
@@ -165,7 +179,7 @@ public sealed interface Report {
             WARNING,
             /** The script failed. It may be restarted. */
             EXIT,
-            /** The settings that the run has chosen, as lines of an experiment file below a comment. */
+            /** The settings that the run has chosen, as lines of an experiment file below a comment. Replaces any earlier choice. */
             CHOICE,
             /** The progress of the training loops, as {@link LoopProgress} writes it. */
             PROGRESS

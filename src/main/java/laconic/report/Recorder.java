@@ -206,6 +206,9 @@ public final class Recorder implements Consumer<Report> {
                 log(incident);
             } else if (report instanceof Report.Script printed) {
                 script.take(printed);
+                if (printed.kind() == Report.Script.Kind.CHOICE) {
+                    log("round " + printed.round() + ": " + Report.Script.choiceIn(printed.text()));
+                }
             } else if (report instanceof Report.Finished end) {
                 finished = end;
             }

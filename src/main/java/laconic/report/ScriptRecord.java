@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import laconic.node.LoopProgress;
 import laconic.node.Report;
+import laconic.report.directory.AtomicFile;
 import laconic.report.directory.RunDirectory;
 import laconic.report.directory.SummaryJson;
 import laconic.report.directory.Warning;
@@ -29,6 +30,7 @@ final class ScriptRecord {
     private final Set<String> warnings = new LinkedHashSet<>();
     private String understood;
     private int exitCode;
+    private boolean progressBegun;
 
     ScriptRecord(Path directory, Trial trial) throws IOException {
         this.directory = directory;
@@ -58,13 +60,17 @@ final class ScriptRecord {
                 }
             }
             case CHOICE -> {
-                if (!Files.readString(directory.resolve("experiment.conf")).contains(Report.Script.CHOSEN)) {
-                    append("experiment.conf", report.text());
-                }
+                Path file = directory.resolve("experiment.conf");
+                AtomicFile.write(file, Report.Script.withoutChoice(Files.readString(file)) + report.text());
             }
             case PROGRESS -> {
-                boolean first = !Files.exists(directory.resolve(RunDirectory.PROGRESS));
-                append(RunDirectory.PROGRESS, (first ? LoopProgress.HEADER : "") + report.text());
+                // An earlier release may have written the file or the report. Parsing adds the columns that it lacks.
+                if (!progressBegun) {
+                    String earlier = RunDirectory.progress(directory).text();
+                    AtomicFile.write(directory.resolve(RunDirectory.PROGRESS), LoopProgress.HEADER + earlier);
+                    progressBegun = true;
+                }
+                append(RunDirectory.PROGRESS, LoopProgress.parse(report.text()).text());
             }
             case EXIT -> exitCode = exitCode == 0 ? report.code() : exitCode;
         }

@@ -76,6 +76,7 @@ function loopTiles(run) {
 function workers({ findings, workers }) {
   byId('findings').replaceChildren(...findings.map(text => element('p', { class: 'finding' }, text)));
   const cell = (text, slow) => slow ? element('td', { class: 'slow' }, `slow: ${text}`) : element('td', {}, text);
+  const measure = (value, scale, unit) => known(value) ? `${number(scale * value, 3)} ${unit}` : '–';
   const part = (kind, share) => {
     const bar = element('i', { class: kind });
     bar.style.width = `${100 * share}%`;
@@ -85,7 +86,8 @@ function workers({ findings, workers }) {
       cell(String(worker.worker)), cell(number(worker.step, 9)), cell(`${number(worker.step_s, 3)} s`, worker.slow),
       cell(element('div', { class: 'bar' },
           part('train', worker.train_share), part('link', worker.link_wait_share), part('peers', worker.peer_wait_share))),
-      cell(percent(worker.train_share)), cell(percent(worker.link_busy_share), worker.slow_link))));
+      cell(percent(worker.train_share)), cell(percent(worker.link_busy_share), worker.slow_link),
+      cell(measure(worker.sent_mbit_per_s, 1, 'Mbit/s')), cell(measure(worker.round_trip_s, 1000, 'ms')))));
 }
 
 function tiles(run) {
@@ -239,6 +241,8 @@ function draw() {
   const runs = run.n !== undefined;
   for (const id of ['progress', 'topology', 'events-section']) byId(id).hidden = !runs;
   byId('loops').hidden = !run.loops;
+  byId('settings').hidden = !run.choice;
+  byId('settings').textContent = run.choice || '';
   const status = byId('status');
   status.className = 'meta';
   if (!runs) {

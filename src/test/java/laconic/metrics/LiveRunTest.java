@@ -54,6 +54,17 @@ class LiveRunTest {
     }
 
     @Test
+    void theNewestChoiceIsShown() {
+        live.begins(RunOutline.unknown(2, false));
+        for (String words : List.of("this", "that")) {
+            live.accept(new Report.Script(
+                    Report.Script.Kind.CHOICE, 0, 0, 0, "# Laconic has chosen " + words + "\nlocal.steps = 2\n"));
+        }
+
+        assertThat(live.view()).containsEntry("choice", "Laconic has chosen that");
+    }
+
+    @Test
     void nothingIsShownBeforeTheFirstRun() {
         assertThat(live.view()).isEmpty();
     }

@@ -47,8 +47,11 @@ final class LinkClock {
     private final TreeMap<Long, Map<Note, Long>> rounds = new TreeMap<>();
 
     private long newest = -1;
+    /** Payload bits since the last {@link #answer}, retries included. */
+    private long sentBits;
 
     void note(int peer, Message message, boolean sent, long nanos) {
+        sentBits += sent ? message.payloadBits() : 0;
         int slice = message instanceof SliceMessage.Addressed addressed ? addressed.slice() : 0;
         Message inner = message instanceof SliceMessage.Addressed addressed ? addressed.message() : message;
         long round = inner instanceof Message.Uplink up
@@ -82,17 +85,27 @@ final class LinkClock {
         return sums;
     }
 
-    /** The result of {@link TimeMeter#SPENT}: the loop's time, {@link #newest}, and {@link #takeBefore}. */
-    byte[] answer(TimeSpent spent, long end) {
-        Map<Integer, Sum> sums = takeBefore(end);
-        ByteBuffer out = ByteBuffer.allocate(TimeSpent.BYTES + Long.BYTES + SUM_BYTES * sums.size());
+    /**
+     * The result of {@link TimeMeter#SPENT}: the loop's time, {@link #newest}, {@link #takeBefore}, and the bits sent.
+     *
+     * @param call the words of the call. A hub of an earlier release does not ask for the bits
+     */
+    byte[] answer(TimeSpent spent, String... call) {
+        Map<Integer, Sum> sums = takeBefore(Long.parseLong(call[1]));
+        boolean withBits = call.length > 2;
+        ByteBuffer out = ByteBuffer.allocate(
+                TimeSpent.BYTES + Long.BYTES + SUM_BYTES * sums.size() + (withBits ? Long.BYTES : 0));
         out.put(spent.bytes()).putLong(newest);
         sums.forEach((peer, sum) ->
                 out.putInt(peer).putInt(sum.messages).putLong(sum.rounds).putLong(sum.nanos));
+        if (withBits) {
+            out.putLong(sentBits);
+        }
+        sentBits = 0;
         return out.array();
     }
 
-    /** Parses the sums at the end of an {@link #answer}. */
+    /** Parses the sums of an {@link #answer}. */
     static Map<Integer, Sum> read(ByteBuffer in) {
         Map<Integer, Sum> sums = new HashMap<>();
         while (in.remaining() >= SUM_BYTES) {

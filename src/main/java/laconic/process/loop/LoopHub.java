@@ -80,7 +80,8 @@ public final class LoopHub implements Node {
         this.hub = hub;
         this.plan = plan;
         calls = new RemoteCalls(plan, plan.hub(), process, this::answer);
-        meter = new TimeMeter(plan.n(), link, (worker, topic) -> calls.call(worker, topic, JsonChannel.NO_BYTES));
+        meter = new TimeMeter(
+                plan.n(), link, () -> host.nanos(), (worker, topic) -> calls.call(worker, topic, JsonChannel.NO_BYTES));
     }
 
     private CompletableFuture<byte[]> answer(String topic, byte[] argument) {

@@ -78,8 +78,7 @@ public final class LoopNode implements Node {
                         exported == null
                                 ? null
                                 : exported.all().get(Integer.parseInt(words[1])).bytes());
-            case TimeMeter.SPENT ->
-                CompletableFuture.completedFuture(link.answer(loop.takeTimeSpent(), Long.parseLong(words[1])));
+            case TimeMeter.SPENT -> CompletableFuture.completedFuture(link.answer(loop.takeTimeSpent(), words));
             default -> loop.answer(topic, argument);
         };
     }

@@ -5,7 +5,9 @@ import static laconic.node.LoopProgress.Field.EPOCH;
 import static laconic.node.LoopProgress.Field.LINK_BUSY_SHARE;
 import static laconic.node.LoopProgress.Field.LINK_WAIT_SHARE;
 import static laconic.node.LoopProgress.Field.PEER_WAIT_SHARE;
+import static laconic.node.LoopProgress.Field.ROUND_TRIP_S;
 import static laconic.node.LoopProgress.Field.SAMPLES_PER_S;
+import static laconic.node.LoopProgress.Field.SENT_MBIT_PER_S;
 import static laconic.node.LoopProgress.Field.STEP;
 import static laconic.node.LoopProgress.Field.STEP_S;
 import static laconic.node.LoopProgress.Field.TIME_S;
@@ -17,12 +19,16 @@ import static laconic.node.LoopProgress.Field.WINDOW_S;
 import static laconic.node.LoopProgress.Field.WORKER;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import laconic.node.LoopProgress;
@@ -42,7 +48,7 @@ import laconic.process.TimeSpent;
  */
 final class TimeMeter {
 
-    /** Call to a worker, with a round as argument. The result is {@link LinkClock#answer} for the time since the last such call. */
+    /** Call to a worker. Arguments: a round, and "bits". The result is {@link LinkClock#answer} for the time since the last such call. */
     static final String SPENT = "spent";
 
     static final Timer POLL = new Timer(Timer.Cause.CALL, 2);
@@ -53,13 +59,22 @@ final class TimeMeter {
     /** The poll interval is the run's age divided by this. Reports get rarer, because the server stores them. */
     private static final int POLLS = 200;
 
+    /** The round trip is the shortest of so many calls, because a call may queue behind the model's messages. */
+    private static final int ROUND_TRIPS = 12;
+
     private static final class Worker {
         private TimeSpent total = TimeSpent.NONE;
         private TimeSpent unreported = TimeSpent.NONE;
         private TimeSpent reported = TimeSpent.NONE;
         private Map<Integer, LinkClock.Sum> links = Map.of();
-        /** The round-trip time. */
+        /** The time in transit of an uplink and a downlink. */
         private double linkSeconds = Double.NaN;
+        /** Sent since the last window; NaN if the worker runs an earlier release. */
+        private double bits;
+        /** Sent in the window of {@link #reported}. */
+        private double reportedBits;
+        /** The nanoseconds of the latest calls. */
+        private final Deque<Long> roundTrips = new ArrayDeque<>();
 
         private long round = -1;
         /** Whether the last call to the worker has completed. Never true in virtual time. */
@@ -68,16 +83,22 @@ final class TimeMeter {
 
     private final BiFunction<Integer, String, CompletableFuture<byte[]>> call;
     private final LinkClock link;
+    private final LongSupplier nanos;
     private final List<Worker> workers;
     /** The hub's end of the workers' {@link Worker#links}. */
     private Map<Integer, LinkClock.Sum> links = Map.of();
 
     private boolean started;
 
-    /** {@code link} is the hub's clock. {@code call} takes a worker and a topic, and completes on the hub's thread. */
-    TimeMeter(int workers, LinkClock link, BiFunction<Integer, String, CompletableFuture<byte[]>> call) {
+    /** {@code link} and {@code nanos} are the hub's. {@code call} takes a worker and a topic, and completes on the hub's thread. */
+    TimeMeter(
+            int workers,
+            LinkClock link,
+            LongSupplier nanos,
+            BiFunction<Integer, String, CompletableFuture<byte[]>> call) {
         this.call = call;
         this.link = link;
+        this.nanos = nanos;
         this.workers = Stream.generate(Worker::new).limit(workers).toList();
     }
 
@@ -115,26 +136,36 @@ final class TimeMeter {
             Worker worker = workers.get(number);
             if (worker.idle) {
                 worker.idle = false;
-                call.apply(number, SPENT + " " + end).thenAccept(bytes -> add(worker, bytes));
+                long asked = nanos.getAsLong();
+                call.apply(number, SPENT + " " + end + " bits")
+                        .thenAccept(bytes -> add(worker, bytes, nanos.getAsLong() - asked));
             }
         }
     }
 
     /** @param bytes null from a worker that is lost, or runs an earlier release */
-    private static void add(Worker worker, byte[] bytes) {
+    private static void add(Worker worker, byte[] bytes, long roundTrip) {
         worker.idle = true;
         if (bytes == null) {
             worker.unreported = TimeSpent.NONE;
             worker.reported = TimeSpent.NONE;
             worker.round = -1;
+            worker.bits = 0;
+            worker.roundTrips.clear();
             return;
+        }
+        worker.roundTrips.addLast(roundTrip);
+        if (worker.roundTrips.size() > ROUND_TRIPS) {
+            worker.roundTrips.removeFirst();
         }
         ByteBuffer in = ByteBuffer.wrap(bytes);
         TimeSpent spent = TimeSpent.read(in);
         worker.unreported = worker.unreported.plus(spent);
         worker.total = worker.total.plus(spent);
         worker.round = in.getLong();
-        worker.links = in.hasRemaining() ? LinkClock.read(in) : worker.links;
+        Map<Integer, LinkClock.Sum> sums = LinkClock.read(in);
+        worker.links = sums.isEmpty() ? worker.links : sums;
+        worker.bits += in.remaining() >= Long.BYTES ? in.getLong() : Double.NaN;
     }
 
     /** Reports each worker's latest rounds and position. */
@@ -144,10 +175,17 @@ final class TimeMeter {
                 each.reported = each.unreported.isEmpty() ? each.reported.plus(each.unreported) : each.unreported);
         List<LoopProgress.Line> lines = lines(each -> each.reported);
         for (LoopProgress.Line line : lines) {
-            line.set(TIME_S, out.nanos() / 1e9);
-            if (workers.get(line.worker()).unreported.isEmpty()) {
+            Worker worker = workers.get(line.worker());
+            double seconds = line.get(WINDOW_S);
+            if (worker.unreported.isEmpty()) {
                 line.set(WINDOW_S, 0);
+            } else {
+                worker.reportedBits = worker.bits;
+                worker.bits = 0;
             }
+            line.set(TIME_S, out.nanos() / 1e9)
+                    .set(SENT_MBIT_PER_S, worker.reportedBits / 1e6 / seconds)
+                    .set(ROUND_TRIP_S, Collections.min(worker.roundTrips) / 1e9);
         }
         workers.forEach(each -> each.unreported = TimeSpent.NONE);
         if (!lines.isEmpty()) {

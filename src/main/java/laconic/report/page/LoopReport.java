@@ -60,7 +60,8 @@ final class LoopReport {
                 <div class="scroll"><table>
                 <thead><tr><th>worker</th><th>steps</th><th>time of a step</th>\
                 <th class="shares"><i class="train"></i>trains <i class="link"></i>waits for the exchange \
-                <i class="peers"></i>waits for others</th><th>trains</th><th>link busy</th></tr></thead>
+                <i class="peers"></i>waits for others</th><th>trains</th><th>link busy</th>\
+                <th>sends</th><th>round trip</th></tr></thead>
                 <tbody>
                 """);
         workers.lines().forEach(line -> html.append(row(line)));
@@ -70,7 +71,7 @@ final class LoopReport {
 
     private String row(LoopProgress.Line line) {
         return """
-                <tr><th scope="row">%d</th><td>%s</td>%s<td><div class="bar">%s%s%s</div></td><td>%s</td>%s</tr>
+                <tr><th scope="row">%d</th><td>%s</td>%s<td><div class="bar">%s%s%s</div></td><td>%s</td>%s<td>%s</td><td>%s</td></tr>
                 """.formatted(
                         line.worker(),
                         NumberText.number(line.get(Field.STEP), 15),
@@ -79,7 +80,13 @@ final class LoopReport {
                         bar("link", line.get(Field.LINK_WAIT_SHARE)),
                         bar("peers", line.get(Field.PEER_WAIT_SHARE)),
                         percent(line.get(Field.TRAIN_SHARE)),
-                        cell(percent(line.get(Field.LINK_BUSY_SHARE)), workers.hasSlowLink(line)));
+                        cell(percent(line.get(Field.LINK_BUSY_SHARE)), workers.hasSlowLink(line)),
+                        measure(line.get(Field.SENT_MBIT_PER_S), "Mbit/s"),
+                        measure(1000 * line.get(Field.ROUND_TRIP_S), "ms"));
+    }
+
+    private static String measure(double value, String unit) {
+        return Double.isNaN(value) ? "–" : NumberText.number(value, 3) + " " + unit;
     }
 
     private static String cell(String text, boolean slow) {

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import laconic.node.Column;
 import laconic.node.LoopProgress;
+import laconic.node.Report;
 import laconic.report.directory.MeanModel;
 import laconic.report.directory.NumberText;
 import laconic.report.directory.Run;
@@ -92,6 +93,7 @@ public final class RunReport {
         String accuracy = run.hasValues(Column.ACCURACY)
                 ? Tables.tile("Accuracy", NumberText.number(100 * run.last(Column.ACCURACY), 4) + " %")
                 : "";
+        String choice = Report.Script.choiceIn(run.experiment());
         Optional<String> stopReason =
                 Optional.ofNullable(run.summary().get("stop_reason")).map(String::valueOf);
         return """
@@ -99,17 +101,18 @@ public final class RunReport {
                 <p class="eyebrow">Laconic run</p>
                 <h1>%s</h1>
                 <p class="meta">method <b>%s</b> · seed %s%s · version %s</p>
-                <dl class="tiles">
+                %s<dl class="tiles">
                 """.formatted(
-                                escape(run.name()),
-                                escape(run.method()),
-                                run.seed(),
-                                stopReason
-                                        .map(reason -> laconic.node.Report.Finished.isTrainedToEnd(reason)
-                                                ? " · finished"
-                                                : " · stopped by " + escape(reason))
-                                        .orElse(""),
-                                escape(run.text("version")))
+                        escape(run.name()),
+                        escape(run.method()),
+                        run.seed(),
+                        stopReason
+                                .map(reason -> Report.Finished.isTrainedToEnd(reason)
+                                        ? " · finished"
+                                        : " · stopped by " + escape(reason))
+                                .orElse(""),
+                        escape(run.text("version")),
+                        choice.isEmpty() ? "" : "<p class=\"meta\" id=\"settings\">" + escape(choice) + "</p>\n")
                 + result(run, loops.isEmpty())
                 + accuracy
                 + loops.tiles()

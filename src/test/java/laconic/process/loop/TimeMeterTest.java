@@ -12,7 +12,10 @@ import laconic.node.LoopProgress.Field;
 import laconic.node.Message;
 import laconic.node.Recorder;
 import laconic.node.Row;
+import laconic.node.SliceMessage;
 import laconic.process.TimeSpent;
+import laconic.replica.CatchUp;
+import laconic.replica.Increment;
 import org.junit.jupiter.api.Test;
 
 /** Tests how a training loop's time is divided into computation, transfer and waiting. */
@@ -22,10 +25,10 @@ class TimeMeterTest {
     private final Map<Integer, CompletableFuture<byte[]>> open = new HashMap<>();
     private final LinkClock hub = new LinkClock();
     private final List<LinkClock> clocks = List.of(new LinkClock(), new LinkClock());
-    private final Map<Integer, Long> ends = new HashMap<>();
-    private final TimeMeter meter = new TimeMeter(2, hub, (worker, topic) -> {
+    private final Map<Integer, String[]> calls = new HashMap<>();
+    private final TimeMeter meter = new TimeMeter(2, hub, out::nanos, (worker, topic) -> {
         assertThat(open).as("one call at a time").doesNotContainKey(worker);
-        ends.put(worker, Long.parseLong(topic.split(" ")[1]));
+        calls.put(worker, topic.split(" "));
         return open.computeIfAbsent(worker, absent -> new CompletableFuture<>());
     });
 
@@ -41,7 +44,7 @@ class TimeMeterTest {
         for (int worker = 0; worker < spent.length; worker++) {
             open.remove(worker)
                     .complete(
-                            spent[worker] == null ? null : clocks.get(worker).answer(spent[worker], ends.get(worker)));
+                            spent[worker] == null ? null : clocks.get(worker).answer(spent[worker], calls.get(worker)));
         }
     }
 
@@ -96,6 +99,67 @@ class TimeMeterTest {
         assertThat(lines).extracting(line -> line.get(Field.PEER_WAIT_SHARE)).containsExactly(0.625, 0.0);
     }
 
+    private static Message uplink(int bytes) {
+        return new Message.Uplink(0, 0, new long[0], List.of(new Increment(0, new byte[bytes])), 0, 0);
+    }
+
+    @Test
+    void aWorkerSendsItsUplinksAndTheDownlinksOfItsSlice() {
+        CatchUp offer = new CatchUp.Replay(0, List.of(new Increment(0, new byte[250_000])));
+        Message downlink = new Message.Downlink(0, 0, 0, 0, 0, List.of(offer), 0);
+        meter.onTimer(0, out);
+        clocks.get(0).note(1, uplink(125_000), true, 0);
+        clocks.get(0).note(1, uplink(999_999), false, 0);
+        answer(TimeSpent.NONE, TimeSpent.NONE);
+        meter.onTimer(0, out); // The round is not over, so its first megabit must wait.
+        clocks.get(0).note(1, new SliceMessage.Addressed(0, 1, downlink), true, 0);
+        answer(spent(1, 1, 1, 1), spent(1, 1, 1, 1));
+        assertThat(lines())
+                .extracting(line -> line.get(Field.SENT_MBIT_PER_S))
+                .as("3 Mbit in 2 s")
+                .containsExactly(1.5, 0.0);
+
+        clocks.get(0).note(1, uplink(125_000), true, 0);
+        answer(TimeSpent.NONE, TimeSpent.NONE);
+        assertThat(lines().get(0).get(Field.SENT_MBIT_PER_S)).as("repeated").isEqualTo(1.5);
+
+        answer(spent(1, 5, 5, 5), TimeSpent.NONE);
+        assertThat(lines().get(0).get(Field.SENT_MBIT_PER_S))
+                .as("1 Mbit in 10 s")
+                .isEqualTo(0.1);
+    }
+
+    /** The reported round trip after a call that takes so long. */
+    private double roundTripAfter(long millis) {
+        meter.poll();
+        out.now += millis * 1_000_000;
+        answer(spent(1, 1, 1, 1), null);
+        return lines().get(0).get(Field.ROUND_TRIP_S);
+    }
+
+    @Test
+    void theRoundTripIsTheShortestOfTwelveCalls() {
+        meter.onTimer(0, out);
+        assertThat(roundTripAfter(900)).isEqualTo(0.9);
+        assertThat(roundTripAfter(40)).isEqualTo(0.04);
+        for (int call = 0; call < 11; call++) {
+            assertThat(roundTripAfter(700)).isEqualTo(0.04);
+        }
+        assertThat(roundTripAfter(800)).isEqualTo(0.7);
+    }
+
+    @Test
+    void theBitsAreLeftOutBetweenReleases() {
+        meter.onTimer(0, out);
+        meter.poll();
+        out.now += 30_000_000;
+        byte[] earlier = clocks.get(0).answer(spent(1, 1, 1, 1), "spent", "-1");
+        assertThat(earlier).as("an int, three floats, nine doubles and a long").hasSize(96);
+        open.remove(0).complete(earlier);
+
+        assertThat(lines().get(0).text()).endsWith(",2,,0.03\n");
+    }
+
     @Test
     void countsAreAddedAndThePlaceIsTheNewest() {
         meter.onTimer(0, out);
@@ -118,7 +182,7 @@ class TimeMeterTest {
 
         assertThat(lines())
                 .extracting(LoopProgress.Line::text)
-                .containsExactly("0,0,10,,,,2,,100,0.75,0.75,0.25,0,,4\n");
+                .containsExactly("0,0,10,,,,2,,100,0.75,0.75,0.25,0,,4,0,0\n");
     }
 
     @Test

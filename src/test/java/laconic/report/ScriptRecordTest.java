@@ -1,0 +1,75 @@
+package laconic.report;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import laconic.experiment.Experiment;
+import laconic.node.Column;
+import laconic.node.Report;
+import laconic.node.Report.Script.Kind;
+import laconic.node.Row;
+import laconic.trial.Trial;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests what the run directory keeps of the choices and the progress of training loops. */
+class ScriptRecordTest {
+
+    private static final String EARLIER_HEADER =
+            "time_s,worker,step,epoch,done,validation_loss,train_loss,samples_per_s,tokens_per_s,"
+                    + "step_s,train_share,link_wait_share,peer_wait_share,link_busy_share,window_s";
+
+    private final Trial trial = Trial.of(Experiment.parse(
+            "workers = 2, problem { type = quadratic, dimension = 3 }, method { type = gd }",
+            "a",
+            Path.of(""),
+            List.of()));
+
+    @TempDir
+    private Path directory;
+
+    private void record(Kind kind, String... texts) throws IOException {
+        Recorder recorder = new Recorder(directory, trial);
+        recorder.accept(new Report.Evaluated(new Row().set(Column.ROUND, 0)));
+        for (String text : texts) {
+            recorder.accept(new Report.Script(kind, 0, 7, 0, text));
+        }
+        recorder.close("interrupted");
+    }
+
+    private String file(String name) throws IOException {
+        return Files.readString(directory.resolve(name));
+    }
+
+    @Test
+    void theNewestChoiceReplacesTheEarlierAndTheLogHasBoth() throws IOException {
+        String newest = "# Laconic has chosen <1/10> for $1\nlocal { steps = 1 }\n";
+        record(Kind.CHOICE, "# Laconic has chosen all\nlocal { steps = 4 }\nmethod { type = gd }\n", newest);
+
+        assertThat(file("experiment.conf")).isEqualTo(trial.experiment().text() + newest);
+        assertThat(file("log.txt"))
+                .contains("round 7: Laconic has chosen all", "round 7: Laconic has chosen <1/10> for $1");
+        assertThat(file("report.html"))
+                .contains(">Laconic has chosen &lt;1/10&gt; for $1</p>")
+                .doesNotContain("chosen all");
+    }
+
+    @Test
+    void theFileAndTheLinesOfAnEarlierReleaseGetAllColumns() throws IOException {
+        Files.writeString(directory.resolve("progress.csv"), EARLIER_HEADER + "\n5,0,20,,,,,,,0.25,1,0,0,0,5\n10,0,4");
+        record(Kind.PROGRESS, "10,0,40,,,,,,,0.25,1,0,0,0,5\n", "15,1,60,,,,,,,0.25,1,0,0,0,5,0.085,0.0421\n");
+
+        assertThat(file("progress.csv").lines())
+                .containsExactly(
+                        EARLIER_HEADER + ",sent_mbit_per_s,round_trip_s",
+                        "5,0,20,,,,,,,0.25,1,0,0,0,5,,",
+                        "10,0,40,,,,,,,0.25,1,0,0,0,5,,",
+                        "15,1,60,,,,,,,0.25,1,0,0,0,5,0.085,0.0421");
+        assertThat(file("report.html"))
+                .contains("<td>–</td><td>–</td></tr>", "<td>0.085 Mbit/s</td><td>42.1 ms</td></tr>")
+                .doesNotContain("id=\"settings\"");
+    }
+}
