@@ -72,17 +72,19 @@ class Worker:
                 self.run.on_progress(self.rank, fields, data)
 
     def _copy(self, what, index):
-        """The displacement first takes x, and then x minus the parameters."""
         length = self.slots.shape[1]
         where = slice(index * length, (index + 1) * length)
-        slot = self.slots[index % 2][: len(self.displacement[where])]
+        slot = self.slots[index % 2][: len(self.vector[where])]
         if what == "read":
             slot[:] = self.run.x[where]
-        if what == "write":
-            self.displacement[where] -= slot
-        elif self.trains:
-            self.displacement[where] = slot
+        else:
+            self.first[where] = slot
         self.send({})
+
+    def exchange_fields(self):
+        """Of a loop that waits for each answer, and reports its displacement."""
+        spans = {"changed": [], "report": [[0, len(self.vector)]], "fragments": 1}
+        return {"vector": self.vector.filename, "delay": 0, "merge": False, "residual": False, **spans}
 
     def end(self, kill=False):
         """Disconnects, and returns the exit code."""
@@ -120,10 +122,11 @@ class Run:
         self.description.update(answers)
         for worker in new if not self.errors else ():
             worker.slots = np.memmap(worker.file, np.float32, "r+").reshape(2, -1)
-            worker.displacement = np.zeros(answers[worker.rank]["dimension"], np.float32)
+            worker.vector = np.memmap(f"{worker.file}-loop", np.float32, "w+", shape=answers[worker.rank]["dimension"])
             if self.x is None:
+                worker.first = np.zeros(len(worker.vector), np.float32)
                 self._exchange({worker: {"do": "start"}})
-                self.x = -worker.displacement
+                self.x = worker.first
         return self
 
     def train(self, rounds=200, without=(), **fields):
@@ -131,11 +134,13 @@ class Run:
         for _ in range(rounds if not self.errors else 0):
             pending = [worker for rank, worker in sorted(self.workers.items()) if rank not in without]
             request = {"do": "steps", "round": len(self.rounds), "count": self.local_steps, **fields}
-            answers = self._exchange({each: {**request, "worker": each.rank, "returning": each.returning} for each in pending})
+            answers = self._exchange(
+                {each: {**each.exchange_fields(), **request, "worker": each.rank, "returning": each.returning} for each in pending}
+            )
             took = [worker for worker in pending if "left" not in answers[worker.rank]]
             if self.errors or not took:
                 break
-            self.x = self.x - np.mean([worker.displacement for worker in took], axis=0)
+            self.x = self.x - np.mean([np.array(worker.vector) for worker in took], axis=0)
             self.rounds.append({worker.rank: self.new_records(worker.rank) for worker in took})
             self.answers.append(answers)
         return self
@@ -203,7 +208,7 @@ class Run:
 
     def _exchange(self, requests, data=b""):
         for worker, request in requests.items():
-            worker.pending, worker.trains = True, request["do"] == "steps"
+            worker.pending = True
             worker.send(request, data)
         while any(worker.pending for worker in requests):
             for worker in [each for each in requests if each.pending and not each.call]:

@@ -1,5 +1,7 @@
 package laconic.app;
 
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.nio.file.Path;
@@ -40,14 +42,20 @@ final class ClusterProgram implements Program.Assembler {
     /** How long a started script waits for the other members; as long as a run does. */
     private static final long WAITING_MINUTES = 10;
 
-    /** A training loop that was started to complete an experiment's settings. It keeps running and becomes worker 0. */
-    private record Waiting(String submittedText, Trial trial) {}
+    /** A training loop that was started to complete an experiment's settings. It keeps running and becomes this worker. */
+    private record Waiting(String submittedText, int worker, Trial trial) {}
+
+    /** Matches {@link #forWorker}. */
+    private static final Pattern FOR_WORKER = Pattern.compile("(?s)for worker (\\d{1,7})\n(.*)");
 
     private final boolean hosts;
     private final boolean persistent;
     private final Scripts scripts;
     private final AtomicReference<Waiting> waiting = new AtomicReference<>();
     private volatile WeakReference<Trial> hosted = new WeakReference<>(null);
+    /** Completes when the script of {@link #forWorker} has started; at once if the run's request for nodes came first. */
+    private final AtomicReference<CompletableFuture<Void>> earlyStart = new AtomicReference<>();
+
     private Optional<Report.ModelFile> interrupted;
     private volatile boolean besideServer;
     private volatile String firstMember = "";
@@ -102,13 +110,34 @@ final class ClusterProgram implements Program.Assembler {
         return Trial.of(experiment, null, hosts && scripts != null ? scripts.forWorkers(nodes) : null);
     }
 
+    /** A text for {@link #resolve} that starts a worker's script before its run is submitted. Earlier releases decline it. */
+    static String forWorker(int worker, String text) {
+        return "for worker " + worker + "\n" + text;
+    }
+
     @Override
     public String resolve(String text) {
+        Matcher early = FOR_WORKER.matcher(text);
+        if (!early.matches()) {
+            return resolve(text, List.of());
+        }
+        CompletableFuture<Void> started = new CompletableFuture<>();
+        try {
+            return earlyStart.compareAndSet(null, started)
+                    ? resolve(early.group(2), List.of(Integer.parseInt(early.group(1))))
+                    : "";
+        } finally {
+            started.complete(null);
+        }
+    }
+
+    /** @param worker empty for worker 0 */
+    private String resolve(String text, List<Integer> worker) {
         Waiting earlier = waiting.get();
         if (earlier != null && earlier.submittedText.equals(text)) { // The client missed the reply.
             return earlier.trial.experiment().text();
         }
-        Trial trial = trial(text, List.of());
+        Trial trial = trial(text, worker);
         try {
             ExperimentOptions.checkedForCluster(trial.experiment());
         } catch (BadInputException e) {
@@ -116,7 +145,7 @@ final class ClusterProgram implements Program.Assembler {
             throw e;
         }
         if (trial.experiment().hasLoop() && trial.runsScripts()) {
-            Waiting now = new Waiting(text, trial);
+            Waiting now = new Waiting(text, worker.isEmpty() ? 0 : worker.get(0), trial);
             close(waiting.getAndSet(now));
             CompletableFuture.delayedExecutor(WAITING_MINUTES, TimeUnit.MINUTES)
                     .execute(() -> close(waiting.compareAndSet(now, null) ? now : null));
@@ -132,11 +161,13 @@ final class ClusterProgram implements Program.Assembler {
         }
     }
 
-    /** The waiting trial if it serves this run's worker 0; else a new one. */
+    /** The waiting trial if it serves the first of these nodes; else a new one. */
     private Trial trialFor(String text, List<Integer> nodes) {
+        earlyStart.compareAndSet(null, CompletableFuture.completedFuture(null));
+        earlyStart.get().join();
         Waiting taken = nodes.isEmpty() ? null : waiting.getAndSet(null);
         if (taken != null
-                && nodes.contains(0)
+                && nodes.get(0) == taken.worker
                 && ResumeOverrides.hash(taken.trial.experiment().text()).equals(ResumeOverrides.hash(text))) {
             return taken.trial;
         }

@@ -156,6 +156,9 @@ final class JoinCommand extends Subcommand {
             MemberConfig beside = settings.workerBesideServer();
             own = ClusterMember.start(beside, Version.text(), workers);
             hubs.assignFirstWorker(beside.host() + ":" + own.port());
+            if (checked.needsScript() && checked.localSteps() > 0 && checked.workers() == members && !state.isResumed()) {
+                startOtherScripts(hub, hubs.firstMember(), checked.textForScript(), complete);
+            }
             code = train(complete.join(), state);
         } catch (Exception e) {
             code = Main.failed(
@@ -175,6 +178,14 @@ final class JoinCommand extends Subcommand {
             Training.removed(interruption);
         }
         return code;
+    }
+
+    /** Starts the other members' scripts as soon as all have joined and so know their workers, unless this machine's is ready first. */
+    private void startOtherScripts(ClusterMember hub, String first, String text, CompletableFuture<?> own)
+            throws InterruptedException {
+        while (!own.isDone() && !hub.resolveOnOthers(members, first, worker -> ClusterProgram.forWorker(worker, text))) {
+            Thread.sleep(POLL_MILLIS);
+        }
     }
 
     /** Completes the experiment with the script's model description. A resumed run uses its stored experiment. */

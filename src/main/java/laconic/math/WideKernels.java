@@ -18,10 +18,15 @@ import jdk.incubator.vector.VectorSpecies;
  */
 final class WideKernels implements Kernels {
 
-    private static final VectorSpecies<Double> DOUBLES = DoubleVector.SPECIES_PREFERRED;
+    /**
+     * Four lanes, also where the registers have eight. The signs need four. With two widths in one JVM, the compiler of JDK 17 allocates
+     * the vectors of both, and the passes take up to ten times as long.
+     */
+    private static final VectorSpecies<Double> DOUBLES = DoubleVector.SPECIES_256;
+
     private static final int N = DOUBLES.length();
     /** Whether one instruction multiplies longs, as with AVX-512. Without it hashes are faster one by one. */
-    private static final boolean MULTIPLIES = N >= 8;
+    private static final boolean MULTIPLIES = LongVector.SPECIES_PREFERRED.length() >= 8;
     /** As many float32 values, and their bytes. */
     private static final VectorShape HALF = VectorShape.forBitSize(DOUBLES.vectorBitSize() / 2);
 
@@ -45,11 +50,6 @@ final class WideKernels implements Kernels {
     /** How far each lane is from the last. */
     private static final LongVector TO_LAST =
             LongVector.broadcast(LONGS, N - 1).sub(LongVector.zero(LONGS).addIndex(1));
-
-    private static final VectorSpecies<Double> FOUR = DoubleVector.SPECIES_256;
-    private static final VectorSpecies<Long> FOUR_LONGS = LongVector.SPECIES_256;
-    /** {@link #TO_LAST} for four lanes. */
-    private static final LongVector TO_FOURTH = LongVector.fromArray(FOUR_LONGS, new long[] {3, 2, 1, 0}, 0);
 
     /** Four factors for each four bits of zeros and four of signs: 1, −1, or −0, which changes no sum. */
     private static final double[] FACTORS = IntStream.range(0, 4 * 256)
@@ -297,29 +297,29 @@ final class WideKernels implements Kernels {
 
     private static void addSigns(int signs, int zeros, double size, double[] v, int to) {
         for (int b = 0; b < Integer.SIZE; b += 4) {
-            DoubleVector.fromArray(FOUR, FACTORS, (zeros >>> b << 6 | (signs >>> b & 15) << 2) & 0x3FC)
+            DoubleVector.fromArray(DOUBLES, FACTORS, (zeros >>> b << 6 | (signs >>> b & 15) << 2) & 0x3FC)
                     .mul(size)
-                    .add(DoubleVector.fromArray(FOUR, v, to + b))
+                    .add(DoubleVector.fromArray(DOUBLES, v, to + b))
                     .intoArray(v, to + b);
         }
     }
 
-    /** The method of {@link PlainKernels#signs} in four lanes, whatever the registers have, because there are four sums. */
+    /** The method of {@link PlainKernels#signs}, with one lane for each of the four sums. */
     @Override
     public void signs(double[] x, int from, int first, int count, int[] below, int[] zero, double[] sums) {
-        DoubleVector sum = DoubleVector.fromArray(FOUR, sums, 0);
+        DoubleVector sum = DoubleVector.fromArray(DOUBLES, sums, 0);
         for (int w = first; w < first + count; w++) {
-            LongVector signs = LongVector.zero(FOUR_LONGS);
+            LongVector signs = LongVector.zero(LONGS);
             LongVector less = signs;
             for (int b = 0; b < Integer.SIZE; b += 4) {
-                DoubleVector value = DoubleVector.fromArray(FOUR, x, from + w * Integer.SIZE + b);
+                DoubleVector value = DoubleVector.fromArray(DOUBLES, x, from + w * Integer.SIZE + b);
                 LongVector bits = value.reinterpretAsLongs();
                 sum = sum.add(value.abs());
                 signs = signs.lanewise(VectorOperators.LSHR, 4).or(bits.and(Long.MIN_VALUE));
                 less = less.lanewise(VectorOperators.LSHR, 4).or(bits.sub(1).and(Long.MIN_VALUE));
             }
             long both = signs.or(less.lanewise(VectorOperators.LSHR, Integer.SIZE))
-                    .lanewise(VectorOperators.LSHR, TO_FOURTH)
+                    .lanewise(VectorOperators.LSHR, TO_LAST)
                     .reduceLanes(VectorOperators.OR);
             below[w] = (int) (both | both >>> Integer.SIZE);
             zero[w] = (int) (both ^ both >>> Integer.SIZE);

@@ -196,6 +196,57 @@ class OverlapRunTest {
         assertThat(run.resolve("model.safetensors")).hasSameBinaryContentAs(whole);
     }
 
+    /** The reference passes over the whole model in every round. {@code stop} ends both runs before the last turn. */
+    @Test
+    void fragmentsTrainTheBitsOfTheCompressorFragment() throws Exception {
+        String reference = "{ type = fragment, blocks = 4, then " + TOP + " }";
+        train(QUADRATIC, keys(2, "2", true, "stop.rounds=17", "method.up=" + reference, "method.down=" + reference), "run");
+        Path whole = modelOfEarlierRun("reference");
+
+        train(QUADRATIC, keys(2, "2", true, "stop.rounds=17", "fragments=3"), "run");
+
+        assertThat(run.resolve("model.safetensors")).hasSameBinaryContentAs(whole);
+    }
+
+    /** Round 5 is in the midst of the turn that the first average takes. */
+    @Test
+    void fragmentsHaveTheSameBitsOnAClusterAndAfterResume() throws Exception {
+        String script = EPOCHS.replace("INSIDE", "");
+        List<String> keys = keys(2, "2", true, "fragments=3", "slices=2", "range=16", "evaluate.every=4");
+        train(script, keys, "simulate");
+        assertTookEveryStepAndAgreed();
+        Path simulated = modelOfEarlierRun("simulated");
+        submit(script, keys);
+        assertThat(modelOfEarlierRun("cluster")).hasSameBinaryContentAs(simulated);
+        keys.add("stop.rounds=5");
+        train(script, keys, "run");
+
+        Cli resumed = Cli.run("resume", run, "--set", "stop.rounds=100");
+
+        assertThat(resumed.code()).as(resumed.err()).isZero();
+        assertThat(run.resolve("model.safetensors")).hasSameBinaryContentAs(simulated);
+    }
+
+    /** Without compression, the turn at the end leaves nothing unsent. Each worker moves every entry by its rank + 1 in each of 5 steps. */
+    @ParameterizedTest
+    @CsvSource({"2", "auto"})
+    void theEndTakesAWholeTurn(String delay) throws Exception {
+        String script = """
+                import laconic, torch
+                model = torch.nn.ParameterList([torch.zeros(12)])
+                optimizer = torch.optim.SGD(model.parameters(), 1)
+                with laconic.sync(model, optimizer) as run:
+                    for step in run.steps(5):
+                        model[0].grad = torch.full([12], -1.0 - run.rank)
+                        optimizer.step()
+                assert model[0].tolist() == [7.5] * 12, model[0]
+                """;
+
+        train(script, keys(2, delay, true, "fragments=4", "method.up={ type = identity }", "method.down={ type = identity }"), "run");
+
+        assertThat(run.resolve("model.safetensors")).exists();
+    }
+
     @Test
     void aKilledScriptContinuesWhereTheOthersAre() throws Exception {
         String kills =
@@ -232,6 +283,7 @@ class OverlapRunTest {
         assertThat(run.resolve("summary.json")).content().containsPattern("\"answer\" ?: 42");
         Experiment chosen = Experiment.read(run.resolve("experiment.conf"), List.of());
         assertThat(chosen.isAutomatic()).isFalse();
-        assertThat(chosen.text()).contains("delay = auto", "residual-in-model = true", "slices = 2");
+        assertThat(chosen.text()).contains("delay = auto", "residual-in-model = true", "slices = 2", "step = 1.25");
+        assertThat(chosen.fragments()).isPositive();
     }
 }

@@ -40,6 +40,8 @@ final class Specs {
         all.put("exponential-dithering-1.5-8", new Dithering(1.5, 8, Norm.L2));
         all.put("adaptive-random", new AdaptiveRandom());
         all.put("scaled-sign", new ScaledSign());
+        all.put("block-signs-1", new BlockSigns(1));
+        all.put("block-signs-3", new BlockSigns(3));
         all.put("top-0.5-natural-dithering", new TopK(Size.ratio(0.5)).then(Dithering.natural(8, Norm.L2)));
         all.put("top-0.5-sign", new TopK(Size.ratio(0.5)).then(new ScaledSign()));
         all.put("rand-0.5-qsgd-4", RandK.unbiased(Size.ratio(0.5)).then(new Qsgd(4, Norm.L2)));

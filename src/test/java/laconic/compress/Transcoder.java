@@ -1,5 +1,6 @@
 package laconic.compress;
 
+import java.util.Arrays;
 import laconic.coding.DecodeException;
 import laconic.coding.IndexSet;
 import laconic.coding.LevelCode;
@@ -61,6 +62,11 @@ final class Transcoder {
                 nested(m, draw);
             }
             case BLOCKS -> blocks(m, draw);
+            case FRAGMENT -> {
+                varint();
+                nested(varint(), draw);
+            }
+            case BLOCK_SIGNS -> planes(m);
             case LOW_RANK -> {
                 int r = varint();
                 for (int i = 0; i < r * (PowerSgd.rows(m) + PowerSgd.cols(m)); i++) {
@@ -124,6 +130,24 @@ final class Transcoder {
             zero[j / 32] |= (v[j] == 0 ? 1 : 0) << j;
         }
         SignCode.write(m, scale, below, zero, out);
+    }
+
+    private void planes(int m) throws DecodeException {
+        int bits = varint();
+        for (int first = 0; first < m; first += BlockSigns.BLOCK) {
+            int count = Math.min(BlockSigns.BLOCK, m - first);
+            double scale = 1;
+            for (int bit = 0; bit < bits && scale > 0; bit++) {
+                int head = in.source.u8() | in.source.u8() << 8;
+                scale = Float.intBitsToFloat((head & 0x7FFF) << 16);
+                int[] below = new int[BlockSignsCode.WORDS];
+                int[] zero = new int[BlockSignsCode.WORDS];
+                for (int[] mask : head == 0 ? new int[0][] : head < 0x8000 ? new int[][] {below} : new int[][] {below, zero}) {
+                    in.source.position(in.source.mask(in.source.position(), count, mask));
+                }
+                BlockSignsCode.write(scale, count, below, Arrays.equals(zero, new int[zero.length]) ? null : zero, out.sink);
+            }
+        }
     }
 
     private void blocks(int m, Draw draw) throws DecodeException {

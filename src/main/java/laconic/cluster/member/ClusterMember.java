@@ -1,5 +1,14 @@
 package laconic.cluster.member;
 
+import laconic.cluster.protocol.Addresses;
+import laconic.cluster.protocol.Commands;
+import laconic.cluster.protocol.Services;
+import akka.actor.typed.receptionist.Receptionist;
+import akka.actor.typed.javadsl.AskPattern;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import java.util.List;
+import java.util.function.IntFunction;
 import akka.actor.CoordinatedShutdown;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -234,6 +243,35 @@ public final class ClusterMember {
     /** The number of members that can host workers. A member that is still joining may not receive messages yet. */
     public int workerMembers() {
         return membership.workerMembers();
+    }
+
+    /**
+     * Has each member but the first resolve an experiment for the worker that it will host in a new run, and does not wait for that.
+     *
+     * @param first the member that is to host worker 0, as host:port
+     * @param experiment the text for each worker
+     * @return false, with nothing sent, unless the cluster has exactly these members
+     */
+    public boolean resolveOnOthers(int members, String first, IntFunction<String> experiment) {
+        ActorSystem<Void> system = membership.system();
+        List<ActorRef<Commands.Member>> found = AskPattern.<Receptionist.Command, Receptionist.Listing>ask(
+                        system.receptionist(),
+                        reply -> Receptionist.find(Services.WORKERS, reply),
+                        Duration.ofSeconds(1),
+                        system.scheduler())
+                .thenApply(listing -> listing.getServiceInstances(Services.WORKERS).stream()
+                        .sorted(DeploymentActor.order(() -> first))
+                        .toList())
+                .exceptionally(e -> List.of())
+                .toCompletableFuture()
+                .join();
+        if (found.size() != members || !Addresses.name(found.get(0)).equals(first)) {
+            return false;
+        }
+        for (int worker = 1; worker < members; worker++) {
+            found.get(worker).tell(new Control.Resolve(experiment.apply(worker), system.ignoreRef()));
+        }
+        return true;
     }
 
     /** Whether this member is in a cluster that has a server. */

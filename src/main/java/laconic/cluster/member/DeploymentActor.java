@@ -1,5 +1,6 @@
 package laconic.cluster.member;
 
+import java.util.function.Supplier;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
@@ -71,9 +72,6 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
     /** Without a shared page, a status only checks that a member still hosts its slots. It is then sent once in this many ticks. */
     private static final int TICKS_WITHOUT_PAGE = 10;
 
-    private static final Comparator<ActorRef<?>> BY_ADDRESS =
-            Comparator.<ActorRef<?>, String>comparing(Addresses::hostName).thenComparing(Addresses::port);
-
     private final Plan plan;
     private final Program program;
     private final ActorRef<Commands.Node> hub;
@@ -108,10 +106,7 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
                 plan.run().hub().lost(),
                 plan.encoding().wires(),
                 plan.host().membersTimeout());
-        Comparator<ActorRef<?>> order = Comparator.<ActorRef<?>, Boolean>comparing(
-                        member -> !Addresses.name(member).equals(firstMember()))
-                .thenComparing(BY_ADDRESS);
-        placement = new Placement<>(terms, order, Addresses::name, this, System.nanoTime());
+        placement = new Placement<>(terms, order(this::firstMember), Addresses::name, this, System.nanoTime());
         subscribe();
     }
 
@@ -120,6 +115,14 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
             timers.startTimerWithFixedDelay(Event.TICK, TICK);
             return Behaviors.setup(context -> new DeploymentActor(context, plan));
         });
+    }
+
+    /** The order in which members get a new run's workers: the named one first, then by address. */
+    static Comparator<ActorRef<?>> order(Supplier<String> first) {
+        return Comparator.<ActorRef<?>, Boolean>comparing(
+                        member -> !Addresses.name(member).equals(first.get()))
+                .thenComparing(Addresses::hostName)
+                .thenComparing(Addresses::port);
     }
 
     private String firstMember() {

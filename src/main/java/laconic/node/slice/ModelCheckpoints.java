@@ -23,6 +23,8 @@ final class ModelCheckpoints {
     /** Writing may take at most 1/COST of the time. Saving a training loop's own state takes about as long again. */
     private static final int COST = 40;
 
+    private static final long DOUBLED_MAX = 16;
+
     private final SliceSetup setup;
     private final int worker;
     private final WorkerDisk disk;
@@ -82,7 +84,8 @@ final class ModelCheckpoints {
         long took = out.nanos() - began;
         // A single write may be slow by accident, so one of up to 0.1 s counts only if the last was less than 1 s ago.
         boolean costly = COST * took > began - writtenAt && (took > 100_000_000L || began - writtenAt < 1_000_000_000L);
-        interval *= costly ? 2 : 1;
+        // One write of a large model shows at once how many doublings it needs.
+        interval *= costly ? 2 * Long.highestOneBit(Math.min(DOUBLED_MAX, COST * took / Math.max(1, began - writtenAt))) : 1;
         writtenAt = out.nanos();
         return true;
     }

@@ -1,5 +1,7 @@
 package laconic.node.slice;
 
+import laconic.compress.FragmentCompressor;
+import java.util.Collections;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -52,6 +54,9 @@ public final class SlicedNode implements Node {
     private final SharedGradient gradient;
     private final ModelCheckpoints checkpoints;
     private final List<SliceWorker> workers = new ArrayList<>();
+    /** With fragments this node's own slice comes last, so that the other uplinks travel while it is encoded. */
+    private final List<SliceWorker> sendingOrder;
+
     private final SortedMap<Integer, SliceServer> servers = new TreeMap<>();
 
     /** Messages between a worker and a server of this node. */
@@ -97,6 +102,10 @@ public final class SlicedNode implements Node {
             WorkerNode node = new WorkerNode(
                     slices.methods().get(s), setup.plans().apply(s), self, gradient.of(s), process, returning);
             workers.add(new SliceWorker(this, s, node, returning));
+        }
+        sendingOrder = new ArrayList<>(workers);
+        if (slices.methods().get(0).streams().get(0).compressor() instanceof FragmentCompressor) {
+            Collections.rotate(sendingOrder, -slices.at(self) - 1);
         }
         if (!returning && slices.at(self) >= 0) {
             servers.put(slices.at(self), new SliceServer(this, setup, slices.at(self), 0));
@@ -360,7 +369,7 @@ public final class SlicedNode implements Node {
         while (!local.isEmpty()) {
             local.remove().run();
             // All slice workers get the gradient before any of them can receive the next round.
-            workers.forEach(each -> each.proceed(gradient));
+            sendingOrder.forEach(each -> each.proceed(gradient));
             servers.values().forEach(SliceServer::proceed);
         }
         if (gradient.isPending() && !awaitsGradient) {

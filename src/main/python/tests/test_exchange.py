@@ -1,0 +1,94 @@
+"""Tests reporting and merging without a loop. The test plays the JVM: it reads and writes the vector, and has the common model."""
+
+import numpy as np
+import pytest
+
+torch = pytest.importorskip("torch", reason="there is no torch here")
+
+from laconic.exchange import Exchange
+from laconic.trained_parameters import TrainedParameters
+
+WHOLE = [(0, 27)]
+COMMON = torch.linspace(-1, 1, 27)
+
+
+def convolution(dtype=torch.float32):
+    """24 weights in another order than the vector's, and 3 biases."""
+    return torch.nn.Conv2d(2, 3, 2).to(dtype, memory_format=torch.channels_last)
+
+
+def opened(model, folder, merges=True):
+    """An Exchange whose common model comes in ranges of 7, and the JVM's view of its vector."""
+    trained = TrainedParameters(model)
+    ranges = [(start, min(trained.size, start + 7)) for start in range(0, trained.size, 7)]
+    exchange = Exchange(trained, lambda: ((piece, COMMON[piece.place]) for piece in trained.pieces(ranges)))
+    vector = np.memmap(folder / "vector", np.float32, "w+", shape=trained.size)
+    exchange.open(str(folder / "vector"), merges)
+    return exchange, vector
+
+
+def numbers(model):
+    return torch.cat([p.detach().reshape(-1).float() for p in model.parameters()])
+
+
+def test_a_fragment_touches_no_other_coordinate(tmp_path):
+    model = convolution()
+    exchange, vector = opened(model, tmp_path)
+    before, inside = numbers(model), torch.tensor([3 <= j < 9 or 22 <= j < 26 for j in range(27)])
+    vector[:] = 5
+
+    exchange.merge([(3, 9), (22, 26)])
+    assert torch.equal(numbers(model), before + 5 * inside)
+
+    exchange.report([(3, 9), (22, 26)])
+    assert vector.tolist() == torch.where(inside, before + 5, 5.0).tolist()
+
+
+def test_a_loop_that_waits_reports_how_far_it_moved_from_the_rounded_model(tmp_path):
+    model = convolution(torch.bfloat16)
+    exchange, vector = opened(model, tmp_path, merges=False)
+    exchange.restart()
+    with torch.no_grad():
+        model.bias.zero_()
+
+    exchange.report(WHOLE)
+
+    assert vector.tolist() == [0] * 24 + COMMON[24:].bfloat16().tolist()
+
+
+def test_changes_that_bfloat16_rounds_away_add_up(tmp_path):
+    model = torch.nn.ParameterList([torch.ones(4, dtype=torch.bfloat16)])
+    exchange, vector = opened(model, tmp_path)
+    vector[:] = 2**-10  # an eighth of the distance to the next bfloat16
+    exchange.merge([(1, 4)])
+    assert numbers(model).tolist() == [1] * 4
+    exchange.report([(0, 4)])
+    assert vector.tolist() == [1] + [1 + 2**-10] * 3
+    for _ in range(7):
+        vector[:] = 2**-10
+        exchange.merge([(1, 4)])
+    assert numbers(model).tolist() == [1] + [1 + 2**-7] * 3
+
+
+def test_the_residual_is_restored_after_the_common_model(tmp_path):
+    model = convolution()
+    exchange, _ = opened(model, tmp_path)
+    before = numbers(model)
+    exchange.restart(keep_residual=True)
+    assert torch.equal(numbers(model), COMMON)
+    assert not exchange.differs()
+    exchange.restore_residual()
+    exchange.restore_residual()
+    torch.testing.assert_close(numbers(model), before)
+    assert exchange.differs()
+
+
+@pytest.mark.parametrize("dtype", ["float32", "bfloat16", "float64"])
+def test_an_evaluation_leaves_the_workers_model_as_it_was(tmp_path, dtype):
+    model = convolution(getattr(torch, dtype))
+    exchange, _ = opened(model, tmp_path)
+    before = [p.detach().clone() for p in model.parameters()]
+    with exchange.preserving():
+        exchange.load()
+        assert torch.equal(numbers(model), COMMON.to(model.weight.dtype).float())
+    assert all(map(torch.equal, model.parameters(), before))

@@ -1,0 +1,88 @@
+package laconic.compress;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+import java.util.Arrays;
+import java.util.Random;
+import java.util.stream.IntStream;
+import laconic.coding.DecodeException;
+import laconic.math.Draw;
+import laconic.math.Purpose;
+import laconic.math.SeededRandomness;
+import laconic.math.Span;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests signs in blocks, alone and for a fragment. */
+class BlockSignsTest {
+
+    private static Draw draw(long round) {
+        return new SeededRandomness(1, 2).draw(Purpose.UP, 0, round);
+    }
+
+    private static Payload sent(Compressor compressor, double[] x, long round) throws DecodeException {
+        byte[] bytes =
+                compressor.encoder(x.length, Wire.FLOAT32).encode(x, draw(round)).bytes();
+        return Payload.decode(bytes, x.length, draw(round));
+    }
+
+    private static double[] values(Payload payload) {
+        double[] v = new double[payload.dimension()];
+        payload.addTo(v, 1);
+        return v;
+    }
+
+    private static double[] normal(int length) {
+        Random random = new Random(length);
+        return random.doubles(length).map(unused -> random.nextGaussian()).toArray();
+    }
+
+    @Test
+    void eachBitSendsTheSignsOfWhatIsLeft() throws DecodeException {
+        double[] x = {3, -1, 0, 6, -6};
+
+        assertThat(values(sent(new BlockSigns(1), x, 0))).containsExactly(4, -4, 0, 4, -4);
+        assertThat(values(sent(new BlockSigns(2), x, 0))).containsExactly(2, -2, 0, 6, -6);
+    }
+
+    /** Signs leave 1 − 2/π of a normal vector's square. Guo et al. have 0.13 for two bits. */
+    @ParameterizedTest
+    @CsvSource({"1, 0.363", "2, 0.130"})
+    void leavesTheKnownShareOfANormalVector(int bits, double share) throws DecodeException {
+        double[] x = normal(1200 * 256);
+
+        Payload payload = sent(new BlockSigns(bits), x, 0);
+
+        double[] v = values(payload);
+        double error = IntStream.range(0, x.length)
+                .mapToDouble(j -> (x[j] - v[j]) * (x[j] - v[j]))
+                .average()
+                .orElseThrow();
+        assertThat(error).isCloseTo(share, within(0.005));
+        assertThat(payload.bytes().length).isBetween(1200 * 34 * bits, 1200 * 34 * bits + 100);
+    }
+
+    @Test
+    void aFragmentIsItsSpanCompressedAloneAndCanBeAddedInParts() throws DecodeException {
+        double[] x = normal(2000);
+        Arrays.fill(x, 1000, 1300, 0);
+        double[] expected = new double[x.length];
+        System.arraycopy(values(sent(new BlockSigns(2), Arrays.copyOfRange(x, 667, 1334), 0)), 0, expected, 667, 667);
+        x[0] = Double.NaN;
+        Compressor fragment =
+                new Fragments(new int[] {0, 2000}, round -> 3).compressor(Span.all(2000), round -> new BlockSigns(2));
+
+        Payload payload = sent(fragment, x, 4);
+
+        assertThat(payload.span()).isEqualTo(new Span(667, 1334));
+        assertThat(values(payload)).containsExactly(expected);
+        assertThat(payload.hasParts()).isTrue();
+        double[] inParts = new double[x.length];
+        for (int from = 0; from < x.length; from += 100) {
+            payload.addTo(inParts, from, 1, from, from + 100);
+        }
+        assertThat(inParts).containsExactly(expected);
+    }
+}

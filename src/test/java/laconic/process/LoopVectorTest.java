@@ -1,0 +1,221 @@
+package laconic.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import laconic.compress.BlockSigns;
+import laconic.compress.Compressor;
+import laconic.compress.Fragments;
+import laconic.compress.Payload;
+import laconic.experiment.Experiment;
+import laconic.math.Ranges;
+import laconic.math.Span;
+import laconic.method.DoubleSqueeze;
+import laconic.method.Oracle;
+import laconic.method.RangedMethod;
+import laconic.method.ServerMethod;
+import laconic.node.Gradients;
+import laconic.node.NodeFactory;
+import laconic.node.WorkerDisk;
+import laconic.node.server.WorkerNode;
+import laconic.node.slice.SliceSetup;
+import laconic.node.slice.SlicedNode;
+import laconic.node.slice.Slices;
+import laconic.process.vector.Parameters;
+import laconic.process.vector.SharedMemory;
+import laconic.sim.Simulator;
+import laconic.trial.Trial;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Tests the merge of real loops under seeded faults. Each loop moves its model in its first rounds, and then rests. If no work is lost or
+ * counted twice, every loop ends at the mean of all moves, whichever uplinks the server has rejected.
+ */
+class LoopVectorTest {
+
+    private static final int WORKERS = 3;
+    private static final int DIMENSION = 30;
+    private static final int RANGE = 7;
+    private static final int MOVES = 20;
+    private static final int SEEDS = Integer.getInteger("laconic.seeds", 24);
+
+    @TempDir
+    private Path directory;
+
+    private int rejected;
+    private int changedWhilePending;
+
+    /** Stands in for a script and its {@link LoopModel}. It does the work of a request only when the node has waited for it. */
+    private final class Loop implements Gradients {
+
+        private final LoopVector vector;
+        private final Random random;
+        private final double[] meanOfMoves;
+        private final float[] y = new float[DIMENSION];
+        private Runnable work = () -> {};
+        private Parameters x;
+        private long round;
+        private int moves;
+        private boolean reported;
+
+        Loop(LocalStepPlan plan, long seed, double[] meanOfMoves) {
+            vector = new LoopVector(DIMENSION, plan, plan.fragments(DIMENSION, null), directory);
+            random = new Random(seed);
+            this.meanOfMoves = meanOfMoves;
+        }
+
+        @Override
+        public void begin(long next) {
+            round = next;
+            x = null;
+        }
+
+        @Override
+        public boolean gradient(double[] z, double[] into) {
+            throw new AssertionError("a method in ranges asks with ranges");
+        }
+
+        @Override
+        public Oracle.Gradient gradient(Ranges z) {
+            work.run();
+            Parameters point = x;
+            if (point != null) {
+                reported = true;
+                return (first, into) ->
+                        assertThat(vector.displacement(point, first, into)).isNegative();
+            }
+            x = Parameters.of(z.floats(0, DIMENSION));
+            Parameters model = x;
+            Map<String, Object> request = vector.prepare(round, model, z);
+            CompletableFuture<Void> reply = new CompletableFuture<>();
+            vector.onRequestSent(reply);
+            work = () -> {
+                work = () -> {};
+                serve(request, model);
+                reply.complete(null);
+            };
+            return null;
+        }
+
+        private void serve(Map<String, Object> request, Parameters model) {
+            try (SharedMemory memory = new SharedMemory(Path.of((String) request.get("vector")), DIMENSION)) {
+                float[] shared = new float[DIMENSION];
+                memory.get(0, shared, 0, DIMENSION);
+                if (!(boolean) request.get("merge")) {
+                    model.read(0, DIMENSION, y, 0);
+                    assertThat(moves).as("moves that a whole model replaces").isZero();
+                }
+                coordinates(request.get("changed")).forEach(j -> y[j] += shared[j]);
+                for (int j = 0; j < DIMENSION && moves < MOVES; j++) {
+                    float move = (float) random.nextGaussian();
+                    y[j] += move;
+                    meanOfMoves[j] += move / WORKERS;
+                }
+                moves++;
+                coordinates(request.get("report")).forEach(j -> memory.put(j, y, j, 1));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        @Override
+        public void beforeChange(int offset, double[] z, Span span, Payload counted) {
+            changedWhilePending += span.isEmpty() || vector.pendingRequest().isDone() ? 0 : 1;
+            vector.beforeChange(offset, z, span, counted);
+        }
+
+        @Override
+        public void settle(boolean counted) {
+            rejected += reported && !counted ? 1 : 0;
+            reported = false;
+            x = null;
+        }
+    }
+
+    private static IntStream coordinates(Object spans) {
+        return ((List<?>) spans).stream().map(int[].class::cast).flatMapToInt(span -> IntStream.range(span[0], span[1]));
+    }
+
+    private static ServerMethod inLoop(Fragments fragments, int from, int to) {
+        List<ServerMethod> ranges = new ArrayList<>();
+        for (int first = from; first < to; first += RANGE) {
+            Span range = new Span(first, Math.min(to, first + RANGE));
+            Compressor signs = fragments.compressor(range, round -> new BlockSigns(4));
+            ranges.add(new DoubleSqueeze(WORKERS, new double[range.length()], t -> 1, signs, signs)
+                    .with(DoubleSqueeze.Residual.IN_LOOP));
+        }
+        return new RangedMethod(ranges);
+    }
+
+    private void run(int seed) {
+        int slices = 1 + seed % 3;
+        LocalStepPlan plan = new LocalStepPlan(1, 1, true, 1 + seed % 4, slices);
+        String text = """
+                seed = %d, workers = %d, range = %d, fragments = %d, %s
+                problem { type = quadratic, dimension = %d, strong-convexity = 0.1 }, optimum = none
+                method { type = double-squeeze, step = 1, up { type = block-signs, bits = 4 }, down = ${method.up} }
+                participation { deadline = 12ms, quorum = 0.3 }, network.latency = 1ms
+                faults { loss = 0.08, duplicate = 0.05, reorder = 0.1, delay = 4ms }
+                evaluate.every = 1000, stop.rounds = 240
+                """.formatted(seed, WORKERS, RANGE, plan.fragments(), slices > 1 ? "slices = " + slices : "", DIMENSION);
+        Trial trial =
+                Trial.of(Experiment.parse(text, "test", directory, List.of())).retryingAfter(50_000_000);
+        Fragments fragments = plan.fragments(DIMENSION, null);
+        int[] bounds = fragments.bounds();
+        List<ServerMethod> methods = IntStream.range(0, slices)
+                .mapToObj(s -> inLoop(fragments, bounds[s], bounds[s + 1]))
+                .toList();
+        double[] meanOfMoves = new double[DIMENSION];
+        List<Loop> loops = IntStream.range(0, WORKERS)
+                .mapToObj(worker -> new Loop(plan, 100L * seed + worker, meanOfMoves))
+                .toList();
+        NodeFactory nodes = (number, process, returning, watch) -> {
+            if (number == WORKERS) {
+                return trial.start(number, process, returning, watch);
+            }
+            if (slices == 1) {
+                return new WorkerNode(methods.get(0), trial.plan(), number, loops.get(number), process, returning);
+            }
+            SliceSetup usual = trial.sliceSetup();
+            SliceSetup setup = new SliceSetup(
+                    new Slices(methods, bounds, WORKERS),
+                    usual.plan(),
+                    usual.plans(),
+                    usual.participation(),
+                    usual.evaluateEvery(),
+                    usual.rounds(),
+                    usual.checkpointEvery(),
+                    usual.sendsModel());
+            return new SlicedNode(setup, number, loops.get(number), process, returning, WorkerDisk.NONE);
+        };
+
+        Experiment experiment = trial.experiment();
+        new Simulator(WORKERS, experiment.network(), experiment.faults(), seed, nodes, report -> {})
+                .lateFutures(14_000_000)
+                .run();
+
+        for (Loop loop : loops) {
+            loop.vector.discard();
+            double[] ended = IntStream.range(0, DIMENSION).mapToDouble(j -> loop.y[j]).toArray();
+            assertThat(ended).as("seed " + seed).containsExactly(meanOfMoves, within(1e-3));
+        }
+    }
+
+    @Test
+    void noWorkIsLostOrCountedTwice() {
+        IntStream.range(0, SEEDS).forEach(this::run);
+
+        assertThat(rejected).isGreaterThan(SEEDS);
+        assertThat(changedWhilePending).isGreaterThan(SEEDS);
+    }
+}

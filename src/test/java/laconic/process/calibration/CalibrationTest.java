@@ -1,0 +1,171 @@
+package laconic.process.calibration;
+
+import laconic.compress.BlockSigns;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import laconic.compress.Identity;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests the automatic settings on a model of two machines, whose exchange takes a latency plus its bits divided by the link's rate. */
+class CalibrationTest {
+
+    private static final int PARAMETERS = 125_000_000;
+    private static final double LATENCY = 0.02;
+
+    private double seconds;
+    private double rate = 100e6;
+    private double step = 0.25;
+    private double pausePerModel = 0.05;
+    private long round;
+    private double longestExchange;
+    private int disagreements;
+    private final BitSet lost = new BitSet();
+    private final List<String> announced = new ArrayList<>();
+    private final List<Calibration> machines = Stream.generate(
+                    () -> new Calibration(2, PARAMETERS / 2, () -> (long) (seconds * 1e9)))
+            .limit(2)
+            .toList();
+
+    private final class Worker implements RoundSettings.Worker {
+
+        private final int number;
+
+        Worker(int number) {
+            this.number = number;
+        }
+
+        @Override
+        public int number() {
+            return number;
+        }
+
+        @Override
+        public CompletableFuture<byte[]> call(int worker, byte[] argument) {
+            return CompletableFuture.completedFuture(
+                    lost.get(worker) ? null : machines.get(worker).answer(worker, argument));
+        }
+
+        @Override
+        public void announce(String choice) {
+            announced.add(choice);
+        }
+    }
+
+    private AutomaticChoice at(int machine) {
+        Calibration settings = machines.get(machine);
+        int bits = settings.compressor(round) instanceof BlockSigns signs ? signs.bits() : 32;
+        return new AutomaticChoice(settings.steps(round), settings.fragments(round), bits);
+    }
+
+    private double exchange(AutomaticChoice choice) {
+        double bits = choice.bits() == 32 ? 32 : choice.bits() * 17 / 16.0;
+        return LATENCY + bits * PARAMETERS / choice.fragments() / rate;
+    }
+
+    /** Returns the settings of the last round. Worker 0 reports earlier than worker 1, so its exchanges look longer. */
+    private AutomaticChoice train(double duration) {
+        AutomaticChoice choice = null;
+        for (double end = seconds + duration; seconds < end; round++) {
+            choice = at(1);
+            disagreements += lost.get(0) || choice.equals(at(0)) ? 0 : 1;
+            double exchange = exchange(choice);
+            int steps = Math.max(choice.steps(), (int) Math.ceil(exchange / step));
+            longestExchange = Math.max(longestExchange, exchange);
+            seconds += steps * step;
+            for (int worker = 1; worker >= (lost.get(0) ? 1 : 0); worker--) {
+                double waited = worker == 0 ? step / 2 : 0;
+                machines.get(worker)
+                        .onRound(
+                                new Worker(worker),
+                                new RoundSettings.Times(
+                                        round, steps, steps * step, pausePerModel / choice.fragments(), exchange + waited));
+            }
+        }
+        return choice;
+    }
+
+    /** The share of the time in which the link carries the model. */
+    private double linkShare(AutomaticChoice choice) {
+        return (exchange(choice) - LATENCY) / (choice.steps() * step);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2e6", "20e6", "100e6", "400e6"})
+    void fillsTheLinkWithShortRoundsAndSmallTrials(double link) {
+        rate = link;
+
+        AutomaticChoice choice = train(60);
+
+        assertThat(linkShare(choice)).isBetween(0.5, 0.92);
+        assertThat(choice.steps()).isLessThanOrEqualTo(3);
+        assertThat(longestExchange).isLessThanOrEqualTo(1);
+        assertThat(announced).singleElement().asString().contains("fragments = " + choice.fragments(), "step = 1.25");
+        assertThat(disagreements).isZero();
+    }
+
+    @Test
+    void aFastLinkGetsNoCompression() {
+        rate = 100e9;
+        pausePerModel = 0.001;
+
+        assertThat(train(60)).isEqualTo(new AutomaticChoice(1, 1, 32));
+        assertThat(machines.get(0).compressor(round)).isEqualTo(new Identity());
+    }
+
+    /** Copying the model takes 0.2 s, which is 5 % of 16 steps. */
+    @Test
+    void slowCopiesLengthenTheTurnAndTheLinkCarriesMoreBits() {
+        rate = 1e9;
+        pausePerModel = 0.2;
+
+        AutomaticChoice choice = train(60);
+
+        assertThat(choice.steps() * choice.fragments()).isBetween(14, 18);
+        assertThat(choice.bits()).isGreaterThan(1);
+    }
+
+    @Test
+    void choosesAgainWhenTheLinkChangesForGood() {
+        train(60);
+
+        for (double link : new double[] {10e6, 100e6}) {
+            rate = link;
+            assertThat(linkShare(train(60))).isBetween(0.5, 0.92);
+        }
+
+        assertThat(announced).hasSize(3);
+    }
+
+    @Test
+    void choosesAgainWhenTheStepChanges() {
+        AutomaticChoice before = train(60);
+        step = 1;
+
+        assertThat(train(120).load()).isGreaterThan(3 * before.load());
+    }
+
+    @Test
+    void aShortDisturbanceChangesNothing() {
+        AutomaticChoice before = train(60);
+        rate /= 4;
+        train(3);
+        rate *= 4;
+
+        assertThat(train(60)).isEqualTo(before);
+        assertThat(announced).hasSize(1);
+    }
+
+    @Test
+    void theNextWorkerLeadsIfTheFirstIsLost() {
+        lost.set(0);
+
+        assertThat(linkShare(train(90))).isBetween(0.5, 0.92);
+    }
+}
