@@ -176,7 +176,7 @@ final class BidirectionalMethods {
     private static Method doubleSqueeze(Recipe r) {
         return new DoubleSqueeze(
                         r.n(),
-                        r.x0(),
+                        r.sharedX0(),
                         new Optimiser.Sgd(r.givenSteps(), r.momentum(), r.nesterov()),
                         r.inFragments(UP),
                         r.inFragments(DOWN))

@@ -1,5 +1,6 @@
 package laconic.experiment;
 
+import java.util.HashMap;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,6 +40,8 @@ public final class Recipe {
     private Fragments fragments;
     /** The problem's first coordinate in the whole model. */
     private int offset;
+    /** Zero vectors by their length, which the parts of a model share. */
+    private Map<Integer, double[]> zeros = new HashMap<>();
 
     /**
      * @param mixing of gossip methods; null where there is a server
@@ -70,6 +73,7 @@ public final class Recipe {
         Recipe recipe = new Recipe(method, settings, part, mixing, fraction, asynchronous, local, script);
         recipe.fragments = fragments;
         recipe.offset = from;
+        recipe.zeros = zeros;
         return recipe;
     }
 
@@ -86,6 +90,13 @@ public final class Recipe {
     /** x⁰, where the model starts, shape (d). */
     public double[] x0() {
         return problem.start();
+    }
+
+    /** The same, not to be written to. A script's model starts at zero, and a copy for each range would take seconds. */
+    double[] sharedX0() {
+        return problem.type().equals(ProcessProblem.NAME)
+                ? zeros.computeIfAbsent(problem.dimension(), double[]::new)
+                : x0();
     }
 
     /** x_i at tick 0 of a method without a server, shape (n, d). */

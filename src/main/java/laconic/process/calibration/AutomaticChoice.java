@@ -23,7 +23,7 @@ public record AutomaticChoice(int steps, int fragments, int bits) {
     static final double EXCHANGE_SHARE = 0.8;
 
     /** The share of its training time that a loop may spend on copying and merging. */
-    static final double PAUSE_SHARE = 0.05;
+    static final double PAUSE_SHARE = 0.06;
 
     /** A step of waiting for the answer harms training this many times as much as a step of waiting for the turn. */
     private static final double DELAY_WEIGHT = 4;

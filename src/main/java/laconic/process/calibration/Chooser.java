@@ -16,8 +16,11 @@ final class Chooser {
 
     private static final int TRIALS_MAX = 16;
 
-    /** Another choice must lower the lateness by this factor to be worth a trial, or to be announced. */
-    private static final double BETTER = 1.15;
+    /** Another choice must lower the lateness by this factor to be worth a trial. */
+    private static final double BETTER = 1.07;
+
+    /** A new choice is announced if its lateness differs by this factor. */
+    private static final double UNLIKE = 1.15;
 
     /** A measurement may exceed the planned shares of a round by this factor. */
     private static final double TOLERANCE = 1.15;
@@ -123,6 +126,6 @@ final class Chooser {
 
     private static boolean isAlike(AutomaticChoice one, AutomaticChoice other) {
         return one.bits() == other.bits()
-                && Math.max(one.lateness(), other.lateness()) <= BETTER * Math.min(one.lateness(), other.lateness());
+                && Math.max(one.lateness(), other.lateness()) <= UNLIKE * Math.min(one.lateness(), other.lateness());
     }
 }

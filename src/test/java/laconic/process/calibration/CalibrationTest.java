@@ -119,7 +119,7 @@ class CalibrationTest {
         assertThat(machines.get(0).compressor(round)).isEqualTo(new Identity());
     }
 
-    /** Copying the model takes 0.2 s, which is 5 % of 16 steps. */
+    /** Copying the model takes 0.2 s, which is 6 % of 13.3 steps. */
     @Test
     void slowCopiesLengthenTheTurnAndTheLinkCarriesMoreBits() {
         rate = 1e9;
@@ -127,7 +127,7 @@ class CalibrationTest {
 
         AutomaticChoice choice = train(60);
 
-        assertThat(choice.steps() * choice.fragments()).isBetween(14, 18);
+        assertThat(choice.steps() * choice.fragments()).isBetween(12, 16);
         assertThat(choice.bits()).isGreaterThan(1);
     }
 
