@@ -8,7 +8,7 @@
  * <pre>
  * begin {protocol, seed, workers, split, steps, vectors, alpha}
  *                               → {dimension, layers: [{name, shape}], rows, test, state, digest, software, memory, loop,
- *                                  ends, range}
+ *                                  ends, range, spans}
  * share {threads}               → {}; limits the process's compute threads
  * gradient {worker, round}      → {loss, rows}; the result is the gradient at x
  * steps {worker, round, count}  → {loss, rows, …}; the result is x − x′, where count steps lead from x to x′
@@ -35,8 +35,8 @@
  * end {}                        → {}; the run is over, and x is its model
  * start {}                      → {}; the loop writes its parameters before any training
  *
- * {progress, copy: "read", range}, {progress, copy: "rounded", range}, {progress, copy: "write", range}
- * {progress, steps, trained, waited, samples, tokens, loss}; the round's figures, as far as known
+ * {progress, copy: "read", range}, {progress, copy: "write", range}
+ * {progress, steps, trained, waited, copied, samples, tokens, loss}; the round's figures, as far as known
  *     {…, step, epoch, done, validation_loss}; in the same line or alone: the loop's position
  * {progress, ask: "stop"}; each loop's next {@code steps} sets {@code stop}
  * {progress, understood: a sentence}, {progress, warning: a sentence}
@@ -44,13 +44,13 @@
  * {progress, ask: "gather", key, round}, {progress, ask: "mean", round}, {progress, ask: "state", worker, bytes}
  * </pre>
  *
- * A loop that reported a {@code range} length maps two ranges instead of whole vectors; range k uses slot k mod 2. With {@code copy} it
- * requests a range of x, returns that range as its parameters rounded it, or delivers its parameters after the steps. Each reply is an
- * empty object. A loop without {@code range}, as in release 467f363, maps whole vectors.
+ * A loop maps two ranges of its {@code range} length instead of whole vectors; range k uses slot k mod 2. With {@code copy} it requests a
+ * range of x, or delivers a range of its first parameters. Each reply is an empty object.
  *
- * <p>With a {@link laconic.process.MergeVector}, {@code steps} names its file as {@code vector}, and the loop writes its parameters there.
- * Further fields are the {@code delay}, optionally how many steps the loop may be {@code ahead}, whether the vector holds a change to
- * {@code merge}, and whether the {@code residual} stays in the model. On a cluster {@code steps} names the {@code folder} for the loop's
+ * <p>A loop reports through its {@link laconic.process.LoopVector}, which it confirms by {@code spans}. {@code steps} names that file as
+ * {@code vector}. If {@code merge} is set, the loop first adds the spans {@code changed} to its model, and else it loads x. After the steps
+ * it writes the spans {@code report}. Further fields are the {@code delay}, the number of {@code fragments}, and whether the
+ * {@code residual} stays in the model. On a cluster {@code steps} names the {@code folder} for the loop's
  * states, and sets {@code keep} if the worker has written a checkpoint of this round.
  *
  * <p>The reply to {@code ask} is a line without {@code do}. {@code state} requests may precede it.
