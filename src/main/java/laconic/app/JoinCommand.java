@@ -156,7 +156,10 @@ final class JoinCommand extends Subcommand {
             MemberConfig beside = settings.workerBesideServer();
             own = ClusterMember.start(beside, Version.text(), workers);
             hubs.assignFirstWorker(beside.host() + ":" + own.port());
-            if (checked.needsScript() && checked.localSteps() > 0 && checked.workers() == members && !state.isResumed()) {
+            if (checked.needsScript()
+                    && checked.localSteps() > 0
+                    && checked.workers() == members
+                    && !state.isResumed()) {
                 startOtherScripts(hub, hubs.firstMember(), checked.textForScript(), complete);
             }
             code = train(complete.join(), state);
@@ -183,7 +186,8 @@ final class JoinCommand extends Subcommand {
     /** Starts the other members' scripts as soon as all have joined and so know their workers, unless this machine's is ready first. */
     private void startOtherScripts(ClusterMember hub, String first, String text, CompletableFuture<?> own)
             throws InterruptedException {
-        while (!own.isDone() && !hub.resolveOnOthers(members, first, worker -> ClusterProgram.forWorker(worker, text))) {
+        while (!own.isDone()
+                && !hub.resolveOnOthers(members, first, worker -> ClusterProgram.forWorker(worker, text))) {
             Thread.sleep(POLL_MILLIS);
         }
     }

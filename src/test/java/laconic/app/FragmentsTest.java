@@ -43,7 +43,8 @@ class FragmentsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"{ type = scaled-sign, blocks = 8 }", "{ type = block-signs }", "{ type = top-k, ratio = 0.2 }"})
+    @ValueSource(
+            strings = {"{ type = scaled-sign, blocks = 8 }", "{ type = block-signs }", "{ type = top-k, ratio = 0.2 }"})
     void equalsTheCompressorFragment(String inner) throws IOException {
         String reference = "{ type = fragment, blocks = 23, then " + inner + " }";
 

@@ -200,7 +200,10 @@ class OverlapRunTest {
     @Test
     void fragmentsTrainTheBitsOfTheCompressorFragment() throws Exception {
         String reference = "{ type = fragment, blocks = 4, then " + TOP + " }";
-        train(QUADRATIC, keys(2, "2", true, "stop.rounds=17", "method.up=" + reference, "method.down=" + reference), "run");
+        train(
+                QUADRATIC,
+                keys(2, "2", true, "stop.rounds=17", "method.up=" + reference, "method.down=" + reference),
+                "run");
         Path whole = modelOfEarlierRun("reference");
 
         train(QUADRATIC, keys(2, "2", true, "stop.rounds=17", "fragments=3"), "run");
@@ -242,7 +245,10 @@ class OverlapRunTest {
                 assert model[0].tolist() == [7.5] * 12, model[0]
                 """;
 
-        train(script, keys(2, delay, true, "fragments=4", "method.up={ type = identity }", "method.down={ type = identity }"), "run");
+        train(
+                script,
+                keys(2, delay, true, "fragments=4", "method.up={ type = identity }", "method.down={ type = identity }"),
+                "run");
 
         assertThat(run.resolve("model.safetensors")).exists();
     }

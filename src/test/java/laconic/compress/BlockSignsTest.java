@@ -23,8 +23,10 @@ class BlockSignsTest {
     }
 
     private static Payload sent(Compressor compressor, double[] x, long round) throws DecodeException {
-        byte[] bytes =
-                compressor.encoder(x.length, Wire.FLOAT32).encode(x, draw(round)).bytes();
+        byte[] bytes = compressor
+                .encoder(x.length, Wire.FLOAT32)
+                .encode(x, draw(round))
+                .bytes();
         return Payload.decode(bytes, x.length, draw(round));
     }
 

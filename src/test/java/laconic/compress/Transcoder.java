@@ -142,10 +142,12 @@ final class Transcoder {
                 scale = Float.intBitsToFloat((head & 0x7FFF) << 16);
                 int[] below = new int[BlockSignsCode.WORDS];
                 int[] zero = new int[BlockSignsCode.WORDS];
-                for (int[] mask : head == 0 ? new int[0][] : head < 0x8000 ? new int[][] {below} : new int[][] {below, zero}) {
+                for (int[] mask :
+                        head == 0 ? new int[0][] : head < 0x8000 ? new int[][] {below} : new int[][] {below, zero}) {
                     in.source.position(in.source.mask(in.source.position(), count, mask));
                 }
-                BlockSignsCode.write(scale, count, below, Arrays.equals(zero, new int[zero.length]) ? null : zero, out.sink);
+                BlockSignsCode.write(
+                        scale, count, below, Arrays.equals(zero, new int[zero.length]) ? null : zero, out.sink);
             }
         }
     }

@@ -1,6 +1,5 @@
 package laconic.cluster.member;
 
-import java.util.function.Supplier;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
@@ -16,6 +15,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import laconic.cluster.host.NodeActor;
 import laconic.cluster.host.Program;

@@ -85,7 +85,9 @@ final class ModelCheckpoints {
         // A single write may be slow by accident, so one of up to 0.1 s counts only if the last was less than 1 s ago.
         boolean costly = COST * took > began - writtenAt && (took > 100_000_000L || began - writtenAt < 1_000_000_000L);
         // One write of a large model shows at once how many doublings it needs.
-        interval *= costly ? 2 * Long.highestOneBit(Math.min(DOUBLED_MAX, COST * took / Math.max(1, began - writtenAt))) : 1;
+        interval *= costly
+                ? 2 * Long.highestOneBit(Math.min(DOUBLED_MAX, COST * took / Math.max(1, began - writtenAt)))
+                : 1;
         writtenAt = out.nanos();
         return true;
     }

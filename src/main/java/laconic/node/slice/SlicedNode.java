@@ -1,10 +1,9 @@
 package laconic.node.slice;
 
-import laconic.compress.FragmentCompressor;
-import java.util.Collections;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -15,6 +14,7 @@ import laconic.coding.DecodeException;
 import laconic.coding.SavedState;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
+import laconic.compress.FragmentCompressor;
 import laconic.math.Ranges;
 import laconic.node.Gradients;
 import laconic.node.Message;

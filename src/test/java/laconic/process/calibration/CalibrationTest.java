@@ -1,6 +1,5 @@
 package laconic.process.calibration;
 
-import laconic.compress.BlockSigns;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
@@ -8,6 +7,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import laconic.compress.BlockSigns;
 import laconic.compress.Identity;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -85,7 +85,11 @@ class CalibrationTest {
                         .onRound(
                                 new Worker(worker),
                                 new RoundSettings.Times(
-                                        round, steps, steps * step, pausePerModel / choice.fragments(), exchange + waited));
+                                        round,
+                                        steps,
+                                        steps * step,
+                                        pausePerModel / choice.fragments(),
+                                        exchange + waited));
             }
         }
         return choice;
