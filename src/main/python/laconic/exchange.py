@@ -35,8 +35,9 @@ class Exchange:
         self._has_residual = False
 
     def open(self, path: str, merges: bool) -> None:
+        flags = mmap.MAP_SHARED | getattr(mmap, "MAP_POPULATE", 0)  # Else page faults would slow down the first turn.
         with open(path, "r+b") as file:
-            self.vector = torch.from_numpy(np.frombuffer(mmap.mmap(file.fileno(), 0), np.float32))
+            self.vector = torch.from_numpy(np.frombuffer(mmap.mmap(file.fileno(), 0, flags), np.float32))
         self.merges = merges
 
     def _exact(self, piece: Piece) -> torch.Tensor:

@@ -26,7 +26,7 @@ public record AutomaticChoice(int steps, int fragments, int bits) {
     static final double PAUSE_SHARE = 0.06;
 
     /** A step of waiting for the answer harms training this many times as much as a step of waiting for the turn. */
-    private static final double DELAY_WEIGHT = 4;
+    private static final double DELAY_WEIGHT = 3;
 
     /** The entries of each slice in the smallest messages. The slowest link carries them at once. */
     private static final int SMALLEST_ENTRIES = 1024;

@@ -19,7 +19,7 @@ final class Chooser {
     /** Another choice must lower the lateness by this factor to be worth a trial. */
     private static final double BETTER = 1.07;
 
-    /** A new choice is announced if its lateness differs by this factor. */
+    /** A choice is worth a new search, and is announced, if its lateness differs by this factor. */
     private static final double UNLIKE = 1.15;
 
     /** A measurement may exceed the planned shares of a round by this factor. */
@@ -98,12 +98,17 @@ final class Chooser {
         return !proposal.equals(present) && (!fits || gain > (proposal.bits() > present.bits() ? 1 : BETTER));
     }
 
-    /** Rounds without steps, as in {@code run.average()}, say nothing about a change. */
+    /**
+     * Rounds without steps, as in {@code run.average()}, say nothing about a change. Costs also fall without one: a run's first rounds use
+     * new memory, and code that is not compiled yet.
+     */
     private AutomaticChoice watch(Measurement now) {
         if (!Double.isNaN(now.step())) {
+            step = now.step();
             boolean changed = now.exchangeShare() > Math.max(1, TOLERANCE * chosen.exchangeShare())
                     || now.exchangeShare() < SHORTER * chosen.exchangeShare()
-                    || now.step() < SHORTER * chosen.step();
+                    || now.step() < SHORTER * chosen.step()
+                    || now.choice().lateness() > UNLIKE * proposal(now).lateness();
             changes = changed ? changes + 1 : 0;
         }
         if (changes < PERSISTENT) {
@@ -111,7 +116,6 @@ final class Chooser {
         }
         phase = Phase.SMALLEST;
         larger = now;
-        step = now.step();
         return AutomaticChoice.smallest(now.choice().steps(), sliceLength);
     }
 

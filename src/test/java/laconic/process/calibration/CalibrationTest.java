@@ -104,7 +104,7 @@ class CalibrationTest {
         AutomaticChoice choice = train(60);
 
         assertThat(linkShare(choice)).isBetween(0.5, 0.92);
-        assertThat(choice.steps()).isLessThanOrEqualTo(3);
+        assertThat(choice.steps()).isLessThanOrEqualTo(link < 10e6 ? 5 : 3);
         assertThat(longestExchange).isLessThanOrEqualTo(1);
         assertThat(announced).singleElement().asString().contains("fragments = " + choice.fragments(), "step = 1.25");
         assertThat(disagreements).isZero();
@@ -149,6 +149,17 @@ class CalibrationTest {
         step = 1;
 
         assertThat(train(120).load()).isGreaterThan(3 * before.load());
+    }
+
+    @Test
+    void choosesAgainWhenCopyingGetsFaster() {
+        pausePerModel = 0.4;
+        AutomaticChoice before = train(60);
+        pausePerModel = 0.05;
+
+        assertThat(before.steps() * before.fragments()).isGreaterThan(20);
+        AutomaticChoice after = train(60);
+        assertThat(after.steps() * after.fragments()).isLessThanOrEqualTo(10);
     }
 
     @Test
