@@ -15,7 +15,7 @@ SHARE_MAX = 0.5
 
 
 class ResidualCheck:
-    """Compares a sample of coordinates of the initial model, the worker's last report and the final model."""
+    """Compares a sample of coordinates of the initial model, the worker's own model and the final model."""
 
     def __init__(self, size: int, common: Common) -> None:
         """`common` must give the initial model now."""
@@ -32,7 +32,14 @@ class ResidualCheck:
 
     def reported(self, vector: torch.Tensor, spans: Spans) -> None:
         for start, stop in spans:
-            self._own[-(-start // self._stride) : -(-stop // self._stride)] = self._sample(start, vector[start:stop])
+            self._own[self._sampled(start, stop)] = self._sample(start, vector[start:stop])
+
+    def merged(self, vector: torch.Tensor, spans: Spans) -> None:
+        for start, stop in spans:
+            self._own[self._sampled(start, stop)] += self._sample(start, vector[start:stop])
+
+    def _sampled(self, start: int, stop: int) -> slice:
+        return slice(-(-start // self._stride), -(-stop // self._stride))
 
     def warning(self, worker: int) -> str | None:
         """The warning, or None. `common` must give the final model now."""

@@ -218,6 +218,8 @@ class Rounds:
         with self._timer.counting("copied"):
             if merges:
                 self._loop.exchange.merge(request["changed"])
+                if self.residual_check:
+                    self.residual_check.merged(self._loop.exchange.vector, request["changed"])
             else:
                 self._loop.exchange.restart()
 

@@ -8,7 +8,7 @@ import laconic.math.ParallelPasses;
 
 /**
  * Sends each entry's sign, with one 16-bit scale for each block of 256 entries: the mean magnitude of those that are not zero. A zero
- * stays zero. Each further bit sends the signs of what the earlier bits have left (Guo et al. 2017, arXiv:1706.02021).
+ * stays zero. Each further bit sends the signs of what the earlier bits have left.
  *
  * @param bits signs for each entry, from 1 to {@link #BITS_MAX}
  */

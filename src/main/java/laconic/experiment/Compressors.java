@@ -170,7 +170,7 @@ final class Compressors {
                     "block-signs",
                     "contractive",
                     "signs with a 16-bit scale for each 256 entries; small and fast",
-                    "Guo, Yao, Zhao, Chen 2017, arXiv:1706.02021, direct approximation; alpha is at least about 1/256",
+                    "Karimireddy et al. 2019, arXiv:1901.09847; alpha is at least about 1/256",
                     of(BITS),
                     s -> new BlockSigns(s.get(BITS).intValue())),
             new Entry<>(

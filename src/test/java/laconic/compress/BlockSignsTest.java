@@ -49,7 +49,7 @@ class BlockSignsTest {
         assertThat(values(sent(new BlockSigns(2), x, 0))).containsExactly(2, -2, 0, 6, -6);
     }
 
-    /** Signs leave 1 − 2/π of a normal vector's square. Guo et al. have 0.13 for two bits. */
+    /** Signs leave 1 − 2/π of a normal vector's square. That rest has a mean magnitude of 0.483, so a second bit takes 0.233 more. */
     @ParameterizedTest
     @CsvSource({"1, 0.363", "2, 0.130"})
     void leavesTheKnownShareOfANormalVector(int bits, double share) throws DecodeException {

@@ -24,7 +24,7 @@ class CatalogueTest {
 
     private static final List<String> COMPRESSORS = List.of(
             ("identity top-k rand-k bernoulli perm-k same-rand-k ind-rand-k qsgd tern-grad natural exponential-rounding"
-                            + " grid-rounding natural-dithering exponential-dithering adaptive-random scaled-sign"
+                            + " grid-rounding natural-dithering exponential-dithering adaptive-random scaled-sign block-signs"
                             + " power-sgd fragment")
                     .split(" "));
 
