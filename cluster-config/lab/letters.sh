@@ -13,11 +13,12 @@
 #   SEED   the race has 1, 2 and 3, tuning 7; 0 is for short runs that time an exchange
 #   --set KEY=VALUE    a key of Laconic's experiment, or a rival's setting, as the head of its file in letters/ lists them
 #   --name NAME        the row for settings of Laconic; without settings it takes its automatic ones
+#                      as-gpt2 is the race's row: the settings that 125 million parameters get on the link
 #   --timeout SECONDS  from the first step to the final model, by default 1800
 #
 # LACONIC_PYTHON is a Python with PyTorch; for torchft also with torchft==0.2.0 and 'opentelemetry-sdk<1.40'.
 # LACONIC is the launcher, by default that of these sources.
 set -euo pipefail
 
-[[ $# -ge 2 ]] || { sed -n '2,19s/^# \{0,1\}//p' "$0" >&2; exit 2; }
+[[ $# -ge 2 ]] || { sed -n '2,20s/^# \{0,1\}//p' "$0" >&2; exit 2; }
 exec "${LACONIC_PYTHON:-python3}" "$(dirname -- "$0")/letters/main.py" "$@"
