@@ -191,7 +191,7 @@ class Rounds:
         loop.channel.send({"progress": True, "steps": self.taken, **self._timer.take(), **progress})
         self.taken, self._ahead = 0, True
         # Such a round may be too short for the script to log anything, or have no steps at all.
-        self._logged = {**(self._logged if self.delay == AUTO else {}), **logged}
+        self._logged = {**(self._logged if self.delay == AUTO or self.fragments > 1 else {}), **logged}
         loop.reply(self._logged)
 
     def _merge(self, wait: bool = True) -> None:

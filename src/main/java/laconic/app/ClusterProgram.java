@@ -131,7 +131,7 @@ final class ClusterProgram implements Program.Assembler {
         }
     }
 
-    /** @param worker empty for worker 0 */
+    /** @param worker the one worker whose script starts; empty for worker 0 */
     private String resolve(String text, List<Integer> worker) {
         Waiting earlier = waiting.get();
         if (earlier != null && earlier.submittedText.equals(text)) { // The client missed the reply.
