@@ -43,7 +43,7 @@ overlapped 0.2 1800 rounds=12 delay=133 momentum=0.3
 power-sgd 2 520 rank=4
 """
 
-LACONIC_STEPS = {"0.04": 1800, "0.2": 820, "2": 640}
+LACONIC_STEPS = {"0.04": 1600, "0.2": 860, "2": 780}
 
 
 def _orders(lines: str, seed: int) -> list[Order]:
