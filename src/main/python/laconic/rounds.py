@@ -61,7 +61,7 @@ class Rounds:
         """The exchange schedule as a phrase for the user. steps: what a round counts."""
         if self.delay == AUTO:
             return f"while the loop goes on; rounds count {steps}, and follow the link"
-        part = f"1/{self.fragments} of them " if self.fragments > 1 else ""
+        part = f"1/{self.fragments} of the model " if self.fragments > 1 else ""
         return f"{part}after every {self.steps} {steps}" + (f"; the answer is merged {self.delay} later" if self.delay else "")
 
     def start_clock(self) -> None:

@@ -46,7 +46,7 @@ public final class SliceRules {
         if (LocalConfig.isAutomatic(experiment) != (fragments == LocalConfig.AUTO)) {
             throw place.refuse(
                     fragments == LocalConfig.AUTO
-                            ? "= auto is for the automatic settings, which have no method and no number for local.steps"
+                            ? "= auto is for the automatic settings, which have no method; give a number"
                             : "= " + fragments + " needs a number for local.steps, and method.type = double-squeeze");
         }
         if (!Methods.is(method.entry(), DoubleSqueeze.class)) {

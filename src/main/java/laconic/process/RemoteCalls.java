@@ -211,10 +211,10 @@ public final class RemoteCalls {
             // A later piece of an unknown result: this process has replaced the one that had it.
             CompletableFuture<byte[]> result = call.offset() > 0
                     ? CompletableFuture.completedFuture(null)
-                    : handler.answer(call.topic(), call.argument()).exceptionally(e -> null);
+                    : handler.answer(call.topic(), call.argument());
             known = new Incoming(kind, result);
             incoming.put(caller, known);
-            result.thenRun(this::wake);
+            result.whenComplete((bytes, e) -> wake());
         }
         known.lastCallNanos = out.nanos();
         if (known.result.isDone() || repeated) {
@@ -224,7 +224,7 @@ public final class RemoteCalls {
 
     private void reply(Caller caller, Incoming call, int offset, Outbox out) {
         call.replyPending = !call.result.isDone();
-        byte[] result = call.replyPending ? null : call.result.join();
+        byte[] result = call.replyPending || call.result.isCompletedExceptionally() ? null : call.result.join();
         int length = call.replyPending ? Message.Reply.PENDING : result == null ? Message.Reply.NONE : result.length;
         byte[] piece = offset >= length
                 ? JsonChannel.NO_BYTES

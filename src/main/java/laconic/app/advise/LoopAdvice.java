@@ -44,8 +44,11 @@ public record LoopAdvice(AutomaticChoice choice, int workers, double step, doubl
     }
 
     public String text() {
-        return "the automatic settings here: " + choice.explained(workers, step, exchange) + "\n"
-                + choice.keys(workers);
+        return "the automatic settings here: " + choice.explained(workers, step, exchange) + "\n" + keys();
+    }
+
+    private String keys() {
+        return "workers = " + workers + "\n" + choice.keys(workers);
     }
 
     public Map<String, Object> fields() {

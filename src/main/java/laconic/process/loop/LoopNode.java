@@ -62,17 +62,9 @@ public final class LoopNode implements Node {
     private CompletableFuture<byte[]> answer(String topic, byte[] argument) {
         String[] words = topic.split(" ");
         return switch (words[0]) {
-            case LoopHub.END ->
-                finalModel(Long.parseLong(words[1]), Boolean.parseBoolean(words[2]))
-                        .thenCompose(x -> awaited(
-                                x == null
-                                        ? loop.abort("the final model did not arrive")
-                                        : loop.end(x, Long.parseLong(words[1]), settings.checkpointsAtEnd())))
-                        .thenApply(ScriptExit::bytes);
-            case LoopHub.ABORT -> awaited(loop.abort("")).thenApply(ScriptExit::bytes);
-            case LoopHub.EXPORT ->
-                awaited(newestModel(Long.parseLong(words[1]), Long.parseLong(words[2])))
-                        .thenApply(this::offer);
+            case LoopHub.END -> end(Long.parseLong(words[1]), Boolean.parseBoolean(words[2]));
+            case LoopHub.ABORT -> awaited(loop.abort("").thenApply(ScriptExit::bytes));
+            case LoopHub.EXPORT -> awaited(export(Long.parseLong(words[1]), Long.parseLong(words[2])));
             case LoopHub.CHUNK ->
                 CompletableFuture.completedFuture(
                         exported == null
@@ -81,6 +73,25 @@ public final class LoopNode implements Node {
             case TimeMeter.SPENT -> CompletableFuture.completedFuture(link.answer(loop.takeTimeSpent(), words));
             default -> loop.answer(topic, argument);
         };
+    }
+
+    private CompletableFuture<byte[]> export(long after, long rounds) {
+        return newestModel(after, rounds).thenApply(this::offer);
+    }
+
+    /** The host waits for the reply itself. A wait for the script alone may end before the reply is ready to be sent. */
+    private CompletableFuture<byte[]> end(long rounds, boolean fromReplica) {
+        CompletableFuture<Parameters> model = finalModel(rounds, fromReplica);
+        CompletableFuture<byte[]> reply = model.thenCompose(x -> end(x, rounds)).thenApply(ScriptExit::bytes);
+        model.thenRun(() -> awaited(reply));
+        return reply;
+    }
+
+    private CompletableFuture<ScriptExit> end(Parameters x, long rounds) {
+        if (x == null) {
+            return loop.abort("the final model did not arrive");
+        }
+        return loop.end(x, rounds, settings.checkpointsAtEnd());
     }
 
     /** The final model: this worker's replica if the model file was made from a replica, else the hub's. Null if it does not arrive. */
