@@ -2,7 +2,8 @@
 // The live page: asks /live.json once a second and draws what it says. Texts go in as text, never as HTML.
 
 const byId = id => document.getElementById(id);
-const state = { y: null, chosen: false, x: 'round', picked: null, layout: null, layoutOf: '', logarithmic: new Set() };
+const state = { y: null, chosen: false, x: 'round', picked: null, layout: null, layoutOf: '', logarithmic: new Set(),
+  pressed: false };
 const X_AXES = ['round', 'step', 'time_s', 'bits'];
 const known = value => value !== null && value !== undefined;
 const percent = share => known(share) ? `${Math.round(100 * share)} %` : '–';
@@ -268,12 +269,16 @@ async function ask() {
   try {
     const response = await fetch('live.json', { cache: 'no-store' });
     state.all = await response.json();
-    draw();
+    if (!state.pressed) draw();
   } catch (error) {
     byId('status').textContent = 'This member does not answer. What stands here is old.';
     byId('status').className = 'meta bad';
   }
   setTimeout(ask, 1000);
 }
+
+// Drawing replaces the buttons. A button that is replaced between press and release gets no click.
+addEventListener('pointerdown', () => { state.pressed = true; });
+for (const type of ['pointerup', 'pointercancel', 'contextmenu', 'blur']) addEventListener(type, () => { state.pressed = false; });
 
 ask();
