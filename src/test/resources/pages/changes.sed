@@ -6,6 +6,7 @@
 /^curl -O https:/,$d                  # It takes 170 MB from the Internet, and most of a day.
 /wikitext-2|\/gpt2-/d                 # It downloads GPT-2 and its text. Gpt2ExampleTest trains a smaller model.
 /\/(race|letters)\.sh /d              # They take 25 minutes, and hours.
+/\/busy\.py /d                        # It takes seven minutes, and a machine to itself.
 / # zsh$/d                            # It is for another shell.
 
 # Shorter, because they take a minute or more.
