@@ -2,7 +2,7 @@
 """Trains a model of GPT-2's size with the automatic settings, while the links take one rate after the other.
 
 For each rate it prints the run's choice, the share of time that a worker trains, and what its host sends. The last two are measured in the
-15 s that follow the first minute. The hosts are network namespaces on this machine (network.sh; root). A step takes 0.25 s and little of
+last 15 s of the first minute. The hosts are network namespaces on this machine (network.sh; root). A step takes 0.25 s and little of
 the processor, as on a GPU. It needs Linux, PyTorch, and 6 GB of memory for each host at the default size.
 """
 
@@ -21,7 +21,7 @@ from pathlib import Path
 from members import LACONIC, NETWORK, inside
 
 STEP_SECONDS = 0.25
-SETTLE_SECONDS, MEASURE_SECONDS, START_SECONDS = 60, 15, 300
+SETTLE_SECONDS, MEASURE_SECONDS, START_SECONDS = 45, 15, 300
 SHAPE = 1000, 2500
 MOVED_EVERY = 8
 
