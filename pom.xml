@@ -329,7 +329,7 @@
         <!-- The other end of laconic.process: Python imports it from the jar. -->
         <directory>src/main/python</directory>
         <includes>
-          <include>laconic/*.py</include>
+          <include>laconic/**/*.py</include>
         </includes>
         <targetPath>python</targetPath>
       </resource>

@@ -12,7 +12,7 @@ from torch import nn
 from torch.utils.data import Dataset
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[3] / "src/main/python"))
-from laconic.rows import Rows
+from laconic._data.rows import Rows
 
 
 class Images(Dataset):

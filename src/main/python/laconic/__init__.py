@@ -12,8 +12,9 @@ import sys
 from collections.abc import Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Callable, TypeVar, overload
 
-from laconic import channel, group
-from laconic.block import Block
+from laconic._channel import group
+from laconic._loop.block import Block
+from laconic._serve import answers
 from laconic.errors import UsageError
 from laconic.runs import Run, Runs, read, run
 
@@ -22,8 +23,7 @@ if TYPE_CHECKING:
     import torch
     from torch.utils.data import DataLoader
 
-    from laconic.answers import Model
-    from laconic.function import Arrays
+    from laconic._serve.function import Arrays
 
 __all__ = ["Run", "Runs", "log", "prepare", "read", "run", "serve", "steps", "sync"]
 
@@ -57,8 +57,8 @@ def sync(
         gradients and in eval mode.
     """
     if _is_worker():
-        from laconic import loop
-        from laconic.worker_block import WorkerBlock
+        from laconic._loop import loop
+        from laconic._loop.worker_block import WorkerBlock
 
         if loop.current and loop.current.channel.is_child:  # A notebook may attach to one run after the other.
             raise UsageError("a script has one block of laconic.sync, and no laconic.steps: put all of its training into that block")
@@ -88,7 +88,7 @@ def steps(
     """
     if not _is_worker():
         return loader
-    from laconic import worker_steps
+    from laconic._loop import worker_steps
 
     return worker_steps.steps(model, loader, evaluate, state, sys._getframe(1))
 
@@ -110,8 +110,8 @@ def prepare(trainer: T) -> T:
             " laconic.sync takes a loop"
         )
     if _is_worker():
-        from laconic.hugging_face import HuggingFaceLoop
-        from laconic.lightning_loop import LightningLoop
+        from laconic._trainers.hugging_face import HuggingFaceLoop
+        from laconic._trainers.lightning_loop import LightningLoop
 
         if lightning:
             LightningLoop(trainer, lightning.pop().removesuffix(".trainer.trainer"))
@@ -122,7 +122,7 @@ def prepare(trainer: T) -> T:
 
 def _is_worker() -> bool:
     connects = "LACONIC_SOCKET" in os.environ or "LACONIC_ATTACH" in os.environ
-    return connects or "laconic.loop" in sys.modules or group.current.process > 0
+    return connects or "laconic._loop.loop" in sys.modules or group.current.process > 0
 
 
 def log(**numbers: Any) -> None:
@@ -131,8 +131,8 @@ def log(**numbers: Any) -> None:
     An `int` is a count: `tokens` becomes the column tokens_per_s, over the last 50 rounds. Of any other number the mean over
     the last round is recorded. Outside a run this does nothing.
     """
-    if "laconic.loop" in sys.modules:
-        from laconic import loop
+    if "laconic._loop.loop" in sys.modules:
+        from laconic._loop import loop
 
         if loop.current and not loop.current.ended:
             loop.current.logged.add(numbers)
@@ -215,13 +215,13 @@ def serve(
     global generators of torch, numpy or random, which Laconic seeds.
     """
 
-    def make() -> Model:
+    def make() -> answers.Model:
         if gradient is not None:
-            from laconic.function import Function
+            from laconic._serve.function import Function
 
             return Function(gradient, start, train, test, batch_size, measure)
-        from laconic.module import Module
+        from laconic._serve.module import Module
 
         return Module(model, loss, train, test, optimizer, device, measure, scheduler)
 
-    channel.serve(make, attach)
+    answers.serve(make, attach)

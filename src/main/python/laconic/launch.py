@@ -14,7 +14,9 @@ from importlib.machinery import ModuleSpec, PathFinder
 from types import ModuleType
 from typing import Any
 
-from laconic import generators, group, source
+from laconic._channel import group
+from laconic._data import generators
+from laconic._loop import source
 
 RANKS = {"RANK": "LACONIC_RANK", "WORLD_SIZE": "LACONIC_WORKERS", "LOCAL_RANK": "LACONIC_LOCAL_RANK"}
 
@@ -45,8 +47,8 @@ def main() -> None:
 
 
 def _finish(error: BaseException | None, failed: bool) -> None:
-    if "laconic.loop" in sys.modules:
-        sys.modules["laconic.loop"].finish(error)
+    if "laconic._loop.loop" in sys.modules:
+        sys.modules["laconic._loop.loop"].finish(error)
     if code := group.current.end(waits=not failed):
         raise SystemExit(code)
 

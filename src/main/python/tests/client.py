@@ -8,8 +8,8 @@ from typing import Any, Callable
 
 import numpy as np
 
-from laconic.answers import RequestHandler
-from laconic.protocol import PROTOCOL
+from laconic._channel.protocol import PROTOCOL
+from laconic._serve.answers import RequestHandler
 
 
 class Client:

@@ -50,12 +50,12 @@ class Forks:
 def _serve():
     import toy
 
-    import laconic.checkpoint
+    import laconic._loop.checkpoint
+    import laconic._loop.worker_block
+    import laconic._loop.worker_steps
     import laconic.launch
-    import laconic.worker_block
-    import laconic.worker_steps
 
-    laconic.checkpoint.EVERY_SECONDS = TIMEOUT  # Which states there are must not depend on the machine's load.
+    laconic._loop.checkpoint.EVERY_SECONDS = TIMEOUT  # Which states there are must not depend on the machine's load.
     toy.warm_up()
     sys.path.append(sys.path[0])  # A script's folder replaces the first entry.
     gc.collect()
@@ -84,7 +84,7 @@ def _run(script, output, variables):
         if "LACONIC_SOCKET" in variables:
             launch.main()
         else:
-            del sys.modules["laconic.loop"]  # Its presence says that a script is a worker.
+            del sys.modules["laconic._loop.loop"]  # Its presence says that a script is a worker.
             runpy.run_path(script, run_name="__main__")
         code = 0
     except SystemExit as end:

@@ -12,8 +12,8 @@ torch = pytest.importorskip("torch", reason="there is no torch here")
 from torch import nn
 from torch.utils.data import DataLoader, TensorDataset
 
-from laconic.module import Module
-from laconic.rows import Rows
+from laconic._data.rows import Rows
+from laconic._serve.module import Module
 
 
 def data(count: int, seed: int = 0) -> TensorDataset:

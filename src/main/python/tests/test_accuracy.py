@@ -12,7 +12,7 @@ from torch import nn
 from torch.nn.functional import cross_entropy
 from torch.utils.data import DataLoader, TensorDataset
 
-from laconic.accuracy import AccuracyCounts, accuracy_counts
+from laconic._serve.accuracy import AccuracyCounts, accuracy_counts
 from laconic.errors import UsageError
 
 OUTPUTS = torch.randn(6, 4, 4, generator=torch.Generator().manual_seed(1))

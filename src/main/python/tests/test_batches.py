@@ -13,7 +13,7 @@ from torch import nn
 from torch.nn.functional import cross_entropy
 from torch.utils.data import DataLoader, Dataset
 
-from laconic.batches import Batches
+from laconic._serve.batches import Batches
 from laconic.errors import UsageError
 
 

@@ -5,8 +5,8 @@ import pytest
 
 torch = pytest.importorskip("torch", reason="there is no torch here")
 
-from laconic.exchange import Exchange
-from laconic.trained_parameters import TrainedParameters
+from laconic._exchange.exchange import Exchange
+from laconic._exchange.trained_parameters import TrainedParameters
 
 WHOLE = [(0, 27)]
 COMMON = torch.linspace(-1, 1, 27)

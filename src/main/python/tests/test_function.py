@@ -8,8 +8,8 @@ import numpy as np
 import pytest
 from client import Client
 
+from laconic._serve.function import Function
 from laconic.errors import UsageError
-from laconic.function import Function
 
 A = np.random.RandomState(3).randn(10, 4)
 B = A @ np.array([1.0, 2, 3, 4])

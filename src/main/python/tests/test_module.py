@@ -11,7 +11,7 @@ from nets import data, module, net, rows, torch, vector
 from torch import nn
 from torch.utils.data import DataLoader, IterableDataset, Subset, TensorDataset, WeightedRandomSampler
 
-from laconic.channel import describe_error
+from laconic._channel.channel import describe_error
 from laconic.errors import BadRowError, UsageError
 
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 import numpy as np
 import pytest
 
+from laconic._data.rows import Rows
 from laconic.errors import UsageError
-from laconic.rows import Rows
 
 LABELS = np.array([2, 0, 1, 0, 2, 1, 0, 1, 2, 0, 0])
 

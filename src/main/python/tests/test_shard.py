@@ -8,8 +8,8 @@ import pytest
 from nets import torch
 from torch.utils.data import DataLoader, DistributedSampler, TensorDataset, WeightedRandomSampler
 
+from laconic._data.shard import Sharing, shard_of
 from laconic.errors import UsageError
-from laconic.shard import Sharing, shard_of
 
 ROWS = TensorDataset(torch.arange(100), torch.arange(100) % 4)
 

@@ -7,7 +7,7 @@ import sys
 
 import pytest
 
-from laconic import source
+from laconic._loop import source
 
 EPOCH = "def epoch():\n    for _ in steps(): pass\n"
 

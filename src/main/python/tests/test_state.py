@@ -10,7 +10,8 @@ from client import Client
 from nets import module, net, torch
 from torch import nn
 
-from laconic import state, tensorfile
+from laconic import tensorfile
+from laconic._exchange import state
 
 FLOAT8 = getattr(torch, "float8_e4m3fn", None)  # PyTorch 2.0 has none
 

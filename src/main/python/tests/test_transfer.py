@@ -8,7 +8,7 @@ import numpy as np
 import pytest
 from nets import torch
 
-from laconic.transfer import decode, encode
+from laconic._exchange.transfer import decode, encode
 
 
 def test_plain_values_keep_their_types():

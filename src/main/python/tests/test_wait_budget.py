@@ -2,7 +2,7 @@
 
 import pytest
 
-from laconic.wait_budget import WaitBudget
+from laconic._loop.wait_budget import WaitBudget
 
 
 def waits(late_by, steps):

@@ -1,0 +1,268 @@
+"""Coordinates the processes of one worker, as with `--processes-per-worker 8`. DistributedDataParallel keeps their models equal.
+
+Only the first process, the leader, is connected to the JVM. The followers run the same code, and get the leader's results: each
+message from the JVM, and the parameters whenever an exchange has changed them. So all processes take the same decisions.
+"""
+
+from __future__ import annotations
+
+import functools
+import os
+import signal
+import socket
+import subprocess
+import sys
+import threading
+import time
+from collections.abc import Iterable
+from contextlib import suppress
+from multiprocessing.connection import Connection, Pipe
+from queue import SimpleQueue
+from typing import TYPE_CHECKING, Any, Callable, NamedTuple, NoReturn, TypeVar, cast
+
+from laconic._channel.channel import describe_error
+from laconic.errors import UsageError
+
+if TYPE_CHECKING:
+    import torch
+
+T = TypeVar("T")
+Method = TypeVar("Method", bound=Callable[..., Any])
+
+NOTICE_SECONDS = 5
+"""The leader's time to notice and report a follower's error. Afterwards it exits without a report."""
+
+FOLLOWER = "import sys; sys.path[0] = sys.path[1]; from laconic.launch import main; main()"
+"""The script's folder is not on the path until the script begins, because a file there may shadow a standard module."""
+
+SIGNALS = 128
+"""A shell adds this to the number of the signal that has killed a process."""
+
+
+class Failure(NamedTuple):
+    """A follower's last message."""
+
+    text: str
+    is_usage_error: bool
+
+
+class Group:
+    """The operations among a worker's processes. This base class implements them for a worker with one process."""
+
+    process, size = 0, 1
+
+    def on_leader(self, compute: Callable[[], T]) -> T | None:
+        """Runs `compute` in the leader only. Followers get None."""
+        return compute()
+
+    def from_leader(self, compute: Callable[[], T]) -> T:
+        """Runs `compute` in the leader. All processes get the result."""
+        return compute()
+
+    def gather(self, value: T) -> list[T]:
+        """The leader gets the values of all processes, and a follower its own."""
+        return [value]
+
+    def broadcast(self, tensors: Iterable[torch.Tensor]) -> None:
+        """Copies the leader's tensors to the followers."""
+
+    def release(self) -> None:
+        """The run is over. From now on one process's error does not end the others."""
+
+    def abort(self, error: BaseException) -> BaseException:
+        """Ends the followers after an error in any process. Returns the error that came first."""
+        return error
+
+    def end(self, waits: bool) -> int:
+        """The script is over. Returns the exit code of a follower that has failed, or 0."""
+        return 0
+
+
+class Leader(Group):
+    """Starts the followers. If one of them dies the leader exits, and Laconic starts the group again."""
+
+    def __init__(self, size: int) -> None:
+        self.size = size
+        self._leader_only = self._released = self._aborted = False
+        self._followers: list[tuple[subprocess.Popen[bytes], Connection, SimpleQueue[Any]]] = []
+        self._error: BaseException | None = None
+        self._failed = threading.Event()
+        os.environ.update(_torchrun_variables(size))
+        if sys.platform == "linux":  # The group is on one machine.
+            os.environ.setdefault("GLOO_SOCKET_IFNAME", "lo")
+        for process in range(1, size):
+            self._start(process)
+
+    def _start(self, process: int) -> None:
+        own, other = Pipe()
+        variables = {name: value for name, value in os.environ.items() if name != "LACONIC_SOCKET"}
+        variables.update(RANK=str(process), LOCAL_RANK=str(process), LACONIC_LEADER=str(other.fileno()))
+        command = [sys.executable, "-c", FOLLOWER, *sys.argv]
+        with other:
+            follower = subprocess.Popen(command, env=variables, pass_fds=[other.fileno()])
+        values: SimpleQueue[Any] = SimpleQueue()
+        self._followers.append((follower, own, values))
+        threading.Thread(target=self._listen, args=[process, own, values], daemon=True).start()
+        threading.Thread(target=self._watch, args=[process, follower, values], daemon=True).start()
+
+    def _listen(self, process: int, connection: Connection, values: SimpleQueue[Any]) -> None:
+        with suppress(EOFError, OSError):
+            while not isinstance(value := connection.recv(), Failure):
+                values.put(value)
+            text = f"process {process} of the worker: {value.text}"
+            self._error = self._error or (UsageError(text) if value.is_usage_error else RuntimeError(text))
+            self._failed.set()
+
+    def _watch(self, process: int, follower: subprocess.Popen[bytes], values: SimpleQueue[Any]) -> None:
+        code = follower.wait()
+        if code >= 0:
+            values.put(Failure(f"process {process} of the worker has ended with exit code {code}", False))
+            time.sleep(NOTICE_SECONDS)
+        if code and not self._released and not self._aborted:
+            if code < 0:  # Else its own last line says why.
+                print(f"laconic: process {process} of this worker was killed by signal {-code}", file=sys.stderr)
+            self.end(waits=False)
+            os._exit(_exit_code(code))
+
+    def on_leader(self, compute: Callable[[], T]) -> T:
+        before, self._leader_only = self._leader_only, True
+        try:
+            return compute()
+        finally:
+            self._leader_only = before
+
+    def from_leader(self, compute: Callable[[], T]) -> T:
+        result = self.on_leader(compute)
+        for _, connection, _ in self._followers if self._is_followed() else ():
+            with suppress(ConnectionError):  # `_watch` deals with that.
+                connection.send((compute.__name__, result))
+        return result
+
+    def gather(self, value: T) -> list[T]:
+        others = [values.get() for _, _, values in self._followers] if self._is_followed() else []
+        for each in others:
+            if isinstance(each, Failure):
+                raise RuntimeError(each.text)  # noqa: TRY004
+        return [value, *others]
+
+    def broadcast(self, tensors: Iterable[torch.Tensor]) -> None:
+        if self._is_followed():
+            _broadcast(tensors)
+
+    def _is_followed(self) -> bool:
+        return not self._leader_only and not self._aborted
+
+    def release(self) -> None:
+        self._released = True
+
+    def abort(self, error: BaseException) -> BaseException:
+        if self._aborted:
+            return error
+        # The error may only be torch's complaint that a follower is gone. If that one was killed, `_watch` exits meanwhile.
+        if not isinstance(error, UsageError) and self._failed.wait(1):
+            error = self._error or error
+        self.end(waits=False)
+        return error
+
+    def end(self, waits: bool) -> int:
+        if waits and not self._aborted:
+            self._released = True
+            return next(filter(None, [_exit_code(follower.wait()) for follower, _, _ in self._followers]), 0)
+        self._aborted = True
+        for follower, _, _ in self._followers:
+            follower.kill()
+        return 0
+
+
+class Follower(Group):
+    """Any process of a worker but the first. It exits when its leader does."""
+
+    def __init__(self, descriptor: int) -> None:
+        self.process, self.size = int(os.environ["RANK"]), int(os.environ["WORLD_SIZE"])
+        os.set_inheritable(descriptor, False)
+        self._leader = Connection(descriptor)
+        signal.signal(signal.SIGINT, signal.SIG_IGN)  # A terminal sends it to all processes.
+        threading.Thread(target=_end_with, args=[os.getppid()], daemon=True).start()
+
+    def on_leader(self, compute: Callable[[], T]) -> None:
+        return None
+
+    def from_leader(self, compute: Callable[[], T]) -> T:
+        try:
+            name, result = self._leader.recv()
+        except (EOFError, ConnectionError):
+            os._exit(1)
+        if name != compute.__name__:
+            self.abort(UsageError("all processes of a worker must take the same steps, and make the same calls of run"))
+        return cast(T, result)
+
+    def gather(self, value: T) -> list[T]:
+        self._leader.send(value)
+        return [value]
+
+    def broadcast(self, tensors: Iterable[torch.Tensor]) -> None:
+        _broadcast(tensors)
+
+    def abort(self, error: BaseException) -> NoReturn:
+        with suppress(ConnectionError):
+            self._leader.send(Failure(describe_error(error), isinstance(error, UsageError)))
+        os._exit(1)
+
+
+current = Group()
+
+
+def start() -> None:
+    """Makes this process a leader, a follower or a single process, as the environment says. `sys.argv` must be the script's."""
+    global current
+    size, leader = int(os.environ.pop("LACONIC_PROCESSES", "1")), os.environ.pop("LACONIC_LEADER", None)
+    current = Follower(int(leader)) if leader else Leader(size) if size > 1 else Group()
+
+
+def runs_on_leader(method: Method) -> Method:
+    """The method runs in the leader. All processes get its result."""
+
+    @functools.wraps(method)
+    def in_leader(*arguments: Any, **named: Any) -> Any:
+        return current.from_leader(functools.wraps(method)(lambda: method(*arguments, **named)))
+
+    return cast(Method, in_leader)
+
+
+_last_broadcast: list[Any] = []
+"""Retained so that gloo's threads do not free its tensors. That needs the GIL, and aborts a process that is exiting."""
+
+
+def _broadcast(tensors: Iterable[torch.Tensor]) -> None:
+    import torch.distributed
+
+    _last_broadcast.clear()
+    for tensor in tensors:
+        dense = tensor.detach().contiguous()
+        _last_broadcast.append(torch.distributed.broadcast(dense, 0, async_op=True))
+        _last_broadcast[-1].wait()
+        if not tensor.is_contiguous():
+            tensor.detach().copy_(dense)
+
+
+def _torchrun_variables(size: int) -> dict[str, str]:
+    with socket.socket() as probe:
+        probe.bind(("127.0.0.1", 0))
+        port = probe.getsockname()[1]
+    return {
+        **dict.fromkeys(["RANK", "LOCAL_RANK", "GROUP_RANK"], "0"),
+        **dict.fromkeys(["WORLD_SIZE", "LOCAL_WORLD_SIZE"], str(size)),
+        "MASTER_ADDR": "127.0.0.1",
+        "MASTER_PORT": str(port),
+        "TORCHELASTIC_RUN_ID": "laconic",
+    }
+
+
+def _exit_code(returned: int) -> int:
+    return returned if returned >= 0 else SIGNALS - returned
+
+
+def _end_with(parent: int) -> None:
+    while os.getppid() == parent:
+        time.sleep(0.2)
+    os._exit(1)

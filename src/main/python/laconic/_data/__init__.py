@@ -1,0 +1,1 @@
+"""Shares a loader's batches among the workers, and seeds the random number generators. Begin with `shard`."""

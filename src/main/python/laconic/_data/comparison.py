@@ -1,0 +1,200 @@
+"""Compares the workers' data at a loader's first use, to decide whether they split its batches or each has its own."""
+
+from __future__ import annotations
+
+import hashlib
+import math
+import os
+from collections.abc import Iterator, Mapping
+from itertools import islice
+from typing import Any, Callable
+
+import numpy as np
+import torch
+
+from laconic._data.generators import RandomStream
+from laconic._data.rows import generator
+from laconic._data.shard import Block, FixedRows, Sampled, Shard, Stream, Whole, length
+from laconic.errors import UsageError
+
+ROWS = 16
+FIELDS = 8
+LOADERS = 8
+"""At most so many loaders of different lengths are compared. A script may make a new one for each epoch."""
+
+TOLERANCE = 1e-4
+"""Relative. Other CPUs may round differently."""
+
+OWN = "set problem.split = own if each worker has data of its own"
+
+Verdict = dict[str, Any]
+"""`signatures` of all workers' loaders, whether each has its `own` batches, the `longest` of these, and sample `rows`."""
+
+
+class DataComparison:
+    """Decides how a loader is shared. All workers reach the same verdict."""
+
+    def __init__(self, gather: Callable[[str, Any], list[Any]], warn: Callable[[str], None], from_leader: Callable[[Any], Any]) -> None:
+        """gather: returns all workers' values for a key, with None for a worker that has none.
+
+        from_leader: calls a function in the worker's first process, and gives all processes its result.
+        """
+        self._gather, self._warn, self._from_leader = gather, warn, from_leader
+        self._seen: set[str] = set()
+
+    def agreed_shard(self, shard: Shard, verdicts: list[Verdict]) -> Shard:
+        """The shard to use. verdicts: of the run so far. They are in the checkpoint, so a restarted worker follows them too."""
+        if shard.sharing.workers == 1:
+            return shard
+        if isinstance(shard, Stream):  # Reading may consume a stream, so the pass itself supplies the first batch.
+            shard.differs = lambda batch: bool(self._verdict(shard, verdicts, lambda: _summaries(batch))["own"])
+            return shard
+        verdict = self._verdict(shard, verdicts, lambda: _first_indexes(shard))
+        if not verdict["own"]:
+            return shard
+        whole = Whole(shard.loader, shard.inner, shard.sharing)
+        whole.longest = verdict["longest"]
+        return whole
+
+    def _verdict(self, shard: Shard, verdicts: list[Verdict], first: Callable[[], Any]) -> Verdict:
+        signature = f"{type(shard).__name__} {length(shard.loader)} {length(_rows_of(shard))}"
+        new = signature not in self._seen
+        self._seen.add(signature)
+        known = next((verdict for verdict in verdicts if signature in verdict["signatures"]), None)
+        if known:
+            if new and isinstance(shard, Sampled) and _differing_row(known["rows"], _sample(shard)) is not None:
+                self._warn(f"Worker {shard.sharing.worker} has other rows than the run began with.")
+            return known
+        if len(verdicts) == LOADERS:
+            return {"own": isinstance(shard, Whole) or verdicts[-1]["own"], "longest": None}
+        mine = {
+            "signature": signature,
+            "batches": length(shard.loader),
+            "count": length(_rows_of(shard)),
+            "rows": _sample(shard),
+            "first": self._from_leader(first) if shard.sharing.processes > 1 else first(),
+        }
+        facts = {k: each for k, each in enumerate(self._gather(f"data {len(verdicts)}", mine)) if each}
+        verdicts.append(self._decide(shard, mine, facts or {shard.sharing.worker: mine}))
+        return verdicts[-1]
+
+    def _decide(self, shard: Shard, mine: dict[str, Any], facts: dict[int, dict[str, Any]]) -> Verdict:
+        lowest, reference = min(facts.items())
+        own = isinstance(shard, Whole)
+        if not own:
+            for worker, each in {**facts, shard.sharing.worker: mine}.items():
+                _check_rows(lowest, reference, worker, each)
+            own = not all(_close(reference["first"], each["first"]) for each in facts.values())
+            if own:
+                self._warn(
+                    f"The workers' {'streams' if isinstance(shard, Stream) else 'samplers'} begin with different batches, so"
+                    " Laconic does not share them: each worker trains on all that its loader gives. If the script shares"
+                    " the data itself, say so with problem.split = own. If not, seed what orders them."
+                )
+            elif not _close(reference["first"], mine["first"]):
+                raise UsageError(f"the loader of worker {shard.sharing.worker} begins otherwise than that of worker {lowest}: {OWN}")
+        lengths = [each["batches"] for each in facts.values() if each["batches"]]
+        if own and not isinstance(shard, Stream) and lengths and max(lengths) > 1.1 * min(lengths) + 1:
+            self._warn(
+                f"The workers' loaders have {min(lengths)} to {max(lengths)} batches. Every worker takes {max(lengths)} in"
+                " each pass, so the shorter loaders start again."
+            )
+        signatures = sorted({each["signature"] for each in [mine, *facts.values()]})
+        return {"signatures": signatures, "own": own, "longest": max(lengths, default=None), "rows": reference["rows"]}
+
+
+def _check_rows(worker: int, facts: dict[str, Any], other: int, others: dict[str, Any]) -> None:
+    remedy = f"give all workers the same data, and seed what draws or orders them with one seed; {OWN}"
+    if facts["count"] != others["count"]:
+        raise UsageError(
+            f"the workers' data differ: worker {worker} has {facts['count']} rows and worker {other} has"
+            f" {others['count']}; {remedy}"
+        )
+    row = _differing_row(facts["rows"], others["rows"])
+    if row is not None:
+        raise UsageError(f"the workers' data differ: row {row} of worker {other} is not that of worker {worker}; {remedy}")
+
+
+def _differing_row(rows: dict[str, Any], others: dict[str, Any]) -> str | None:
+    return next((row for row in rows if row in others and not _close(rows[row], others[row])), None)
+
+
+def _rows_of(shard: Shard) -> Any:
+    """The indexable data behind a shard, which must be equal in all workers; None if it has none."""
+    return shard.inner.dataset if isinstance(shard, Sampled) else shard.loader if isinstance(shard, Block) else None
+
+
+def _sample(shard: Shard) -> dict[str, Any]:
+    """Summaries of sample rows. A field that differs between two readings counts as augmented, and is left out."""
+    data = _rows_of(shard)
+    if not length(data):
+        return {}
+    numbers = sorted(set(generator(0).randint(len(data), size=ROWS).tolist()))
+    readings = []
+    for _ in range(2):
+        with RandomStream(("rows",)):
+            try:
+                readings.append([_summaries(data[number]) for number in numbers])
+            except (LookupError, TypeError, NotImplementedError):  # Its sampler gives it other keys than row numbers.
+                return {}
+    augmented = {at for a, b in zip(*readings) for at in range(FIELDS) if not _close(a[at : at + 1], b[at : at + 1])}
+    return {
+        str(number): [None if at in augmented else field for at, field in enumerate(row)]
+        for number, row in zip(numbers, readings[0])
+    }
+
+
+def _first_indexes(shard: Shard) -> Any:
+    """A summary of the sampler's first batches under a common seed; None if there is nothing to compare."""
+    if not isinstance(shard, Sampled) or isinstance(shard, FixedRows) or isinstance(shard.sampler(), Iterator):
+        return None
+    return _summaries(list(islice(shard.common(shard.sampler(), ("order",)), shard.sharing.workers)))
+
+
+def _summaries(row: Any) -> list[Any]:
+    """A few numbers for each field of a row or batch."""
+    return [_summary(field) for field in islice(_fields(row), FIELDS)]
+
+
+def _fields(value: Any) -> Iterator[Any]:
+    if isinstance(value, Mapping):
+        value = tuple(value.values())
+    if isinstance(value, (list, tuple)) and not (isinstance(value, list) and all(type(each) is int for each in value)):
+        for part in value:
+            yield from _fields(part)
+    else:
+        yield value
+
+
+def _summary(field: Any) -> Any:
+    """A hash for integers and strings, two sums for floats, and None for other types."""
+    if isinstance(field, str):
+        return None if os.path.isabs(field) else _digest(field.encode(errors="replace"))  # Machines have their own paths.
+    if isinstance(field, torch.Tensor):
+        if field.layout != torch.strided or field.is_nested or field.is_quantized:
+            return None
+        field = field.detach().cpu()
+        field = field.double() if field.is_floating_point() else field
+    elif not isinstance(field, (list, int, float, np.generic)) and not hasattr(field, "__array_interface__"):
+        return None
+    array = np.asarray(field)
+    if array.dtype.kind in "iub":
+        return _digest(array.astype("<i8").tobytes())
+    if array.dtype.kind != "f":
+        return None
+    numbers = np.nan_to_num(array.astype(np.float64).ravel(), posinf=0, neginf=0)
+    return {"sum": float(numbers @ np.linspace(1, 2, numbers.size)), "size": float(np.abs(numbers).sum())}
+
+
+def _digest(data: bytes) -> str:
+    return hashlib.blake2b(data, digest_size=6).hexdigest()
+
+
+def _close(a: Any, b: Any) -> bool:
+    if a is None or b is None:
+        return True
+    if isinstance(a, list) and isinstance(b, list):
+        return all(map(_close, a, b))
+    if isinstance(a, dict) and isinstance(b, dict):
+        return all(math.isclose(a[key], b[key], rel_tol=0, abs_tol=TOLERANCE * a["size"]) for key in a)
+    return bool(a == b)

@@ -1,0 +1,349 @@
+"""Splits the batches of a script's loader among the workers, with one strategy for each kind of loader.
+
+The script's own loader loads them. All workers draw one order from a common seed, and each takes every n-th batch of it.
+The first batches of the order pad its end, so all workers get the same number.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping
+from contextlib import contextmanager
+from itertools import chain, count, islice
+from typing import Any, Callable, NamedTuple
+from weakref import WeakKeyDictionary
+
+import numpy as np
+from torch.utils.data import (
+    BatchSampler,
+    DataLoader,
+    DistributedSampler,
+    IterableDataset,
+    RandomSampler,
+    SequentialSampler,
+)
+
+from laconic._data.generators import RandomStream, generators_of, seed_each, seed_of
+from laconic._data.labels import labels
+from laconic._data.rows import Rows, generator
+from laconic.errors import UsageError
+
+Address = tuple[object, ...]
+"""Identifies a pass, and seeds its order. It is the same in all workers."""
+
+BY_CLASS = ("by-label", "dirichlet")
+WRAPPERS_DEEP = 3
+
+
+class Sharing(NamedTuple):
+    """How the workers share the data, and which of them this process is."""
+
+    worker: int
+    workers: int
+    split: str
+    alpha: float | None
+    seed: int
+    process: int = 0
+    processes: int = 1  # of each worker
+
+    @property
+    def rank(self) -> int:
+        """This process's number among the processes of all workers."""
+        return self.worker * self.processes + self.process
+
+    def among_processes(self) -> Sharing:
+        """This sharing with each process counted as a worker."""
+        return self._replace(worker=self.rank, workers=self.workers * self.processes, process=0, processes=1)
+
+
+def length(items: Any) -> int | None:
+    """`len`, or None where that is not known."""
+    try:
+        return len(items)
+    except (TypeError, NotImplementedError):
+        return None
+
+
+def shard_of(loader: Any, sharing: Sharing) -> Shard:
+    """Chooses the strategy for this kind of loader."""
+    inner = _inner_loader(loader)
+    if not _is_shared_in_group(loader, inner, sharing.processes):
+        sharing = sharing.among_processes()
+    if sharing.split == "own" or sharing.workers == 1:
+        return Whole(loader, inner, sharing)
+    if inner is not None and not isinstance(inner.dataset, IterableDataset):
+        sampler = _row_sampler(inner)
+        if isinstance(sampler, DistributedSampler) and sampler.num_replicas == sharing.processes:
+            if sampler.rank != sharing.process:
+                raise UsageError("the DistributedSampler is not that of the worker's process group: make it without rank=")
+        elif isinstance(sampler, DistributedSampler) and sampler.num_replicas > 1:
+            if (sampler.num_replicas, sampler.rank) != (sharing.workers, sharing.worker):
+                raise UsageError(
+                    f"the DistributedSampler is that of rank {sampler.rank} of {sampler.num_replicas}, this is worker"
+                    f" {sharing.worker} of {sharing.workers}: leave it out, because Laconic shares the rows"
+                )
+            return Whole(loader, inner, sharing)
+        if length(loader) in (None, length(inner)):  # A wrapper of another length does not pass batches on one by one.
+            if sharing.split != "shuffled" and _is_plain(inner):
+                return FixedRows(loader, inner, sharing)
+            if sharing.split in BY_CLASS:
+                raise UsageError(f"split = {sharing.split} contradicts the DataLoader's own sampler: give it shuffle=True instead")
+            return Sampled(loader, inner, sharing)
+    if sharing.split in BY_CLASS:
+        raise UsageError(f"split = {sharing.split} needs rows with numbers: a DataLoader whose data set has __getitem__")
+    if inner is None and hasattr(loader, "__getitem__") and length(loader) is not None and not isinstance(loader, Mapping):
+        return Block(loader, inner, sharing)
+    return Stream(loader, inner, sharing)
+
+
+class Shard:
+    """A strategy to split a loader among workers. The subclasses' names are part of the saved state; see `comparison`."""
+
+    def __init__(self, loader: Any, inner: DataLoader[Any] | None, sharing: Sharing) -> None:
+        """inner: the DataLoader that `loader` is or wraps."""
+        self.loader, self.inner, self.sharing = loader, inner, sharing
+        owners = [inner, inner.batch_sampler, _row_sampler(inner)] if inner is not None else []
+        self._generators = generators_of(*owners)
+
+    def count(self) -> int | None:
+        """The number of batches of each worker; None if the loader has no length."""
+        total = length(self.loader)
+        return None if total is None else -(-total // self.sharing.workers)
+
+    def batch_size(self) -> int | None:
+        """None if unknown."""
+        size = getattr(getattr(self.inner, "batch_sampler", None), "batch_size", None)
+        return size if isinstance(size, int) else None
+
+    def batches(self, address: Address, skip: int = 0, exactly: bool = False) -> Iterator[Any]:
+        """This worker's batches of a pass.
+
+        skip: how many of them an earlier process has trained on.
+        exactly: whether the loader's processes must draw their augmentation as they did then, which loads all skipped batches.
+        """
+        seed_each(self._generators, *address, self.sharing.worker)
+        # One skipped batch is always loaded: a wrapper may start its loader, and draw a seed for it, only then.
+        unloaded = max(0, skip - 1) if self._skips_unloaded(exactly) else 0
+        batches = self._batches(address, unloaded)
+        for _ in islice(batches, skip - unloaded):
+            pass
+        return batches
+
+    def _skips_unloaded(self, exactly: bool) -> bool:
+        return False
+
+    def _batches(self, address: Address, unloaded: int) -> Iterator[Any]:
+        raise NotImplementedError
+
+    def common(self, items: Iterable[Any], address: Address) -> Iterator[Any]:
+        """The items in the order that all workers draw."""
+        stream = RandomStream(address, self._generators)
+        with stream:
+            iterator = iter(items)
+        while True:
+            with stream:
+                drawn = list(islice(iterator, self.sharing.workers))
+            if not drawn:
+                return
+            yield from drawn
+
+    def _turns(self, items: Iterator[Any]) -> Iterator[Any]:
+        """Every n-th item, padded with the first items so that all workers get the same number."""
+        worker, workers = self.sharing.worker, self.sharing.workers
+        first = turn = list(islice(items, workers))
+        while turn:
+            yield turn[worker] if worker < len(turn) else first[(worker - len(turn)) % len(first)]
+            turn = list(islice(items, workers))
+
+
+class Whole(Shard):
+    """All batches of a loader that has only this worker's data. A loader that is shorter than another worker's starts again."""
+
+    longest: int | None = None
+
+    def count(self) -> int | None:
+        own = length(self.loader)
+        return own and max(own, self.longest or 0)
+
+    def _batches(self, address: Address, unloaded: int) -> Iterator[Any]:
+        own, total = length(self.loader), self.count()
+        if not own or not total or own == total:
+            return chain(self.loader)
+        return islice(chain.from_iterable([self.loader] * -(-total // own)), total)
+
+
+class Block(Shard):
+    """Consecutive items of a sequence, such as `range(0, length, 35)`."""
+
+    def _skips_unloaded(self, exactly: bool) -> bool:
+        return True
+
+    def _batches(self, address: Address, unloaded: int) -> Iterator[Any]:
+        worker, workers, total = self.sharing.worker, self.sharing.workers, len(self.loader)
+        start = total * worker // workers
+        return (self.loader[(start + at) % total] for at in range(unloaded, self.count() or 0))
+
+
+class Stream(Shard):
+    """Every n-th batch of an iterable without row numbers. Each worker reads all batches."""
+
+    differs: Callable[[Any], bool] | None = None
+    """Takes the first batch, and returns whether each worker has a stream of its own."""
+
+    def _batches(self, address: Address, unloaded: int) -> Iterator[Any]:
+        items = self.common(self.loader, address)
+        first = list(islice(items, 1))
+        items = chain(first, items)
+        return items if first and self.differs and self.differs(first[0]) else self._turns(items)
+
+
+class Sampled(Shard):
+    """Every n-th batch of a DataLoader's sampler. The loader loads no other rows."""
+
+    inner: DataLoader[Any]
+
+    def sampler(self) -> Any:
+        """The sampler that gives the loader the row numbers of each batch."""
+        return getattr(self.inner, _sampler_name(self.inner))
+
+    def _order(self, address: Address, sampler: Any) -> Iterator[Any]:
+        return self._turns(self.common(sampler, address))
+
+    def _skips_unloaded(self, exactly: bool) -> bool:
+        proxy = _proxies.get(self.inner)
+        surely_sampled = type(self.loader) is DataLoader or proxy is not None and proxy.used
+        return surely_sampled and self.count() is not None and not (exactly and self.inner.num_workers)
+
+    def _batches(self, address: Address, unloaded: int) -> Iterator[Any]:
+        proxy = _proxies.setdefault(self.inner, _SamplerProxy(self.sampler()))
+        # A wrapper may go through the loader several times.
+        orders = (islice(self._order((*address, k), proxy.original), 0 if k else unloaded, None) for k in count())
+        size = length(self.inner) and (self.count() or -(-len(self.inner) // self.sharing.workers))
+        with proxy.installed(self.inner, orders, size):
+            iterator = iter(self.loader)
+            batch = list(islice(iterator, 1))
+        if not proxy.used:  # The loader took its sampler earlier, as one with persistent workers does.
+            yield from self._turns(self.common(self.loader, address))
+            return
+        while batch:
+            yield batch.pop()
+            with proxy.installed(self.inner, orders, size):
+                batch = list(islice(iterator, 1))
+
+
+class FixedRows(Sampled):
+    """The same rows in every pass, as `split` chooses them. Smaller shares repeat rows up to the size of the largest."""
+
+    def _rows(self) -> tuple[np.ndarray, int]:
+        """This worker's rows, and the number of rows in a pass."""
+        data: Any = self.inner.dataset
+        if _shares.get(id(data), (None, None))[0] is not data:
+            _, workers, split, alpha, seed, *_ = self.sharing
+            if len(data) < workers:
+                raise UsageError(f"{workers} workers cannot share {len(data)} rows of training data: take fewer workers")
+            if len(_shares) > 3:
+                _shares.clear()
+            _shares[id(data)] = data, Rows(len(data), 1, workers, split, seed, lambda: labels(data), alpha).shares
+        shares = _shares[id(data)][1]
+        size, sampler = max(map(len, shares)), self.sampler()
+        sampler = getattr(sampler, "original", sampler)
+        if sampler.drop_last:
+            size -= size % sampler.batch_size
+        elif size % sampler.batch_size == 1 and size > min(map(len, shares)):
+            size += 1  # Batch norm refuses a batch of one row.
+        return np.sort(shares[max(0, self.sharing.worker)]), size
+
+    def count(self) -> int | None:
+        return -(-self._rows()[1] // (self.batch_size() or 1))
+
+    def _order(self, address: Address, sampler: Any) -> Iterator[Any]:
+        rows, size = self._rows()
+        if isinstance(sampler.sampler, RandomSampler):
+            rows = generator(seed_of(*address, self.sharing.worker)).permutation(rows)
+        rows = np.resize(rows, size)
+        for at in range(0, size, sampler.batch_size):
+            yield rows[at : at + sampler.batch_size].tolist()
+
+
+class _SamplerProxy:
+    """Replaces a DataLoader's sampler while Laconic fetches a batch. At other times it delegates to the original."""
+
+    def __init__(self, original: Any) -> None:
+        self.original = original
+        self.used = False
+        self._orders: Iterator[Iterator[Any]] | None = None
+        self._size: int | None = None
+
+    @contextmanager
+    def installed(self, loader: DataLoader[Any], orders: Iterator[Iterator[Any]], size: int | None) -> Iterator[None]:
+        name = _sampler_name(loader)
+        self._orders, self._size = orders, size
+        vars(loader)[name] = self  # A DataLoader refuses the assignment.
+        if getattr(loader, "_iterator", None) is not None:  # of persistent workers, which has its own reference
+            vars(loader._iterator)["_index_sampler"] = self
+        try:
+            yield
+        finally:
+            vars(loader)[name] = self.original
+            self._orders = None
+
+    def __iter__(self) -> Iterator[Any]:
+        # A generator: a DataLoader with processes asks for two iterators, and uses the second.
+        if self._orders is None:
+            yield from self.original
+        else:
+            self.used = True
+            yield from next(self._orders)
+
+    def __len__(self) -> int:
+        return len(self.original) if self._orders is None or self._size is None else self._size
+
+    def __getattr__(self, name: str) -> Any:
+        return getattr(object.__getattribute__(self, "original"), name)
+
+
+_proxies: WeakKeyDictionary[DataLoader[Any], _SamplerProxy] = WeakKeyDictionary()
+_shares: dict[int, tuple[Any, list[np.ndarray]]] = {}
+"""By the data set's id. Reading all labels may take long, and a script may make a new loader for each epoch."""
+
+
+def _sampler_name(loader: DataLoader[Any]) -> str:
+    return "sampler" if loader.batch_sampler is None else "batch_sampler"
+
+
+def _row_sampler(loader: DataLoader[Any]) -> Any:
+    """With a batch sampler of the script's, `loader.sampler` is not used."""
+    return loader.sampler if loader.batch_sampler is None else getattr(loader.batch_sampler, "sampler", None)
+
+
+def _is_shared_in_group(loader: Any, inner: DataLoader[Any] | None, processes: int) -> bool:
+    """Whether a DistributedSampler or Accelerate gives each process of a worker other rows."""
+    if inner is None:
+        return False
+    parts = _row_sampler(inner), inner.batch_sampler, inner.dataset, getattr(loader, "state", None)
+    return any(getattr(part, name, None) == processes for part in parts for name in ("num_replicas", "num_processes"))
+
+
+def _is_plain(loader: DataLoader[Any]) -> bool:
+    """Whether a pass has every row once, in batches of one size."""
+    sampler = _row_sampler(loader)
+    return (
+        type(loader.batch_sampler) is BatchSampler
+        and type(sampler) in (SequentialSampler, RandomSampler)
+        and not getattr(sampler, "replacement", False)
+        and len(sampler) == length(loader.dataset)
+    )
+
+
+def _inner_loader(loader: Any) -> DataLoader[Any] | None:
+    """The one DataLoader that does the loading; None where there is none, or several."""
+    found = {id(each): each for each in _loaders_in(loader, WRAPPERS_DEEP)}
+    return next(iter(found.values())) if len(found) == 1 else None
+
+
+def _loaders_in(owner: Any, depth: int) -> list[DataLoader[Any]]:
+    found: list[DataLoader[Any]] = []
+    for name, value in getattr(owner, "__dict__", {}).items() if depth else ():
+        parts = [*value.values()] if type(value) is dict else value if type(value) in (list, tuple) else [value]
+        if name not in ("dataset", "_iterator") and len(parts) <= 8:
+            found += [each for part in parts if hasattr(type(part), "__iter__") for each in _loaders_in(part, depth - 1)]
+    return found or ([owner] if issubclass(type(owner), DataLoader) else [])

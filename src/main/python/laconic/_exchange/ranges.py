@@ -1,0 +1,69 @@
+"""Carries whole models between a training loop and the JVM: the loop's first model, and the common model of a request.
+
+The shared memory holds two ranges of coordinates. The JVM copies one of them while this process copies the other.
+"""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterator
+from typing import Any, Callable
+
+import torch
+
+from laconic._channel import group
+from laconic._channel.protocol import mapped
+from laconic._exchange.trained_parameters import Piece, TrainedParameters
+
+RANGE = 1_048_000
+"""The length of a range in a process that Laconic has not started."""
+
+RANGES_MAX = 4096
+"""The JVM refuses more ranges, but only after it has received the model's description."""
+
+
+class Ranges:
+    """The leader's end of the shared memory."""
+
+    def __init__(self, trained: TrainedParameters, path: str, send: Callable[[dict[str, Any]], None], receive: Callable[[], Any]) -> None:
+        """path: the file to create. send, receive: send a message to the JVM, and read its reply."""
+        self.length = min(trained.size, max(int(os.environ.get("LACONIC_RANGE", RANGE)), trained.size // RANGES_MAX))
+        self._trained, self._send_line, self._receive = trained, send, receive
+        self._count = -(-trained.size // self.length)
+        self._slots = [] if group.current.process else [torch.from_numpy(slot) for slot in mapped(path, [self.length, self.length])]
+        self._pending = 0
+
+    def _copy(self, what: str, index: int) -> None:
+        self._send_line({"progress": True, "copy": what, "range": index})
+        self._pending += 1
+
+    def _wait(self, pending: int = 0) -> None:
+        """Waits until at most so many of the JVM's copies are pending."""
+        while self._pending > pending:
+            self._receive()
+            self._pending -= 1
+
+    def _pieces(self, index: int) -> Iterator[tuple[Piece, torch.Tensor]]:
+        """The pieces of a range, each with its place in the shared memory."""
+        start = index * self.length
+        for piece in self._trained.pieces([(start, min(self._trained.size, start + self.length))]):
+            yield piece, self._slots[index % 2][piece.place.start - start : piece.place.stop - start]
+
+    def common(self) -> Iterator[tuple[Piece, torch.Tensor]]:
+        """Yields the request's model piece by piece. A piece's values are valid until the next one. The caller must take all."""
+        self._copy("read", 0)
+        for index in range(self._count):
+            self._wait()
+            if index + 1 < self._count:
+                self._copy("read", index + 1)
+            yield from self._pieces(index)
+
+    @group.runs_on_leader
+    def send(self) -> None:
+        """Sends the parameters to the JVM."""
+        for index in range(self._count):
+            self._wait(1)
+            for piece, shared in self._pieces(index):
+                shared.copy_(self._trained.values(piece))
+            self._copy("write", index)
+        self._wait()

@@ -1,0 +1,87 @@
+"""Lists a module's trainable parameters, and maps them to their places in one flat vector."""
+
+from __future__ import annotations
+
+from bisect import bisect_right
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import contextmanager
+from itertools import accumulate
+from typing import NamedTuple
+
+import numpy as np
+import torch
+
+from laconic.errors import UsageError
+
+Spans = Iterable[Sequence[int]]
+"""Parts of the flat vector, each as its first coordinate and the one behind its last."""
+
+
+class Piece(NamedTuple):
+    """The part of a parameter that lies in one span."""
+
+    parameter: int
+    inside: slice  # its place in the flattened parameter
+    place: slice  # its place in the flat vector
+
+
+class TrainedParameters:
+    """A module's parameters that require a gradient, in their order in Laconic's vectors."""
+
+    def __init__(self, model: torch.nn.Module) -> None:
+        named = {name: p for name, p in model.named_parameters() if p.requires_grad and p.numel()}
+        if not named:
+            raise UsageError("the model has no parameter that requires a gradient: there is nothing to train")
+        self.parameters = list(named.values())
+        self.layers = {name: as_real(p.detach()).shape for name, p in named.items()}
+        self._bounds = [0, *accumulate(shape.numel() for shape in self.layers.values())]
+        self.size = self._bounds[-1]
+        self.whole: Spans = [(0, self.size)]
+
+    def parts(self, vector: np.ndarray) -> list[torch.Tensor]:
+        """Each parameter's view of a vector."""
+        parts = torch.split(torch.from_numpy(vector), [shape.numel() for shape in self.layers.values()])
+        return [part.view(shape) for part, shape in zip(parts, self.layers.values())]
+
+    def tensor(self, parameter: int) -> torch.Tensor:
+        return as_real(self.parameters[parameter].detach())
+
+    def tensors(self) -> list[torch.Tensor]:
+        return [as_real(p.detach()) for p in self.parameters]
+
+    def pieces(self, spans: Spans) -> Iterator[Piece]:
+        for start, stop in spans:
+            parameter = bisect_right(self._bounds, start) - 1
+            while start < stop:
+                first, end = self._bounds[parameter], min(stop, self._bounds[parameter + 1])
+                yield Piece(parameter, slice(start - first, end - first), slice(start, end))
+                start, parameter = end, parameter + 1
+
+    def values(self, piece: Piece) -> torch.Tensor:
+        """A piece's values. They are a copy if the parameter has another layout, such as channels_last."""
+        return self.tensor(piece.parameter).reshape(-1)[piece.inside]
+
+    @contextmanager
+    def writing(self, piece: Piece) -> Iterator[torch.Tensor]:
+        """A piece's values, for the `with` block to change in place."""
+        tensor = self.tensor(piece.parameter)
+        flat = tensor.contiguous().view(-1)
+        yield flat[piece.inside]
+        if not tensor.is_contiguous():
+            tensor.copy_(flat.view(tensor.shape))
+
+    def views(self, spans: Spans) -> Iterator[torch.Tensor]:
+        """Views of the parameters that cover these spans, and as little else as their layouts allow."""
+        for piece in self.pieces(spans):
+            tensor = self.tensor(piece.parameter)
+            yield tensor.view(-1)[piece.inside] if tensor.is_contiguous() else tensor
+
+    def synchronize(self) -> None:
+        """Waits until the GPUs have done what this process has queued."""
+        for device in {p.device for p in self.parameters if p.is_cuda}:
+            torch.cuda.current_stream(device).synchronize()
+
+
+def as_real(tensor: torch.Tensor) -> torch.Tensor:
+    """A real view of a tensor, with two values for each complex number."""
+    return torch.view_as_real(tensor.resolve_conj()) if tensor.is_complex() else tensor

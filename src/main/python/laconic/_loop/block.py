@@ -1,0 +1,89 @@
+"""The base class of the context manager that `laconic.sync` returns. By itself it serves a script that runs without Laconic."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from types import TracebackType
+from typing import TYPE_CHECKING, Any, TypeVar
+
+from laconic.errors import UsageError
+
+if TYPE_CHECKING:
+    from torch.optim import Optimizer
+
+T = TypeVar("T")
+
+
+class Block:
+    """The `run` of `with laconic.sync(model, optimizer) as run`."""
+
+    def __init__(self, optimizer: Optimizer | Sequence[Optimizer]) -> None:
+        from torch.optim import Optimizer
+
+        from laconic._loop.optimizers import unwrapped
+
+        given = [unwrapped(each) for each in (optimizer if isinstance(optimizer, Sequence) else [optimizer])]
+        for each in given or [optimizer]:
+            if not isinstance(each, Optimizer):
+                raise UsageError(f"the optimizer is a {type(each).__name__}: it must be a torch.optim.Optimizer, or a list of them")
+        self._counted_optimizer = given[-1]
+        self._hooks: list[Any] = []
+        self._stepping = False
+        self._step = 0
+
+    @property
+    def rank(self) -> int:
+        """This worker's number, from 0. With several processes for each worker, this process's number among all."""
+        return 0
+
+    @property
+    def workers(self) -> int:
+        """How many workers the run has. With several processes for each worker, how many processes."""
+        return 1
+
+    @property
+    def step(self) -> int:
+        """This worker's optimizer steps: 0 at first, and after a restart the step at which it continues."""
+        return self._step
+
+    def steps(self, count: int) -> Iterable[int]:
+        """As `range(run.step, count)`. The run then knows how much time is left."""
+        return range(self.step, count)
+
+    def epochs(self, *bounds: int) -> Iterable[int]:
+        """As `range(n)` or `range(1, n + 1)`, without the epochs that were completed before a restart."""
+        return range(*bounds)
+
+    def shard(self, loader: Iterable[T]) -> Iterable[T]:
+        """This worker's batches of one pass over the loader. All workers get the same number of them, which `len` returns."""
+        return loader
+
+    def average(self) -> None:
+        """Exchanges now. Afterwards the model is the common one, as validation needs it. All workers must call this."""
+
+    def __enter__(self) -> Block:  # noqa: PYI034 (Python 3.9 has no Self)
+        from torch.optim.optimizer import register_optimizer_step_post_hook, register_optimizer_step_pre_hook
+
+        # Hooks on the optimizer itself would go into its copies and pickles.
+        self._hooks = [register_optimizer_step_pre_hook(self._pre_hook), register_optimizer_step_post_hook(self._post_hook)]
+        return self
+
+    def __exit__(self, kind: type[BaseException] | None, error: BaseException | None, traceback: TracebackType | None) -> bool:
+        for hook in self._hooks:
+            hook.remove()
+        return self._on_exit(error)
+
+    def _pre_hook(self, optimizer: Optimizer, *_: Any) -> None:
+        self._stepping |= optimizer is self._counted_optimizer
+
+    def _post_hook(self, optimizer: Optimizer, *_: Any) -> None:
+        if self._stepping and optimizer is self._counted_optimizer:  # once, also if a subclass calls its parent's step
+            self._stepping = False
+            self._on_step()
+
+    def _on_step(self) -> None:
+        self._step += 1
+
+    def _on_exit(self, error: BaseException | None) -> bool:
+        """Returns whether to suppress the error, so that the script continues after the block."""
+        return False

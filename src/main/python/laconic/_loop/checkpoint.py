@@ -1,0 +1,153 @@
+"""Saves and loads a training loop's state apart from the common model: its position, optimizers and schedulers."""
+
+from __future__ import annotations
+
+import copy
+import glob
+import os
+import time
+import warnings
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from typing import Any, Callable
+
+import torch
+from torch.optim.lr_scheduler import ReduceLROnPlateau
+
+from laconic._channel import group
+from laconic.errors import UsageError
+
+EVERY_SECONDS = 5
+COST = 50
+"""The pause between periodic saves is at least so many times as long as the last save."""
+
+SavedState = dict[str, Any]
+"""The next `round`, the `position`, the `states` of objects, changed `buffers`, and the random generators' states as `drawn`.
+With a delay also the steps `taken` in that round, the fragments that are `unsent`, and beside a checkpoint the worker's own `model`.
+"""
+
+
+@dataclass
+class Position:
+    """A script's step, epoch and batch. The field names are keys of the saved state."""
+
+    step: int = 0
+    epoch: tuple[int, int] | None = None  # the number of the call of `run.epochs`, and the epoch's index in it
+    passes: int = 0  # begun in this epoch; without `run.epochs`, in the whole run
+    passes_before: int = 0  # of the previous epoch
+    batches: dict[int, int] = field(default_factory=dict)  # for each unfinished pass, the batches that the script has received
+    unfinished: str | None = None
+    """`iteration` or `epoch` if the script has yet to run its last lines, such as `schedule.step()`."""
+    verdicts: list[dict[str, Any]] = field(default_factory=list)  # how each loader is shared; see `comparison`
+
+    def skips_epoch(self) -> bool:
+        """Whether a script that continues from here would find no batch in this epoch."""
+        return self.epoch is not None and not self.batches and self.passes >= max(1, self.passes_before)
+
+
+def position_of(saved: SavedState) -> Position:
+    """Also reads the states of release 467f363, which counted finished passes and no steps."""
+    if "position" in saved:
+        return Position(**copy.deepcopy(saved["position"]))
+    return Position(passes=saved["passes"] + 1, batches={saved["passes"]: saved["batches"]})
+
+
+def check(state: Mapping[str, Any] | None) -> dict[str, Any]:
+    """Returns the user's `state` as a dict. Raises a UsageError for an entry that cannot be saved."""
+    if state is not None and not isinstance(state, Mapping):
+        raise UsageError(f'state is a {type(state).__name__}: it must be a dict, as in state={{"schedule": schedule}}')
+    for name, each in (state or {}).items():
+        if not isinstance(each, dict) and not (hasattr(each, "state_dict") and hasattr(each, "load_state_dict")):
+            raise UsageError(
+                f'state["{name}"] is a {type(each).__name__}, which has no state_dict: give state what has one,'
+                ' as in state={"optimizer": optimizer, "schedule": schedule}, or a dict'
+            )
+    return dict(state or {})
+
+
+def states_of(objects: Mapping[str, Any]) -> dict[str, Any]:
+    return {name: each if isinstance(each, dict) else each.state_dict() for name, each in objects.items()}
+
+
+def load(objects: Mapping[str, Any], states: Mapping[str, Any]) -> list[str]:
+    """Loads each object's state. Returns the names of the objects whose state is missing or does not fit."""
+    failed = [name for name in objects if name not in states]
+    for name, each in objects.items():
+        if isinstance(each, dict):
+            each.update(copy.deepcopy(states.get(name, {})))
+        elif name in states:
+            try:
+                each.load_state_dict(states[name])
+            except (ValueError, KeyError, RuntimeError):  # as for an optimizer that got more parameters in a skipped epoch
+                failed.append(name)
+    return failed
+
+
+def finish_schedules(schedulers: list[Any], position: Position) -> None:
+    """Takes the `schedule.step()` that the script had not reached when its state was saved, and will not reach now."""
+    for scheduler in schedulers:
+        lags_step = position.unfinished == "iteration" and scheduler.last_epoch == position.step - 1
+        lags_epoch = position.epoch and position.skips_epoch() and scheduler.last_epoch == position.epoch[1]
+        if (lags_step or lags_epoch) and not isinstance(scheduler, ReduceLROnPlateau):
+            with warnings.catch_warnings():
+                warnings.simplefilter("ignore")  # torch has not seen this process's optimizer take a step
+                scheduler.step()
+
+
+class StateFiles:
+    """A worker's saved states: the newest periodic one, and one beside each of the run's last two checkpoints."""
+
+    def __init__(self, path: str | None, warn: Callable[[str], None]) -> None:
+        """path: of the periodic one; None to save nothing."""
+        self._path, self._warn = path, warn
+        self._next = time.monotonic() + EVERY_SECONDS
+
+    def newest(self, round: int) -> SavedState | None:
+        """The last state up to a round, else the periodic one. Deletes those beside checkpoints of later, lost rounds."""
+        if not self._path:
+            return None
+        beside = self._beside_checkpoints()
+        for later in [beside.pop(each) for each in sorted(beside) if each > round]:
+            if not group.current.process:
+                os.remove(later)
+        found = _read(self._path) if os.path.exists(self._path) else None
+        if beside and not (found and max(beside) < found["round"] <= round):
+            found = _read(beside[max(beside)])
+        return found
+
+    def _beside_checkpoints(self) -> dict[int, str]:
+        return {int(each.rpartition("-")[2]): each for each in glob.glob(f"{glob.escape(str(self._path))}-*")}
+
+    def save_periodically(self, saved: Callable[[], SavedState]) -> None:
+        began = time.monotonic()
+        if self._path and began >= self._next:
+            self._write(saved(), self._path)
+            self._next = time.monotonic() + max(EVERY_SECONDS, COST * (time.monotonic() - began))
+
+    def save_beside_checkpoint(self, saved: SavedState) -> None:
+        """Retains the previous file too, because the run's new checkpoint is not complete yet."""
+        if self._path:
+            self._write(saved, f"{self._path}-{saved['round']}")
+            beside = self._beside_checkpoints()
+            for old in sorted(beside)[:-2]:
+                os.remove(beside[old])
+
+    def _write(self, saved: SavedState, path: str) -> None:
+        """Writes atomically. After a failure it warns and stops saving, and the training continues."""
+        temporary = f"{self._path}.new"
+        try:
+            os.makedirs(os.path.dirname(path), 0o700, exist_ok=True)
+            with open(temporary, "wb") as file:
+                torch.save(saved, file)
+                file.flush()
+                os.fsync(file.fileno())
+            os.replace(temporary, path)
+        except Exception as error:  # noqa: BLE001 (a full disk, or any error of an object that cannot be pickled)
+            self._warn(f"What the training loop needs after a crash cannot be saved: {error}.")
+            self._path = None
+
+
+def _read(path: str) -> SavedState:
+    """A follower reads its leader's file, and must stay off the leader's GPU."""
+    saved: SavedState = torch.load(path, "cpu" if group.current.process else None, weights_only=False)
+    return saved

@@ -1,0 +1,163 @@
+"""Feeds a training loop its share of each pass over a loader, and exchanges between two batches when a round is due.
+
+Inside a pass each worker has its own random numbers, for augmentation and dropout. Between passes all have the same, so
+a script may shuffle its data there.
+"""
+
+from __future__ import annotations
+
+import threading
+from collections.abc import Generator
+from typing import Any
+
+from laconic._channel import group
+from laconic._data import generators
+from laconic._data.comparison import DataComparison
+from laconic._data.shard import Block, Shard, Whole, shard_of
+from laconic._loop.loop import Loop
+from laconic.errors import UsageError
+
+END = object()
+
+
+class Passes:
+    """Iterates over a script's loaders, seeds each pass, and resumes a pass after a restart."""
+
+    def __init__(self, loop: Loop) -> None:
+        self._loop, self._recovery = loop, loop.recovery
+        self._comparison = DataComparison(loop.peers.gather, loop.warn, group.current.from_leader)
+        self._thread = threading.current_thread()
+        self._newest: Shard | None = None
+        self._described = False
+        self.open = 0  # passes that the training thread has begun, and not ended
+        self.has_common_seed = False  # whether all workers draw the same random numbers now
+
+    def shard(self, loader: Any) -> Shard:
+        """Chooses how a loader is shared. Once the rounds have begun, the workers agree on the choice."""
+        with self._loop.reporting_errors():
+            self._newest = shard = shard_of(loader, self._loop.sharing)
+            shard.count()
+            if self._loop.started and not self._loop.ended:
+                self._newest = shard = self._comparison.agreed_shard(shard, self._recovery.position.verdicts)
+        return shard
+
+    def batches(self, loader: Any) -> Generator[Any, None, None]:
+        """This worker's batches of one pass; fewer after a restart within the pass, or if the run ends."""
+        loop, position = self._loop, self._recovery.position
+        index = position.passes
+        position.passes += 1
+        address = loop.sharing.seed, position.epoch, index
+        done, rng_states = self._resumed(index)
+        if done is None or loop.ended:
+            self.seed_common(*address, "after")
+            return
+        # A prefetching thread must not exchange the model while the training thread computes with it.
+        trains = threading.current_thread() is self._thread
+        position.batches[index] = done
+        self.open += trains
+        try:
+            shard = self.shard(loader)
+            count = shard.count()
+            self.seed_own(*address)
+            batches = shard.batches(address, done, exactly=rng_states is not None)
+            if done and rng_states:
+                generators.restore(rng_states)
+            while True:
+                due = trains and loop.rounds.due
+                self._recovery.rng_states = generators.states() if due else None
+                batch = self.next(batches)
+                if batch is END:
+                    break
+                if not done:  # A loader draws a seed for new processes, but none for persistent ones.
+                    self.seed_own(*address, "begun")
+                self._recovery.before_batch()
+                if due:
+                    loop.rounds.exchange()
+                self._recovery.rng_states = None
+                if loop.ended:
+                    return
+                done += 1
+                position.batches[index] = done
+                self._note_progress(index, done, count, shard.batch_size())
+                if done == count:
+                    del position.batches[index]
+                yield batch
+            if not done and not index:
+                loop.fail(
+                    UsageError(
+                        f"there is no batch for worker {loop.sharing.worker}: look at what the loop gets, and at the batch"
+                        " size where drop_last is set"
+                    )
+                )
+        finally:
+            self._recovery.rng_states = None
+            self.open -= trains
+            position.batches.pop(index, None)
+            if trains and not self.open:
+                self.seed_common(*address, "after")
+
+    def _note_progress(self, index: int, done: int, count: int | None, size: int | None) -> None:
+        """Without `run.epochs` each pass is an epoch. With it only an epoch's first pass counts."""
+        status, epoch = self._loop.status, self._recovery.position.epoch
+        if not epoch or not index:
+            status.epoch = (epoch[1] if epoch else index) + (done / count if count else 0)
+            status.samples += size or 0
+
+    def next(self, batches: Any) -> Any:
+        """The next batch, or `END`."""
+        try:
+            return next(batches, END)
+        except UsageError as error:
+            self._loop.fail(error)
+
+    def _resumed(self, index: int) -> tuple[int | None, tuple[Any, ...] | None]:
+        """The batches of a pass that were done before the restart, None for all; and the generators' states after them."""
+        recovery, target = self._recovery, self._recovery.target
+        if not target:
+            return 0, None
+        if recovery.position.epoch != target.epoch or index >= target.passes:
+            recovery.finish_restore()
+            return 0, None
+        if index < target.passes - 1:
+            return target.batches.get(index), None
+        recovery.reload_states()
+        return target.batches.get(index), recovery.finish_restore()
+
+    def seed_common(self, *address: object) -> None:
+        generators.seed_all(*address)
+        self.has_common_seed = True
+
+    def seed_own(self, *address: object) -> None:
+        generators.seed_all(*address, self._loop.sharing.rank)
+        self.has_common_seed = False
+
+    def describe(self, steps: str, end: str) -> None:
+        """Reports once how Laconic has understood the script. steps: what a round counts. end: what ends the run."""
+        if self._described:
+            return
+        self._described = True
+        loop, shard = self._loop, self._newest
+        exchanged, total = len(loop.trained.parameters), len(list(loop.model.parameters()))
+        buffers = sum(buffer.is_floating_point() for buffer in loop.model.buffers())
+        parts = [
+            f"{loop.sharing.workers} worker{'s' * (loop.sharing.workers > 1)}"
+            + (f" of {loop.sharing.processes} processes" if loop.sharing.processes > 1 else ""),
+            _batches(shard) if shard else "each draws its own batches",
+            f"{exchanged} of {total} tensors are exchanged, {loop.rounds.describe(steps)}",
+            "buffers are averaged if they change" if buffers else "",
+            f"saved for a restart: {', '.join(self._recovery.objects)}" if self._recovery.objects else "",
+            end,
+        ]
+        loop.notify("understood", "; ".join(filter(None, parts)))
+
+
+def _batches(shard: Shard) -> str:
+    count, size = shard.count(), shard.batch_size()
+    if isinstance(shard, Block):
+        return f"{count} consecutive items of {len(shard.loader)} in each epoch"
+    of_size = f" of {size}" if size else ""
+    if isinstance(shard, Whole) and shard.sharing.workers > 1:
+        return f"{count or 'all'} batches{of_size} of the worker's own loader in each epoch"
+    if count is None:
+        return f"each takes one in {shard.sharing.workers} batches{of_size} of a stream"
+    return f"{count} batches{of_size} in each epoch"

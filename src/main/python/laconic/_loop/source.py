@@ -1,0 +1,95 @@
+"""Analyzes a script's source code: which Laconic functions it uses, and whether a call is inside a loop over epochs."""
+
+from __future__ import annotations
+
+import ast
+import linecache
+import os
+from collections.abc import Iterator, Sequence
+from functools import cache
+from types import FrameType
+
+FILES = 200
+SCOPES = ast.FunctionDef, ast.AsyncFunctionDef, ast.ClassDef
+LIBRARIES = os.path.dirname(os.__file__), os.path.dirname(os.path.dirname(__file__))
+
+
+@cache
+def _tree(file: str) -> ast.Module:
+    """Empty for a file that cannot be read. A notebook's cells are in `linecache`."""
+    try:
+        return ast.parse("".join(linecache.getlines(file)))
+    except (SyntaxError, ValueError):
+        return ast.Module([], [])
+
+
+@cache
+def names_used(script: str) -> frozenset[str]:
+    """Attributes such as `laconic.sync` and `.shard`, in a script and in the files of its folder that it imports."""
+    files, names = [script], set()
+    for file in files:
+        for node in ast.walk(_tree(file)):
+            if isinstance(node, ast.Attribute):
+                names |= {f".{node.attr}", f"{getattr(node.value, 'id', '')}.{node.attr}"}
+            elif isinstance(node, ast.ImportFrom):
+                names |= {f"{node.module}.{each.name}" for each in node.names}
+            for imported in _imported(node, file, script):
+                if imported not in files and len(files) < FILES:
+                    files.append(imported)
+    return frozenset(names)
+
+
+def _imported(node: ast.AST, file: str, script: str) -> Iterator[str]:
+    folder = os.path.dirname(script)
+    if isinstance(node, ast.Import):
+        modules = [each.name for each in node.names]
+    elif isinstance(node, ast.ImportFrom):
+        modules = [node.module or "", *(f"{node.module or ''}.{each.name}" for each in node.names)]
+        folder = os.path.join(os.path.dirname(file), *[".."] * (node.level - 1)) if node.level else folder
+    else:
+        return
+    for module in modules:
+        stem = os.path.normpath(os.path.join(folder, *module.split(".")))
+        yield from filter(os.path.isfile, [f"{stem}.py", os.path.join(stem, "__init__.py")])
+
+
+def in_loop(frame: FrameType | None) -> bool:
+    """Whether the script is in the body of a loop, such as one over epochs: in this frame, or in one that has called it."""
+    innermost = True
+    while frame:
+        code = frame.f_code
+        if "site-packages" not in code.co_filename and not code.co_filename.startswith(LIBRARIES):
+            if _repeats(_tree(code.co_filename), frame.f_lineno or 0, innermost, False):
+                return True
+            innermost = False
+        frame = frame.f_back if code.co_name != "<module>" else None
+    return False
+
+
+def _repeats(node: ast.AST, line: int, innermost: bool, found: bool) -> bool:
+    """innermost: whether the line itself has the loop over batches, and not a call that leads to it."""
+    for child in ast.iter_child_nodes(node):
+        if getattr(child, "lineno", line + 1) <= line <= (getattr(child, "end_lineno", None) or 0):
+            return _repeats(child, line, innermost, not isinstance(child, SCOPES) and (found or _loop_contains(child, line, innermost)))
+        if not hasattr(child, "lineno") and _repeats(child, line, innermost, False):  # such as a case of a match
+            return True
+    return found
+
+
+def _loop_contains(node: ast.AST, line: int, innermost: bool) -> bool:
+    """Whether a node is a loop that repeats the line."""
+    if isinstance(node, (ast.For, ast.AsyncFor)):
+        in_header = line <= (node.iter.end_lineno or 0)
+        in_body = node.body[0].lineno <= line <= (node.body[-1].end_lineno or 0)
+        return in_body and (not (in_header and innermost) or _calls_steps(node.body))
+    if isinstance(node, ast.While):
+        return line <= (node.body[-1].end_lineno or 0)
+    if isinstance(node, (ast.ListComp, ast.SetComp, ast.DictComp, ast.GeneratorExp)):
+        return not innermost or _calls_steps([each for each in ast.iter_child_nodes(node) if each is not node.generators[0]])
+    return False
+
+
+def _calls_steps(nodes: Sequence[ast.AST]) -> bool:
+    """Whether the nodes call `steps`. That distinguishes the loop over epochs from the loop over batches on the same line."""
+    called = [each.func for node in nodes for each in ast.walk(node) if isinstance(each, ast.Call)]
+    return any(getattr(each, "attr", getattr(each, "id", None)) == "steps" for each in called)

@@ -1,0 +1,200 @@
+"""Implements the `with laconic.sync(…)` block in a worker: counts optimizer steps, splits loaders and triggers exchanges."""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import closing
+from types import FrameType
+from typing import Any, TypeVar
+
+import torch
+from torch.optim import Optimizer
+from torch.utils.data import DataLoader
+
+from laconic._data.sized_iterable import SizedIterable
+from laconic._loop import source
+from laconic._loop.block import Block
+from laconic._loop.checkpoint import Position
+from laconic._loop.loop import Loop
+from laconic._loop.optimizers import variables
+from laconic._loop.passes import Passes
+from laconic.errors import UsageError
+
+T = TypeVar("T")
+
+
+class Stopped(BaseException):
+    """Leaves the block when the run is over. A script's `except Exception` does not catch it."""
+
+
+class WorkerBlock(Block):
+    """A worker's `run`. A round ends before the next batch of `shard`, or without a loader in the optimizer's step."""
+
+    def __init__(self, loop: Loop, optimizer: Optimizer | Sequence[Optimizer]) -> None:
+        with loop.reporting_errors():
+            super().__init__(optimizer)
+        self._loop, self._recovery, self._passes = loop, loop.recovery, Passes(loop)
+        self._epoch_loops = 0
+        self._inside = self._shards = self._step_read = False
+
+    @property
+    def rank(self) -> int:
+        return max(0, self._loop.sharing.rank)
+
+    @property
+    def workers(self) -> int:
+        return self._loop.sharing.among_processes().workers
+
+    @property
+    def step(self) -> int:
+        if self._recovery.target and not self._step_read:  # A loop without a loader begins here.
+            self._step_read = True
+            self._recovery.load_new_objects()
+        return self._recovery.position.step
+
+    def __enter__(self) -> Block:
+        if self._loop.started:
+            raise UsageError("a script has one block of laconic.sync: put all of its training into that block")
+        caller = sys._getframe(1)
+        files = {caller.f_code.co_filename, getattr(sys.modules["__main__"], "__file__", None) or ""}
+        self._shards = any(".shard" in source.names_used(file) for file in files)
+        self._loop.start(True, caller)
+        self._inside = True
+        if self._shards:
+            self._passes.seed_common(self._loop.sharing.seed, "block")
+        else:
+            self._warn_of_unshared_loader(caller)
+        return super().__enter__()
+
+    def _warn_of_unshared_loader(self, caller: FrameType) -> None:
+        loaders = [name for name, value in variables(caller, {}) if issubclass(type(value), DataLoader)]
+        if loaders and self.workers > 1 and self._loop.sharing.split != "own":
+            self._loop.warn(
+                f"The script has the DataLoader {loaders[0]} and no run.shard. If it trains on that loader, every worker goes"
+                " through all of it: write run.shard(…) around it."
+            )
+
+    def _on_exit(self, error: BaseException | None) -> bool:
+        loop, self._inside = self._loop, False
+        if loop.failed or loop.channel.disconnected:
+            return False
+        if error and not isinstance(error, (Stopped, SystemExit)):
+            if not loop.channel.is_child:  # In a notebook no launcher sees the cell's error.
+                loop.fail(error)
+            loop.left_by = type(error).__name__
+            return False
+        if not self.step and not error:
+            loop.warn(f"The {type(self._counted_optimizer).__name__} that laconic.sync got has taken no step, so nothing was exchanged.")
+        own = self._weights_set_by_script()
+        loop.leave()
+        loop.common.restore_final()
+        with torch.no_grad():
+            for tensor, value in own:
+                tensor.copy_(value)
+        self._recovery.hook.remove()
+        return isinstance(error, Stopped)
+
+    def _weights_set_by_script(self) -> list[tuple[torch.Tensor, torch.Tensor]]:
+        """The model's tensors with their values, if the script has set them after the last exchange, such as to its best epoch's."""
+        loop = self._loop
+        if loop.ended or loop.rounds.taken or not self._recovery.position.step or not loop.rounds.is_changed():
+            return []
+        loop.warn(
+            "The script has changed the model after its last step. It keeps these weights behind the block, and"
+            " model.safetensors has those of the last exchange."
+        )
+        return [(tensor, tensor.detach().to("cpu", copy=True)) for tensor in [*loop.model.parameters(), *loop.model.buffers()]]
+
+    def _check(self) -> None:
+        if not self._inside:
+            self._loop.fail(UsageError("the training must be inside a block: with laconic.sync(model, optimizer) as run: …"))
+        if self._loop.ended:
+            raise Stopped
+
+    def _is_after_block(self) -> bool:
+        return self._loop.started and not self._inside
+
+    def _pre_hook(self, optimizer: Optimizer, *_: Any) -> None:
+        self._check()
+        self._loop.rounds.before_step()
+        super()._pre_hook(optimizer)
+
+    def _on_step(self) -> None:
+        loop, passes = self._loop, self._passes
+        target = self._recovery.target
+        if target:
+            if target.epoch and not target.passes:
+                loop.warn(f"Worker {loop.sharing.worker} repeats the beginning of epoch {target.epoch[1]}, which has no run.shard.")
+            elif not target.passes and not self._step_read and not self._recovery.named:
+                loop.warn(
+                    f"Worker {loop.sharing.worker} continues after step {target.step}, but its script does not read run.step. So it"
+                    " counts its steps from the beginning again, and so does a schedule that it computes from them."
+                )
+            self._recovery.finish_restore()
+        loop.count_step()
+        passes.describe(f"steps of {type(self._counted_optimizer).__name__}", "")
+        if passes.has_common_seed:  # The script draws these batches itself.
+            passes.seed_own(loop.sharing.seed, "step", self.step)
+        if loop.rounds.taken > loop.rounds.steps or loop.rounds.due and not passes.open:
+            self._recovery.position.unfinished = "iteration"
+            loop.rounds.exchange()
+            self._check()
+
+    def steps(self, count: int) -> Iterable[int]:
+        self._loop.status.steps = count
+        return super().steps(count)
+
+    def epochs(self, *bounds: int) -> Iterable[int]:
+        epochs = range(*bounds)
+        if self._is_after_block():
+            return epochs
+        self._epoch_loops += 1
+        which = self._epoch_loops
+        return SizedIterable(epochs, lambda: self._epochs(which, epochs), lambda: len(epochs))
+
+    def _epochs(self, which: int, epochs: range) -> Iterator[int]:
+        self._check()
+        recovery, position = self._recovery, self._recovery.position
+        self._loop.status.epochs = len(epochs)
+        if recovery.target:
+            recovery.reload_states()
+        for index, epoch in enumerate(epochs):
+            here = which, index
+            recovery.catch_up(lambda other, here=here: other.epoch is not None and other.epoch >= here)  # type: ignore[misc]
+            self._check()
+            if recovery.target and _is_completed(here, recovery.target):
+                continue
+            position.passes_before = recovery.target.passes_before if recovery.target else position.passes
+            position.epoch, position.passes = here, 0
+            position.batches.clear()
+            if self._shards:
+                self._passes.seed_common(self._loop.sharing.seed, here)
+            yield epoch
+
+    def shard(self, loader: Iterable[T]) -> Iterable[T]:
+        if self._is_after_block():
+            return loader
+        return SizedIterable(loader, lambda: self._batches(loader), lambda: self._passes.shard(loader).count())
+
+    def _batches(self, loader: Iterable[T]) -> Iterator[T]:
+        if self._is_after_block() or self._loop.evaluating:
+            yield from loader
+            return
+        self._check()
+        with closing(self._passes.batches(loader)) as batches:
+            yield from batches
+        self._check()
+
+    def average(self) -> None:
+        if self._is_after_block() or self._loop.evaluating:
+            return
+        self._check()
+        position = self._recovery.position
+        position.unfinished = "epoch" if position.passes and not self._passes.open else "iteration"
+        self._loop.average()
+        self._check()
+
+
+def _is_completed(epoch: tuple[int, int], at: Position) -> bool:
+    return at.epoch is not None and (epoch < at.epoch or epoch == at.epoch and at.skips_epoch())

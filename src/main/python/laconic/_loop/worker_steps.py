@@ -1,0 +1,111 @@
+"""Implements `laconic.steps` in a worker. A round counts iterations, and the script's source shows whether there are epochs."""
+
+from __future__ import annotations
+
+import os
+import sys
+from collections.abc import Iterable, Iterator, Mapping
+from contextlib import closing
+from types import FrameType
+from typing import Any, Callable
+
+from laconic._data.sized_iterable import SizedIterable
+from laconic._loop import checkpoint, source
+from laconic._loop import loop as loops
+from laconic._loop.common_model import Evaluate
+from laconic._loop.loop import Loop
+from laconic._loop.passes import Passes
+from laconic.errors import UsageError
+
+EMPTY_PASSES_MAX = 100_000
+"""After the run's end the remaining epochs have no batches. A script with `while True` would never finish them."""
+
+REPEATED = "the loop is in no loop over epochs, so its batches are repeated until stop ends the run"
+
+_steps: Steps | None = None
+
+
+def steps(
+    model: Any, loader: Iterable[Any], evaluate: Evaluate | None, state: Mapping[str, Any] | None, caller: FrameType
+) -> Iterable[Any]:
+    global _steps
+    if _steps is None:
+        if loops.current:
+            raise UsageError("the script has both laconic.sync and laconic.steps: inside the block take run.shard(loader)")
+        loop = loops.connect(model, state, evaluate, "laconic.steps")
+        if loop is None:
+            return loader
+        _steps = Steps(loop)
+    elif not _steps.loop.ended:
+        with _steps.loop.reporting_errors():
+            _steps.loop.recovery.named.update(checkpoint.check(state))  # A script may make a new optimizer for each epoch.
+    return _Loader(_steps, loader, source.in_loop(caller))
+
+
+class _Loader(SizedIterable[Any]):
+    """The result of `laconic.steps`. A script may also create it once, before its epochs, or take single batches with `next`."""
+
+    def __init__(self, owner: Steps, loader: Iterable[Any], in_loop: bool) -> None:
+        def items() -> Iterator[Any]:
+            if self._single:
+                return self._single
+            caller = sys._getframe(1)
+            return owner.batches(loader, in_loop or source.in_loop(caller), caller)
+
+        super().__init__(loader, items, lambda: owner.passes.shard(loader).count())
+        self._single: Iterator[Any] | None = None
+        self._make_single: Callable[[], Iterator[Any]] = lambda: owner.batches(loader, in_loop, sys._getframe(2))
+
+    def __next__(self) -> Any:
+        self._single = self._single or self._make_single()
+        return next(self._single)
+
+
+class Steps:
+    """The state that all calls of `laconic.steps` in a process share."""
+
+    def __init__(self, loop: Loop) -> None:
+        self.loop, self.passes = loop, Passes(loop)
+        self._empty_passes = 0
+
+    def batches(self, loader: Iterable[Any], in_epochs: bool, caller: FrameType | None) -> Iterator[Any]:
+        """One pass if the script repeats the loop; else passes until the run is over."""
+        loop, position = self.loop, self.loop.recovery.position
+        if not loop.started:
+            loop.start(in_epochs, caller)
+            if not in_epochs and isinstance(loader, range) and loader.step == 1 and loop.sharing.workers > 1:
+                loop.warn(
+                    f"Each worker repeats its own part of {loader} until stop ends the run. If these numbers count steps,"
+                    f" as for a schedule, write `for step in range(run.step, {loader.stop})` inside laconic.sync."
+                )
+        del caller  # A frame keeps its variables alive, and so this generator after a break.
+        self._empty_passes += loop.ended
+        if self._empty_passes > EMPTY_PASSES_MAX:
+            raise SystemExit(0)
+        while not loop.ended:
+            loop.recovery.catch_up(lambda other: other.passes > position.passes)
+            skipped, before, index = loop.recovery.target is not None, position.step, position.passes
+            try:
+                with closing(self.passes.batches(loader)) as batches:
+                    for batch in batches:
+                        self.passes.describe("batches", "the script's epochs end the run" if in_epochs else REPEATED)
+                        loop.count_step()
+                        yield batch
+            except GeneratorExit:
+                if position.passes == index + 1:  # Else Python has collected a loop that the script left long ago.
+                    self._after_break()
+                raise
+            if in_epochs or position.step == before and not skipped:  # The latter: a stream can be read only once.
+                if not loop.ended and not loop.recovery.target:
+                    loop.average()
+                return
+
+    def _after_break(self) -> None:
+        loop = self.loop
+        if loop.ended or loop.left or loop.failed:
+            return
+        try:
+            loop.average()
+        except SystemExit:  # Python ignores what a closing generator raises, and the script would continue.
+            sys.stdout.flush()
+            os._exit(1)

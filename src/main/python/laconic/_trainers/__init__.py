@@ -1,0 +1,1 @@
+"""Connects Hugging Face, Lightning and Accelerate to a run, for `laconic.prepare`. Begin with `trainer_loop`."""

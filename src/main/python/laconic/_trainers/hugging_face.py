@@ -1,0 +1,147 @@
+"""Connects the `Trainer` of Hugging Face's `transformers` to a run, for `laconic.prepare`."""
+
+from __future__ import annotations
+
+import dataclasses
+import json
+import math
+import os
+import tempfile
+from importlib import import_module
+from typing import Any
+
+import torch
+
+from laconic._channel import group
+from laconic._data.shard import length
+from laconic._loop.loop import SHARDED
+from laconic._trainers.trainer_loop import Method, TrainerLoop, override, rows_of, wrap
+
+
+class HuggingFaceLoop(TrainerLoop):
+    """Hooks into a Hugging Face trainer. After a restart the trainer resumes from a temporary folder with only its `TrainerState`."""
+
+    def __init__(self, trainer: Any) -> None:
+        super().__init__(trainer)
+        self._loss: torch.Tensor | None = None
+        self._epoch = self._steps_per_epoch = 0
+        events = {
+            "on_train_begin": self._on_train_begin,
+            "on_epoch_end": self._on_epoch_end,
+            "on_step_begin": self.before_step,
+            "on_step_end": self._on_step_end,
+            "on_train_end": self.leave,
+        }
+        hooks = {name: lambda *_, event=event, **__: event() for name, event in events.items()}
+        trainer.add_callback(type("Laconic", (import_module("transformers").TrainerCallback,), hooks))
+        wrap(trainer, "train", self._train)
+        wrap(trainer, "get_train_dataloader", self._loader)
+        wrap(trainer, "training_step", self._training_step)
+        wrap(trainer, "evaluate", self._evaluate)
+        wrap(trainer, "save_model", self.with_common_model)
+        wrap(trainer, "_load_best_model", self._load_best_model)
+        if not self.writes_files:
+            override(trainer.args, should_save=False, should_log=False)
+            trainer.is_world_process_zero = lambda: False
+            trainer._save_checkpoint = lambda *_, **__: self.average()
+
+    def model(self) -> torch.nn.Module:
+        model: torch.nn.Module = self.trainer.model
+        return model
+
+    def trainer_state(self) -> dict[str, Any]:
+        callbacks = {type(each).__name__: each.state()["attributes"] for each in self._stateful_callbacks()}
+        return {"state": dataclasses.asdict(self.trainer.state), "callbacks": callbacks}
+
+    def _stateful_callbacks(self) -> list[Any]:
+        kind = import_module("transformers.trainer_callback").ExportableState
+        return [each for each in self.trainer.callback_handler.callbacks if isinstance(each, kind)]
+
+    def first_batch(self) -> tuple[int, int] | None:
+        state = self.trainer.state
+        # A stream has no epochs that could be counted.
+        done = state.global_step % (self._steps_per_epoch or state.max_steps) if self.restored else 0
+        accumulation = self.trainer.args.gradient_accumulation_steps
+        return (self._epoch, done * accumulation) if state.global_step < state.max_steps else None
+
+    def stops_early(self) -> bool:
+        state = self.trainer.state
+        return bool(self.trainer.control.should_training_stop and state.global_step < state.max_steps)
+
+    def _train(self, train: Method, resume_from_checkpoint: Any = None, *more: Any, **named: Any) -> Any:
+        trainer = self.trainer
+        self._check()
+        trainer.create_optimizer()
+        scaler = {"scaler": trainer.accelerator.scaler} if trainer.accelerator.scaler else {}
+        with self.in_run(resume_from_checkpoint, scaler), tempfile.TemporaryDirectory() as folder:
+            if not self.restored or not self.restored["state"]["global_step"]:
+                return train(None, *more, **named)
+            with open(os.path.join(folder, "trainer_state.json"), "w") as file:
+                json.dump(self.restored["state"], file)
+            trainer._load_from_checkpoint = lambda *_, **__: None
+            trainer.args.ignore_data_skip = True  # The shard skips these batches.
+            return train(folder, *more, **named)
+
+    def _check(self) -> None:
+        trainer = self.trainer
+        if trainer.is_fsdp_enabled or trainer.is_deepspeed_enabled:
+            self.refuse(SHARDED)
+        if trainer.model_init or trainer.args.auto_find_batch_size:
+            self.refuse("model_init and auto_find_batch_size begin the training anew: give the trainer a model and a batch size")
+        if trainer.args.world_size != group.current.size:
+            self.refuse(
+                f"the trainer counts {trainer.args.world_size} processes, and a worker has {group.current.size}: without a GPU"
+                " give it use_cpu=True"
+            )
+
+    def _loader(self, get: Method) -> Any:
+        if not self.training:
+            return get()
+        shard = self.shard(get())
+        self._steps_per_epoch = math.ceil((length(shard) or 0) / self.trainer.args.gradient_accumulation_steps)
+        return shard
+
+    def _on_train_begin(self) -> None:
+        state = self.trainer.state
+        self.finish_restore()
+        saved = self.restored["callbacks"] if self.restored else {}
+        for callback in self._stateful_callbacks():
+            vars(callback).update(saved.get(type(callback).__name__, {}))
+        self._epoch = state.global_step // self._steps_per_epoch if self._steps_per_epoch else 0
+        self.loop.status.steps = state.max_steps
+
+    def _on_epoch_end(self) -> None:
+        self._epoch += 1
+        self.restored = None
+        self.trainer.control.should_training_stop |= self.should_stop
+
+    def _training_step(self, step: Method, model: Any, inputs: Any, *more: Any, **named: Any) -> Any:
+        tokens = {"tokens": inputs["input_ids"].numel()} if "input_ids" in inputs else {}
+        self.loop.logged.add({"samples": rows_of(inputs), **tokens})
+        loss = step(model, inputs, *more, **named)
+        self._loss = loss if self._loss is None else self._loss + loss  # The trainer has divided it by the accumulation.
+        return loss
+
+    def _on_step_end(self) -> None:
+        state = self.trainer.state
+        if self._steps_per_epoch:
+            self.loop.status.epoch = state.global_step / self._steps_per_epoch
+            if self.restored:  # The trainer counts this epoch's batches from the restart.
+                state.epoch = self.loop.status.epoch
+        self.loop.logged.add({"loss": self._loss})
+        self._loss = None
+        self.after_step()
+        self.trainer.control.should_training_stop |= self.should_stop
+
+    def _evaluate(self, evaluate: Method, *arguments: Any, **named: Any) -> Any:
+        metrics = self.with_common_model(evaluate, *arguments, **named)
+        if self.training:
+            self.loop.status.validation_loss = metrics.get("eval_loss")
+            self.trainer.control.should_training_stop |= self.should_stop
+        return metrics
+
+    def _load_best_model(self, load: Method) -> None:
+        """Only the first worker has the checkpoints."""
+        self.leave()
+        if self.writes_files:
+            load()

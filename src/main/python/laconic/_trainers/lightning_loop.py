@@ -1,0 +1,179 @@
+"""Connects the `Trainer` of PyTorch Lightning to a run, for `laconic.prepare`."""
+
+from __future__ import annotations
+
+import fcntl
+import os
+import sys
+from collections.abc import Mapping
+from contextlib import suppress
+from importlib import import_module
+from typing import Any
+
+import torch
+
+from laconic._channel import group
+from laconic._loop.loop import SHARDED
+from laconic._trainers.trainer_loop import Method, TrainerLoop, override, rows_of, wrap
+
+STAGES = "ready", "started", "processed", "completed"
+"""Lightning counts epochs and batches at each of these stages."""
+
+
+class LightningLoop(TrainerLoop):
+    """Hooks into a Lightning trainer. A step is a batch in which an optimizer has stepped. A restart sets the trainer's counters."""
+
+    def __init__(self, trainer: Any, package: str) -> None:
+        """package: `lightning.pytorch` or `pytorch_lightning`."""
+        super().__init__(trainer)
+        self._package = import_module(package)
+        self._checkpoint: Any = None
+        self._first: tuple[int, int] | None = None
+        self._next = 0, 0  # the epoch and the batch that come next
+        self._global_step = 0
+        self._epoch_loop = epoch_loop = trainer.fit_loop.epoch_loop
+        hooks = {
+            "setup": lambda *_, **__: self._mute(),
+            "on_train_batch_start": lambda *_: self.before_step(),
+            "on_train_batch_end": lambda *arguments: self._on_batch_end(*arguments[3:]),
+            "on_exception": lambda *_: setattr(self, "training", False),
+        }
+        before_checkpoints = len(trainer.callbacks) - len(trainer.checkpoint_callbacks)
+        trainer.callbacks.insert(before_checkpoints, type("Laconic", (self._package.Callback,), hooks)())
+        wrap(trainer, "fit", self._fit)
+        wrap(trainer, "save_checkpoint", self.with_common_model)
+        wrap(trainer._data_connector, "prepare_data", _one_at_a_time)
+        wrap(trainer.strategy, "process_dataloader", self._loader)
+        wrap(trainer.fit_loop, "run", self._run)
+        wrap(trainer.fit_loop, "on_run_end", self._on_run_end)
+        wrap(epoch_loop, "on_run_start", self._begin_epoch)
+        wrap(epoch_loop.val_loop, "run", self._validate)
+        if not self.writes_files:
+            override(trainer.strategy, is_global_zero=False)
+            self._mute()
+
+    def _mute(self) -> None:
+        """Silences the loggers of all workers but the first. A strategy resets this rank when it starts its process group."""
+        if not self.writes_files:
+            self._package.utilities.rank_zero_only.rank = 1
+
+    def model(self) -> torch.nn.Module:
+        model: torch.nn.Module = self.trainer.lightning_module
+        return model
+
+    def _counters(self) -> list[Any]:
+        loop = self._epoch_loop
+        return [loop.automatic_optimization.optim_progress, loop.manual_optimization.optim_step_progress]
+
+    def trainer_state(self) -> dict[str, Any]:
+        return {
+            "next": self._next,
+            "batches": self._epoch_loop.batch_progress.total.processed,
+            "counters": [each.state_dict() for each in self._counters()],
+            "callbacks": {each.state_key: each.state_dict() for each in self.trainer.callbacks},
+        }
+
+    def first_batch(self) -> tuple[int, int] | None:
+        return self._first
+
+    def stops_early(self) -> bool:
+        return bool(self.trainer.should_stop and self.trainer.fit_loop._can_stop_early)
+
+    def _fit(self, fit: Method, model: Any, *data: Any, ckpt_path: Any = None, **named: Any) -> None:
+        trainer = self.trainer
+        trainer.strategy.connect(model)
+        if type(trainer.strategy).__name__.startswith(("FSDP", "DeepSpeed", "ModelParallel")):
+            self.refuse(SHARDED)
+        if trainer.world_size != group.current.size:
+            self.refuse(
+                f"the trainer has {trainer.world_size} devices, and a worker {group.current.size} processes: give devices= and"
+                " --processes-per-worker the same number"
+            )
+        by_clock = [getattr(each, "_train_time_interval", None) for each in trainer.checkpoint_callbacks]
+        if any([*by_clock, getattr(trainer, "_val_check_time_interval", None)]):
+            self.refuse("all workers must validate and save at the same step: give the intervals in steps or epochs, not in time")
+        self._checkpoint = ckpt_path or (data[3:] or [None])[0]
+        fit(model, *data[:3], **named)
+        if not self.writes_files:  # Only the first worker has the checkpoints. The others test the run's model.
+            trainer._checkpoint_connector._select_ckpt_path = lambda *_, **__: None
+
+    def _loader(self, process: Method, loader: Any) -> Any:
+        return self.shard(process(loader)) if self.trainer.training else process(loader)
+
+    def _run(self, run: Method) -> None:
+        with self.in_run(self._checkpoint, {"precision": self.trainer.precision_plugin}):
+            if self.restored:
+                self._restore(self.restored)
+            self.finish_restore()
+            self.trainer.should_stop |= self.should_stop
+            self.trainer.fit_loop.setup_data()
+            steps = self.trainer.estimated_stepping_batches
+            self.loop.status.steps = steps if 0 < steps < float("inf") else None
+            run()
+
+    def _restore(self, state: Mapping[str, Any]) -> None:
+        trainer = self.trainer
+        self._next = state["next"]
+        _set(trainer.fit_loop.epoch_progress.total, self._next[0])
+        _set(trainer.fit_loop.epoch_progress.current, self._next[0])
+        _set(self._epoch_loop.batch_progress.total, state["batches"])
+        for counter, counts in zip(self._counters(), state["counters"]):
+            counter.load_state_dict(counts)
+        self._epoch_loop._batches_that_stepped = self.loop.recovery.position.step
+        self._global_step = trainer.global_step
+        for callback in trainer.callbacks:
+            if state["callbacks"].get(callback.state_key):
+                callback.load_state_dict(state["callbacks"][callback.state_key])
+
+    def _begin_epoch(self, begin: Method, fetcher: Any) -> None:
+        epoch = self.trainer.current_epoch
+        self._first = epoch, self._next[1] if self._next[0] == epoch else 0
+        _set(self._epoch_loop.batch_progress.current, self._first[1])
+        if not epoch:  # Lightning has made the first iterator before the run began.
+            iter(fetcher)
+        begin(fetcher)
+
+    def _on_batch_end(self, outputs: Any, batch: Any, index: int) -> None:
+        trainer, epoch = self.trainer, self.trainer.current_epoch
+        self._next = (epoch + 1, 0) if trainer.is_last_batch else (epoch, index + 1)
+        self._first = None if trainer.is_last_batch else self._first
+        self.loop.status.epoch = self._next[0] + self._next[1] / trainer.num_training_batches
+        loss = outputs.get("loss") if isinstance(outputs, Mapping) else outputs
+        logged = {} if loss is None else {"loss": loss * trainer.accumulate_grad_batches}
+        self.loop.logged.add({"samples": rows_of(batch), **logged})
+        if trainer.global_step != self._global_step:
+            self._global_step = trainer.global_step
+            self.after_step()
+        if any(map(self._may_save, trainer.checkpoint_callbacks)):
+            self.average()
+        trainer.should_stop |= self.should_stop
+
+    def _may_save(self, checkpoint: Any) -> bool:
+        """Whether the callback may save now. Its decision can depend on this worker's loss, but all workers must average together."""
+        every = getattr(checkpoint, "_every_n_train_steps", 0)
+        return bool(self.trainer.global_step % every == 0 if every else self.trainer.is_last_batch)
+
+    def _validate(self, run: Method) -> Any:
+        outputs = self.with_common_model(run)
+        if self.training:
+            loss = self.trainer.callback_metrics.get("val_loss")
+            self.loop.status.validation_loss = None if loss is None else float(loss)
+            self.trainer.should_stop |= self.should_stop
+        return outputs
+
+    def _on_run_end(self, end: Method) -> None:
+        self.leave()
+        end()
+
+
+def _one_at_a_time(prepare_data: Method) -> None:
+    """Workers of one machine would download into the same files. They take turns, with a lock on the script."""
+    with open(sys.modules["__main__"].__file__ or os.devnull) as script:
+        if not group.current.process:
+            with suppress(OSError):  # Some network file systems lock no file that is only read.
+                fcntl.flock(script, fcntl.LOCK_EX)
+        prepare_data()
+
+
+def _set(tracker: Any, count: int) -> None:
+    vars(tracker).update(dict.fromkeys(STAGES, count))

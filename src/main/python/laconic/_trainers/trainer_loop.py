@@ -1,0 +1,188 @@
+"""The shared base of `laconic.prepare` for Hugging Face and Lightning: hooks that exchange the model between a trainer's steps."""
+
+from __future__ import annotations
+
+import functools
+import os
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
+from itertools import count
+from typing import Any, Callable, NoReturn
+
+import torch
+
+from laconic._data.sized_iterable import SizedIterable
+from laconic._loop import loop as loops
+from laconic._loop.loop import Loop
+from laconic._loop.passes import END, Passes
+from laconic.errors import UsageError
+
+INTERFACE = "laconic.prepare"
+
+Method = Callable[..., Any]
+
+
+class TrainerLoop:
+    """A subclass connects one library's trainer. `state_dict` has the trainer's position after its last step."""
+
+    def __init__(self, trainer: Any) -> None:
+        if "LACONIC_RANK" not in os.environ:
+            raise UsageError(f"{INTERFACE} needs a script that Laconic starts: name the script in place of the socket")
+        if "_laconic" in vars(trainer):
+            raise UsageError(f"{INTERFACE} has had this trainer already")
+        trainer._laconic = self
+        self.trainer = trainer
+        self.writes_files = os.environ["LACONIC_RANK"] == "0"
+        self.restored: dict[str, Any] | None = None  # the state that an earlier process or another worker has saved
+        self.training = False
+        self._loop: Loop | None = None
+        self._averaged_at = 0
+
+    def model(self) -> torch.nn.Module:
+        raise NotImplementedError
+
+    def trainer_state(self) -> dict[str, Any]:
+        """What the trainer needs to continue, besides optimizers and schedules."""
+        raise NotImplementedError
+
+    def first_batch(self) -> tuple[int, int] | None:
+        """The present epoch, and how many of its batches are done; None while the trainer is in no epoch."""
+        raise NotImplementedError
+
+    def stops_early(self) -> bool:
+        """Whether a callback has ended the training."""
+        raise NotImplementedError
+
+    def state_dict(self) -> dict[str, Any]:
+        return {**self.trainer_state(), "stopping": self.loop.stopping}
+
+    def load_state_dict(self, state: dict[str, Any]) -> None:
+        self.restored = state
+        self.loop.stopping |= state["stopping"]
+
+    @property
+    def loop(self) -> Loop:
+        """Connects at the first use."""
+        if not self._loop:
+            if loops.current:
+                raise UsageError(f"a script trains once: with one trainer of {INTERFACE}, or in one block of laconic.sync")
+            self._loop = loops.connect(self.model(), {"trainer": self}, None, INTERFACE)
+            assert self._loop
+            self._passes = Passes(self._loop)
+        return self._loop
+
+    @property
+    def should_stop(self) -> bool:
+        return self.loop.ended or self.loop.stopping
+
+    def refuse(self, why: str) -> NoReturn:
+        self.loop.fail(UsageError(why))
+
+    @contextmanager
+    def in_run(self, checkpoint: Any, objects: Mapping[str, Any]) -> Iterator[None]:
+        """Takes part in the run during the `with` block. Afterwards the model is the run's final one.
+
+        checkpoint: from which the script wants the trainer to resume. objects: further ones to save.
+        """
+        loop = self.loop
+        if loop.started:
+            raise UsageError(f"a script trains once: a trainer of {INTERFACE} cannot train again")
+        loop.recovery.named.update(objects)
+        loop.start(True, None)
+        if checkpoint and not self.restored and not loop.ended:
+            self.refuse(
+                f"the trainer is to resume from {checkpoint}: leave that out, because Laconic continues a run by itself;"
+                " to begin with that model, load it before the trainer is made"
+            )
+        self._passes.seed_common(loop.sharing.seed, "block")
+        self._averaged_at, self.training = loop.recovery.position.step, True
+        try:
+            yield
+        except Exception as error:
+            self.training, loop.left_by = False, type(error).__name__
+            raise
+        self.leave()
+
+    def finish_restore(self) -> None:
+        """Ends a recovery. Call it when the trainer has created its schedulers, before its first step."""
+        if self.loop.recovery.target:
+            self.loop.recovery.reload_states()
+            self.loop.recovery.finish_restore()
+
+    def shard(self, loader: Any) -> SizedIterable[Any]:
+        """This worker's share of a training loader."""
+        loop = self.loop
+        turns: dict[int, Iterator[int]] = {}  # A shorter one of several loaders starts again within an epoch.
+
+        def batches() -> Iterator[Any]:
+            first = self.first_batch() if self.training and not self.should_stop else None
+            if not first:
+                return
+            epoch, done = first
+            turn = next(turns.setdefault(epoch, count()))
+            shard = self._passes.shard(loader)
+            self._passes.seed_own(loop.sharing.seed, epoch, turn, done)
+            items = shard.batches((loop.sharing.seed, epoch, turn), 0 if turn else done % (shard.count() or done + 1))
+            while (batch := self._passes.next(items)) is not END:
+                yield batch
+
+        return SizedIterable(loader, batches, lambda: self._passes.shard(loader).count())
+
+    def before_step(self) -> None:
+        self.loop.rounds.before_step()
+
+    def after_step(self) -> None:
+        """Counts a step, and exchanges if that is due. `trainer_state` must already include this step."""
+        loop = self.loop
+        if not loop.ended:
+            loop.count_step()
+            self._passes.describe("steps of the trainer", "")
+            self._report_early_stop()
+        if not loop.ended and loop.rounds.due:
+            loop.rounds.exchange()
+
+    def average(self) -> None:
+        """Gives the trainer the common model, at most once per step."""
+        if self.training and not self.loop.ended and self._averaged_at != self.loop.recovery.position.step:
+            self._averaged_at = self.loop.recovery.position.step
+            self._report_early_stop()
+            self.loop.average()
+
+    def with_common_model(self, method: Method, *arguments: Any, **named: Any) -> Any:
+        self.average()
+        return method(*arguments, **named)
+
+    def _report_early_stop(self) -> None:
+        if not self.should_stop and self.stops_early():
+            self.loop.stopping = True
+            self.loop.peers.stop_all()
+
+    def leave(self) -> None:
+        """The trainer has no more steps. Returns when the run is over, with the run's model."""
+        if self.training:
+            self.finish_restore()
+            self._report_early_stop()
+            self.training = False
+            self.loop.report_position()
+            self.loop.leave()
+            self.loop.common.restore_final()
+            self.loop.recovery.hook.remove()
+
+
+def wrap(owner: Any, name: str, around: Method) -> None:
+    """Replaces a method of one object. around: gets the method, and then its arguments."""
+    method = getattr(owner, name)
+    setattr(owner, name, functools.wraps(method)(functools.partial(around, method)))
+
+
+def override(owner: Any, **values: Any) -> None:
+    """Gives properties of one object fixed values."""
+    owner.__class__ = type(type(owner).__name__, (type(owner),), values)
+
+
+def rows_of(batch: Any) -> int:
+    """The length of the first tensor in a batch; 0 if it has none."""
+    if isinstance(batch, torch.Tensor):
+        return len(batch) if batch.dim() else 0
+    parts = batch.values() if isinstance(batch, Mapping) else batch if isinstance(batch, (list, tuple)) else ()
+    return next(filter(None, map(rows_of, parts)), 0)
