@@ -148,7 +148,16 @@ class Run:
     def request(self, do, *ranks, **fields):
         """Sends some or all workers a request about the common model."""
         pending = [self.workers[rank] for rank in ranks or self.workers]
-        return self._exchange({worker: {"do": do, **fields} for worker in pending}, self._mean(len(self.rounds)))
+        mean = self._mean(len(self.rounds))
+        if (b"?look" if do == "look" else b"?export") in mean and do != "keep":
+            mean = self._whole_mean()
+        return self._exchange({worker: {"do": do, **fields} for worker in pending}, mean)
+
+    def _whole_mean(self):
+        """Asks the scripts for the buffers that they have not published."""
+        question = json.dumps({"tensors": len(self.rounds)}).encode()
+        replies = [worker.send({"do": "state"}, question) or worker.receive()[1] for _, worker in sorted(self.workers.items())]
+        return _mean_of([reply[8:] for reply in replies if reply[:8] == max(each[:8] for each in replies)])
 
     def export(self):
         path = self.folder / "model.safetensors"
@@ -237,9 +246,10 @@ class Run:
         if call["ask"] == "mean":
             return self._mean(call["round"]) if all(rank in self._buffers for rank in busy) else None
         key = call["key"]
-        if key not in self._replies and (call["round"] < 0 or all((rank, key) in self._values for rank in busy)):
-            self._replies[key] = json.dumps([self._values.get((rank, key)) for rank in range(self.count)]).encode()
-        return self._replies.get(key)
+        which = (key, call["round"]) if key == "waiting" else key  # the only key that is gathered anew in each round
+        if which not in self._replies and (call["round"] < 0 or all((rank, key) in self._values for rank in busy)):
+            self._replies[which] = json.dumps([self._values.get((rank, key)) for rank in range(self.count)]).encode()
+        return self._replies.get(which)
 
     def _mean(self, round):
         if not self._replies.get(round):
@@ -259,5 +269,10 @@ def _mean_of(published):
             (count,) = struct.unpack_from("<I", data, start - 4)
             tensors.setdefault(data[:start], []).append(np.frombuffer(data, "<f4", count, start))
             data = data[start + 4 * count :]
-    tensors = {head: each[:1] if head[4:5] == b"=" else each for head, each in tensors.items()}  # whole numbers
-    return b"".join(head + np.mean(each, 0, np.float64).astype("<f4").tobytes() for head, each in tensors.items())
+    return b"".join(head + _combined(head[4:], each).astype("<f4").tobytes() for head, each in tensors.items())
+
+
+def _combined(name, each):
+    if name.startswith(b"=~"):  # float64 in pieces of 16 bits
+        return np.mean([numbers.astype("<u2").view("<f8") for numbers in each], 0).view("<u2")
+    return each[0] if name.startswith(b"=") else np.mean(each, 0, np.float64)

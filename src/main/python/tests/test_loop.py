@@ -21,7 +21,7 @@ def test_the_run_describes_the_loop(finished):
     )
     assert run.understood[0] == (
         "2 workers; 4 batches of 4 in each epoch; 6 of 6 tensors are exchanged, after every 2 steps of SGD;"
-        " buffers are averaged if they change; saved for a restart: SGD, StepLR"
+        " buffers are shared if they change; saved for a restart: SGD, StepLR"
     )
     assert run.values("seen") == [[[rank, 2, 4, 4], [rank, 2, 8, 4]] for rank in range(2)]
     assert run.description[0]["dimension"] == 55 and run.description[0]["layers"][0] == {"name": "0.0.weight", "shape": [6, 4]}

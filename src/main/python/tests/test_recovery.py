@@ -30,7 +30,7 @@ def moments(round, rank):
     "saved, whose, chunk", [(False, "that worker's", 1 << 20), (False, "that worker's", 100), (True, "its own", 1 << 20)]
 )
 def test_a_returning_worker_takes_its_own_recent_moments_or_a_peers(new_run, saved, whose, chunk):
-    chunks = f"    import laconic._loop.peers\n    laconic.peers.CHUNK_BYTES = {chunk}\n"
+    chunks = f"    import laconic._loop.peers\n    laconic._loop.peers.CHUNK_BYTES = {chunk}\n"
     run = new_run(script(MOMENTS + chunks, epochs=3)).start().train(1)
     if saved:
         run.request("keep")
@@ -79,7 +79,7 @@ def test_a_worker_without_any_state_warns(new_run):
 
 
 def test_a_lone_worker_continues_from_its_periodic_state(new_run):
-    often = "laconic._loop.checkpoint.EVERY_SECONDS = laconic.checkpoint.COST = 0"
+    often = "laconic._loop.checkpoint.EVERY_SECONDS = laconic._loop.checkpoint.COST = 0"
     run = new_run(script(often, loader="range(0, 20, 4)", interface="steps"), workers=1).start().train(4)
     run.request("look")  # The worker saves after it has answered the round.
     run.kill()

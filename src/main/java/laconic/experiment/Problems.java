@@ -46,7 +46,8 @@ public final class Problems {
             LocalStepPlan rounds,
             Scripts scripts,
             int range,
-            boolean sendsModel) {}
+            boolean sendsModel,
+            long evaluateEvery) {}
 
     /**
      * A problem, and its settings including computed values.

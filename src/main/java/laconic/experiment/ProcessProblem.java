@@ -120,7 +120,13 @@ public final class ProcessProblem {
         int group = s.get(PROCESSES_PER_WORKER) == null
                 ? 1
                 : s.get(PROCESSES_PER_WORKER).intValue();
-        Script script = given.scripts().script(s.get(SCRIPT), s.get(ARGUMENTS)).inGroupsOf(group);
+        int known = s.get(LAYERS) == null
+                ? 0
+                : layers(s.get(LAYERS)).stream().mapToInt(Layer::size).sum();
+        Script script = given.scripts()
+                .script(s.get(SCRIPT), s.get(ARGUMENTS))
+                .inGroupsOf(group)
+                .inRun(given.evaluateEvery(), known);
         if (!Files.exists(script.file()) || Files.isDirectory(script.file())) {
             throw s.place(SCRIPT).refuse("= " + s.get(SCRIPT) + ": there is no file " + script.file());
         }

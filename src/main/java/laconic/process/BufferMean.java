@@ -3,25 +3,65 @@ package laconic.process;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
 /**
- * Averages the workers' model buffers, such as batch norm statistics. A tensor is encoded as its name's length, the name, a count, and that
- * many float32, all little-endian. A name that begins with {@code =} marks integers, which are taken from the first worker.
+ * Combines the workers' model buffers, such as batch norm statistics. A tensor is encoded as its name's length, the name, a count, and that
+ * many float32, all little-endian. The name's prefix gives the rule:
+ *
+ * <ul>
+ *   <li>none: the mean;
+ *   <li>{@code =~}: the mean of float64 values, each in four pieces of 16 bits;
+ *   <li>{@code =}: the first worker's numbers;
+ *   <li>{@code ?}: no numbers. The entry marks that the request of this name needs tensors that a worker has left out.
+ * </ul>
  */
 final class BufferMean {
 
+    private static final String FLOAT64 = "=~";
+    private static final int PIECES = Double.SIZE / Short.SIZE;
+
     private static final class Sum {
+        private final boolean wide;
         private final double[] numbers;
         private int workers;
 
-        Sum(int count) {
-            numbers = new double[count];
+        Sum(String name, int count) {
+            wide = name.startsWith(FLOAT64);
+            numbers = new double[wide ? count / PIECES : count];
+        }
+
+        int count() {
+            return wide ? PIECES * numbers.length : numbers.length;
+        }
+
+        void add(ByteBuffer in) {
+            workers++;
+            for (int j = 0; j < numbers.length; j++) {
+                long bits = 0;
+                for (int piece = 0; wide && piece < PIECES; piece++) {
+                    bits |= (long) in.getFloat() << Short.SIZE * piece;
+                }
+                numbers[j] += wide ? Double.longBitsToDouble(bits) : in.getFloat();
+            }
+        }
+
+        void writeMean(ByteBuffer out) {
+            for (double number : numbers) {
+                long bits = Double.doubleToLongBits(number / workers);
+                for (int piece = 0; piece < (wide ? PIECES : 1); piece++) {
+                    out.putFloat(wide ? bits >>> Short.SIZE * piece & 0xffff : (float) (number / workers));
+                }
+            }
         }
     }
+
+    /** A tensor's name, and its numbers. */
+    private record Entry(String name, ByteBuffer numbers) {}
 
     private BufferMean() {}
 
@@ -49,35 +89,44 @@ final class BufferMean {
         long newest = present.stream().mapToLong(BufferMean::round).max().orElse(0);
         present.stream().filter(each -> round(each) == newest).forEach(each -> add(each, sums));
         int length = sums.entrySet().stream()
-                .mapToInt(each ->
-                        2 * Integer.BYTES + each.getKey().length() + Float.BYTES * each.getValue().numbers.length)
+                .mapToInt(each -> 2 * Integer.BYTES
+                        + each.getKey().length()
+                        + Float.BYTES * each.getValue().count())
                 .reduce(0, Math::addExact);
         ByteBuffer mean = ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN);
         sums.forEach((name, sum) -> {
             mean.putInt(name.length()).put(name.getBytes(StandardCharsets.ISO_8859_1));
-            mean.putInt(sum.numbers.length);
-            for (double number : sum.numbers) {
-                mean.putFloat((float) (number / sum.workers));
-            }
+            sum.writeMean(mean.putInt(sum.count()));
         });
         return mean.array();
     }
 
+    /** Whether a result of {@link #of} lacks tensors that a request needs. */
+    static boolean lacksTensorsFor(String request, byte[] mean) {
+        return mean != null && entries(mean, 0).stream().anyMatch(each -> each.name.equals("?" + request));
+    }
+
     private static void add(byte[] buffers, Map<String, Sum> sums) {
-        ByteBuffer in = ByteBuffer.wrap(buffers).order(ByteOrder.LITTLE_ENDIAN).position(Long.BYTES);
+        for (Entry entry : entries(buffers, Long.BYTES)) {
+            int count = entry.numbers.remaining() / Float.BYTES;
+            Sum sum = sums.computeIfAbsent(entry.name, name -> new Sum(name, count));
+            if (sum.count() == count && (sum.workers == 0 || sum.wide || !entry.name.startsWith("="))) {
+                sum.add(entry.numbers);
+            }
+        }
+    }
+
+    private static List<Entry> entries(byte[] buffers, int from) {
+        List<Entry> entries = new ArrayList<>();
+        ByteBuffer in = ByteBuffer.wrap(buffers).order(ByteOrder.LITTLE_ENDIAN).position(from);
         while (in.hasRemaining()) {
             int nameLength = in.getInt();
             String name = new String(buffers, in.position(), nameLength, StandardCharsets.ISO_8859_1);
-            int count = in.position(in.position() + nameLength).getInt();
-            int start = in.position();
-            in.position(start + Math.multiplyExact(Float.BYTES, count));
-            Sum sum = sums.computeIfAbsent(name, key -> new Sum(count));
-            if (sum.numbers.length == count && (sum.workers == 0 || !name.startsWith("="))) {
-                sum.workers++;
-                for (int j = 0; j < count; j++) {
-                    sum.numbers[j] += in.getFloat(start + Float.BYTES * j);
-                }
-            }
+            int length = Math.multiplyExact(
+                    Float.BYTES, in.position(in.position() + nameLength).getInt());
+            entries.add(new Entry(name, in.slice(in.position(), length).order(ByteOrder.LITTLE_ENDIAN)));
+            in.position(in.position() + length);
         }
+        return entries;
     }
 }

@@ -85,6 +85,11 @@ final class LoopProcesses implements ModelProcesses.Backend {
     }
 
     @Override
+    public CompletableFuture<byte[]> completed(int worker, byte[] buffers, long round, String request) {
+        return loop(worker).completed(buffers, round, request);
+    }
+
+    @Override
     public CompletableFuture<Void> saveState(int worker) {
         return launcher.canStart() ? loop(worker).process().saveState() : CompletableFuture.completedFuture(null);
     }

@@ -35,6 +35,11 @@ public final class ModelProcesses implements AutoCloseable {
             return CompletableFuture.completedFuture(JsonChannel.NO_BYTES);
         }
 
+        /** As {@link TrainingLoop#completed}. */
+        default CompletableFuture<byte[]> completed(int worker, byte[] buffers, long round, String request) {
+            return CompletableFuture.completedFuture(buffers);
+        }
+
         /** Makes a worker's process save its state other than the model. */
         default CompletableFuture<Void> saveState(int worker) {
             return CompletableFuture.completedFuture(null);
@@ -149,6 +154,14 @@ public final class ModelProcesses implements AutoCloseable {
             return ((LoopProcesses) kind()).loop(worker);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    CompletableFuture<byte[]> completed(int worker, byte[] buffers, long round, String request) {
+        try {
+            return kind().completed(worker, buffers, round, request);
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
         }
     }
 

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -32,7 +31,7 @@ final class PublishedState {
     private static final long POLL_MILLIS = 10;
     private static final long BUSY = Long.MIN_VALUE;
 
-    private final Map<String, byte[]> values = new ConcurrentHashMap<>();
+    private final KeyedValues<byte[]> values = new KeyedValues<>();
     /** Keyed by completed rounds. A worker is at most one round ahead of those that wait for it. */
     private final ConcurrentNavigableMap<Long, byte[]> buffers = new ConcurrentSkipListMap<>();
 

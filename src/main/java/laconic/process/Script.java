@@ -64,6 +64,20 @@ public record Script(
         return processes == 1 ? this : with(Map.of(GROUP, Integer.toString(processes)));
     }
 
+    /**
+     * A copy whose training loop knows these facts of its run.
+     *
+     * @param evaluateEvery the loop sends its large buffers in the rounds that are evaluated
+     * @param dimension of a run that has begun, else 0. Release 024cb729 counted an EMA's parameters in it
+     */
+    public Script inRun(long evaluateEvery, int dimension) {
+        return with(Map.of(
+                "LACONIC_EVALUATE_EVERY",
+                Long.toString(evaluateEvery),
+                "LACONIC_DIMENSION",
+                Integer.toString(dimension)));
+    }
+
     int groupSize() {
         return Integer.parseInt(environment.getOrDefault(GROUP, "1"));
     }

@@ -79,8 +79,14 @@ public final class ScriptEvaluator {
                     StoredVector start = processes.runStart();
                     Parameters x = held == null ? start.plus(Parameters.of(request.x())) : start.plus(held);
                     processes.setLatestModel(x);
-                    return scriptRequest -> processes.ask(
-                            worker, new ScriptRequest.WithBuffers(scriptRequest, buffers), x, state, NONE);
+                    return scriptRequest -> processes
+                            .completed(
+                                    worker,
+                                    buffers,
+                                    round,
+                                    scriptRequest instanceof ScriptRequest.Export ? "export" : "look")
+                            .thenCompose(all -> processes.ask(
+                                    worker, new ScriptRequest.WithBuffers(scriptRequest, all), x, state, NONE));
                 });
         return new Answer(request.round(), asker.thenCompose(each -> result(request.round(), each))) {
             private CompletableFuture<Chunks> file;

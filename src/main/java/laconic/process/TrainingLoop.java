@@ -3,7 +3,6 @@ package laconic.process;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -53,9 +52,10 @@ public final class TrainingLoop implements RoundSettings.Worker {
     private final int dimension;
     private final int range;
     private final IntFunction<TrainingLoop> localLoops;
-    private final Map<String, CompletableFuture<byte[]>> gathered = new HashMap<>();
+    private final KeyedValues<CompletableFuture<byte[]>> gathered = new KeyedValues<>();
     private final TreeMap<Long, CompletableFuture<byte[]>> trainingMeans = new TreeMap<>();
     private final TreeMap<Long, CompletableFuture<byte[]>> evaluationMeans = new TreeMap<>();
+    private final TreeMap<Long, CompletableFuture<byte[]>> wholeMeans = new TreeMap<>();
     private final RoundSettings automatic;
 
     /** When the loop reported its last round, by {@code System.nanoTime}. */
@@ -179,6 +179,23 @@ public final class TrainingLoop implements RoundSettings.Worker {
         return callFirstReachable("mean " + round + " " + waits, 0);
     }
 
+    /**
+     * The mean for a request, {@code look} or {@code export}. Loops do not publish large buffers in every round. If the request needs
+     * these, they are fetched from the scripts, which answer at the end of their rounds.
+     *
+     * @param mean of what the loops have published
+     */
+    CompletableFuture<byte[]> completed(byte[] mean, long round, String request) {
+        return BufferMean.lacksTensorsFor(request, mean)
+                ? callFirstReachable("whole-mean " + round, 0)
+                        .thenApply(whole -> whole == null || whole.length == 0 ? mean : whole)
+                : CompletableFuture.completedFuture(mean);
+    }
+
+    private CompletableFuture<byte[]> meanForFile(long round) {
+        return mean(round, false).thenCompose(mean -> completed(mean, round, "export"));
+    }
+
     /** Fetches the run's initial model from the first worker that has it; null if none has. */
     CompletableFuture<StoredVector> start() {
         return fetch(which -> callFirstReachable("start " + which, 0));
@@ -237,7 +254,14 @@ public final class TrainingLoop implements RoundSettings.Worker {
         return switch (words[0]) {
             case "gather" -> gather(words[2], words[1]);
             case "value" -> published.value(words[2], Long.parseLong(words[1]));
-            case "mean" -> average(Long.parseLong(words[1]), Boolean.parseBoolean(words[2]));
+            case "mean" ->
+                average(
+                        Boolean.parseBoolean(words[2]) ? trainingMeans : evaluationMeans,
+                        Long.parseLong(words[1]),
+                        "buffers " + words[1] + " " + words[2]);
+            case "whole-mean" -> average(wholeMeans, Long.parseLong(words[1]), "tensors " + words[1]);
+            case "tensors" ->
+                process.state(("{\"tensors\":" + Long.parseLong(words[1]) + "}").getBytes(StandardCharsets.UTF_8));
             case "buffers" -> published.buffers(Long.parseLong(words[1]), Boolean.parseBoolean(words[2]));
             case "state" -> process.state(argument);
             case "stop" ->
@@ -251,21 +275,23 @@ public final class TrainingLoop implements RoundSettings.Worker {
 
     /** All workers' values for a key, as a JSON list. */
     private synchronized CompletableFuture<byte[]> gather(String key, String round) {
-        String which = key.equals(WAITING) ? key + round : key;
-        gathered.remove(WAITING + (Long.parseLong(round) - 2));
-        return gathered.computeIfAbsent(
-                which, absent -> callAll("value " + round + " " + key).thenApply(values -> values.stream()
-                        .map(each -> each == null ? "null" : new String(each, StandardCharsets.UTF_8))
-                        .collect(Collectors.joining(",", "[", "]"))
-                        .getBytes(StandardCharsets.UTF_8)));
+        String which = key.equals(WAITING) ? key + " " + round : key;
+        CompletableFuture<byte[]> result = gathered.get(which);
+        if (result == null) {
+            result = callAll("value " + round + " " + key).thenApply(values -> values.stream()
+                    .map(each -> each == null ? "null" : new String(each, StandardCharsets.UTF_8))
+                    .collect(Collectors.joining(",", "[", "]"))
+                    .getBytes(StandardCharsets.UTF_8));
+            gathered.put(which, result);
+        }
+        return result;
     }
 
-    /** A mean computed without waiting may lack some loops, so it has a separate cache. */
-    private synchronized CompletableFuture<byte[]> average(long round, boolean waits) {
-        TreeMap<Long, CompletableFuture<byte[]>> known = waits ? trainingMeans : evaluationMeans;
+    /** Each kind of mean has its own cache, {@code known}: one computed without waiting may lack some loops. */
+    private synchronized CompletableFuture<byte[]> average(
+            TreeMap<Long, CompletableFuture<byte[]>> known, long round, String topic) {
         known.headMap(round - 1).clear();
-        return known.computeIfAbsent(
-                round, absent -> callAll("buffers " + round + " " + waits).thenApplyAsync(BufferMean::of));
+        return known.computeIfAbsent(round, absent -> callAll(topic).thenApplyAsync(BufferMean::of));
     }
 
     private CompletableFuture<List<byte[]>> callAll(String topic) {
@@ -295,7 +321,7 @@ public final class TrainingLoop implements RoundSettings.Worker {
 
     /** Exports x as the model after {@code round} rounds; null if the script cannot write the file. */
     public CompletableFuture<Report.ModelFile> export(long round, Parameters x) {
-        return mean(round, false)
+        return meanForFile(round)
                 .thenCompose(buffers -> ScriptEvaluator.exportModel(
                         range,
                         export -> process.ask(
@@ -308,7 +334,7 @@ public final class TrainingLoop implements RoundSettings.Worker {
         if (savesState) {
             process.saveState();
         }
-        return mean(round, false)
+        return meanForFile(round)
                 .thenCompose(buffers -> process.release(x, buffers))
                 .handleAsync((done, e) -> closeProcess(e == null ? "" : cause(e)), LoopProcesses.THREADS);
     }

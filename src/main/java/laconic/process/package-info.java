@@ -44,7 +44,10 @@
  * {progress, ask: "gather", key, round}, {progress, ask: "mean", round}, {progress, ask: "state", worker, bytes}
  * </pre>
  *
- * A loop maps two ranges of its {@code range} length instead of whole vectors; range k uses slot k mod 2. With {@code copy} it requests a
+ * The JVM itself sends {@code state} with {@code {tensors: round}} if it needs buffers that the loop has not published; see
+ * {@link laconic.process.BufferMean}.
+ *
+ * <p>A loop maps two ranges of its {@code range} length instead of whole vectors; range k uses slot k mod 2. With {@code copy} it requests a
  * range of x, or delivers a range of its first parameters. Each reply is an empty object.
  *
  * <p>A loop reports through its {@link laconic.process.LoopVector}, which it confirms by {@code spans}. {@code steps} names that file as

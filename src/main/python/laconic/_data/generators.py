@@ -21,9 +21,15 @@ def seed_all(*address: object) -> None:
     """Seeds the global generators, those of accelerators included."""
     seed = seed_of(*address)
     _seed_cpu(seed)
-    torch = sys.modules.get("torch")
-    if torch and (torch.cuda.is_initialized() or torch.backends.mps.is_available()):
-        torch.manual_seed(seed)  # Without an accelerator this call would store a stack trace each time.
+    if "torch" in sys.modules:
+        _accelerators().seed_generators(seed)
+
+
+def _accelerators() -> Any:
+    """The module `_device`. It imports torch, which a served function may lack and which a script must import first."""
+    from laconic import _device
+
+    return _device
 
 
 def _seed_cpu(seed: int) -> None:
@@ -36,7 +42,7 @@ def _seed_cpu(seed: int) -> None:
 def states(cuda: bool = True) -> tuple[Any, ...]:
     torch = sys.modules["torch"]
     found = random.getstate(), np.random.get_state(), torch.get_rng_state()
-    return (*found, torch.cuda.get_rng_state()) if cuda and torch.cuda.is_initialized() else found
+    return (*found, *_accelerators().generator_states()) if cuda else found
 
 
 def restore(saved: tuple[Any, ...]) -> None:
@@ -45,8 +51,7 @@ def restore(saved: tuple[Any, ...]) -> None:
     random.setstate(saved[0])
     np.random.set_state(saved[1])
     torch.set_rng_state(saved[2])
-    if len(saved) > 3 and torch.cuda.is_available():
-        torch.cuda.set_rng_state(saved[3])
+    _accelerators().restore_generators(saved[3:])
 
 
 @contextmanager

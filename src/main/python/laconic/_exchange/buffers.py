@@ -1,143 +1,224 @@
-"""Averages the tensors that change outside the exchanged vector: batch norm's statistics, an EMA, a layer that is unfrozen later.
+"""Combines the tensors that change outside the exchanged vector: a model's buffers, an EMA, a layer that is unfrozen later.
 
-They are not compressed. Buffers are averaged when the script gets the common model, and trained parameters after every round.
-A tensor that never changes costs no traffic.
+They are not compressed, and a tensor that never changes costs no traffic. Each has one of three rules:
+
+* A parameter that an optimizer moves is averaged after every round.
+* Batch norm's statistics and an EMA are averaged when the script gets the common model.
+* Any other buffer is copied from the first worker, as by DistributedDataParallel: a mean of masks or codebooks means nothing.
 """
 
 from __future__ import annotations
 
 import hashlib
-import struct
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from contextlib import contextmanager
+from typing import Any, Callable
 
-import numpy as np
 import torch
 
+from laconic import _device
+from laconic._channel import group
+from laconic._exchange import packing
+from laconic._exchange.changes import Changes
+from laconic._exchange.mirrors import Mirror
 from laconic.errors import UsageError
 
-SAMPLE = 4096
-"""The size of the sample that shows whether a tensor has changed. Its version counter misses changes through `.data`."""
+STATISTICS = "running_mean", "running_var"
 
-COPIED = "="
-"""The name prefix of an integer tensor, such as a counter. The first worker's values replace the mean, and travel in 16-bit pieces."""
+COUNTER = "num_batches_tracked"
+"""Batch norm's. It advances alike in all workers, so it needs no copy during the training."""
 
 
 class Buffers:
-    """The model's buffers and frozen parameters, and parameters outside the model that an optimizer holds."""
+    """The model's buffers and frozen parameters, its mirrors, and parameters outside the model that an optimizer holds."""
 
-    def __init__(self, model: torch.nn.Module, exchanged: set[int], outside: Mapping[str, torch.Tensor]) -> None:
-        """exchanged: the ids of the parameters that are in the vector."""
-        self.outside = dict(outside)
-        self._places: dict[str, tuple[torch.nn.Module, str]] = {}  # A module may replace a buffer.
-        seen = set(exchanged)
-        for prefix, module in model.named_modules():
-            for name, tensor in [*module.named_parameters(recurse=False), *module.named_buffers(recurse=False)]:
-                plain = tensor.layout == torch.strided and not tensor.is_quantized and not tensor.is_meta
-                if plain and tensor.numel() and id(tensor) not in seen and name not in module._non_persistent_buffers_set:
-                    seen.add(id(tensor))
-                    self._places[f"{prefix}.{name}".lstrip(".")] = module, name
-        self.names = [*self._places, *self.outside]
+    def __init__(
+        self, model: torch.nn.Module, exchanged: Iterable[torch.Tensor], outside: Mapping[str, torch.Tensor], mirrors: Mapping[str, Mirror]
+    ) -> None:
+        """exchanged: the parameters that are in the vector. mirrors: those outside the model; the caller may add more later."""
+        self.outside, self.mirrors = dict(outside), mirrors
+        self.following: set[int] = set()  # the ids of parameters that require a gradient, and that no optimizer moves
         self.changed: list[str] = []
-        self.trained: list[str] = []  # the changed tensors that an optimizer updates
-        self._unchanged = {name: _fingerprint(self[name]) for name in self.names}
+        self._model, self._exchanged = model, list(exchanged)
+        self._shapes = {p.shape for p in self._exchanged}
+        self._places: dict[str, tuple[Any, Any]] = {}  # a dict or list, and a key: a module may replace a buffer
+        self._mirror_of: dict[str, str] = {}
+        self._changes = Changes()
+        self.look_now()
+        self.changed.clear()
 
-    def __getitem__(self, name: str) -> torch.Tensor:
-        tensor: torch.Tensor = self.outside[name] if name in self.outside else getattr(*self._places[name])
+    def _find(self) -> None:
+        """A buffer may appear during the training, as a mask of pruning does."""
+        self._places, self._mirror_of = {name: (self.outside, name) for name in self.outside}, {}
+        seen = set(map(id, [*self._exchanged, *self.outside.values()]))
+        for root, owner in {"": self._model, **self.mirrors}.items():
+            for name, container, key in _places(owner, f"{root}/" if root else ""):
+                tensor = container[key]
+                if tensor is None or id(tensor) not in seen and _is_plain(tensor):
+                    seen.add(id(tensor))
+                    self._places[name] = container, key
+                    self._mirror_of.update({name: root} if root else {})
+        self.changed = [name for name in self.changed if name in self]
+
+    def __contains__(self, name: str) -> bool:
+        """Whether there is a tensor of this name that has values."""
+        tensor = self._get(name)
+        return tensor is not None and tensor.numel() > 0
+
+    def _get(self, name: str) -> torch.Tensor | None:
+        container, key = self._places.get(name, ({}, None))
+        tensor: torch.Tensor | None = container.get(key) if isinstance(container, dict) else container[key]
         return tensor
 
-    def find_changes(self) -> list[str]:
-        """Updates `changed` and `trained`. Returns the names that are new in `trained`."""
-        for name, (version, sample) in list(self._unchanged.items()):
-            now = _fingerprint(self[name])
-            if now[0] != version or not torch.equal(now[1], sample):
-                del self._unchanged[name]
-                self.changed.append(name)
-        new = [name for name in self.changed if name not in self.trained and _is_trained(self[name])]
-        self.trained += new
-        return new
+    def __getitem__(self, name: str) -> torch.Tensor:
+        container, key = self._places[name]
+        tensor: torch.Tensor = container[key]
+        return tensor
 
-    def packed(self) -> bytes:
-        """The changed tensors as Laconic averages them: for each a name, a count, and that many float32."""
-        parts = []
-        for name in self.changed:
-            tensor = self[name].detach().cpu()
-            if tensor.is_floating_point():
-                text, numbers = name.encode(), tensor.float().numpy()
-            elif tensor.is_complex():
-                continue
-            else:
-                text, numbers = (COPIED + name).encode(), tensor.long().numpy().astype("<i8").reshape(-1).view("<u2")
-            parts += [struct.pack("<I", len(text)), text, struct.pack("<I", numbers.size), numbers.astype("<f4").tobytes()]
-        return b"".join(parts)
+    @property
+    def names(self) -> list[str]:
+        return [name for name in self._places if name in self]
 
-    def load_mean(self, packed: bytes, only_trained: bool = False) -> None:
-        """Loads the workers' mean, which the JVM has computed."""
-        means = _unpacked(packed)
-        self.load({name: means[name] for name in means if name in (self.trained if only_trained else self.names)})
+    def without(self, names: Iterable[str], mirrors: Iterable[str]) -> list[str]:
+        """The names that belong to none of these mirrors."""
+        mirrors = set(mirrors)
+        return [name for name in names if name in self and self._mirror_of.get(name) not in mirrors]
+
+    @property
+    def trained(self) -> list[str]:
+        """The changed parameters that an optimizer moves."""
+        return [name for name in self.without(self.changed, self.mirrors) if self._is_trained(self[name])]
+
+    def _is_trained(self, tensor: torch.Tensor) -> bool:
+        return isinstance(tensor, torch.nn.Parameter) and tensor.requires_grad and id(tensor) not in self.following
+
+    @property
+    def copied(self) -> list[str]:
+        """The model's changed buffers that come from the first worker."""
+        return [name for name in self.without(self.changed, self.mirrors) if not self._is_averaged(name) and not name.endswith(COUNTER)]
+
+    def _is_averaged(self, name: str) -> bool:
+        tensor, (container, _) = self[name], self._places[name]
+        is_weight = isinstance(tensor, torch.nn.Parameter) or any(container is each for each in self.mirrors.values())
+        follows = is_weight and (name in self._mirror_of or tensor.shape in self._shapes)
+        return tensor.is_floating_point() and (self._is_trained(tensor) or follows or name.endswith(STATISTICS))
+
+    def size(self, names: Iterable[str]) -> int:
+        """In bytes."""
+        return sum(self[name].numel() * self[name].element_size() for name in names)
+
+    def look(self, downloads: _device.Downloads) -> Callable[[], list[str]]:
+        """After `downloads.wait`, the result updates `changed`, and gives the names that have changed since the last look."""
+        self._find()
+        changes = group.current.on_leader(lambda: self._changes.look(self.values(self.names, False), set(self.changed), downloads))
+
+        def changed() -> list[str]:
+            return changes() if changes else []
+
+        def finish() -> list[str]:
+            names = group.current.from_leader(changed)
+            self.changed = list(dict.fromkeys([*self.changed, *names]))
+            return names
+
+        return finish
+
+    def look_now(self) -> list[str]:
+        downloads = _device.Downloads()
+        finish = self.look(downloads)
+        downloads.wait()
+        return finish()
+
+    def pack(self, names: Iterable[str], worker: int, downloads: _device.Downloads, entries: dict[str, bytes]) -> None:
+        """Puts the tensors' entries into `entries`, by the end of `downloads.wait`."""
+
+        def add(name: str, averaged: bool) -> Callable[[torch.Tensor], None]:
+            return lambda values: entries.update({name: packing.mean(name, values) if averaged else packing.copy(name, values, worker)})
+
+        for name in names:
+            downloads.add(self[name].detach(), add(name, self._is_averaged(name)))
+
+    def load_entries(self, entries: Mapping[str, packing.Entry]) -> None:
+        """Loads what the JVM has combined."""
+        self._find()
+        for name, (values, worker) in entries.items():
+            if worker is not None and name in self._places:
+                self._put(name, values)
+            elif name in self and self[name].numel() == values.numel():
+                self._put(name, values.view(self[name].shape))
 
     @contextmanager
-    def using(self, packed: bytes) -> Iterator[list[torch.Tensor]]:
-        """Loads the mean for the `with` block, and then restores this worker's values. Yields the tensors that have a mean."""
-        own = {name: self[name].detach().clone() for name in _unpacked(packed) if name in self.names}
-        self.load_mean(packed)
+    def using(self, entries: Mapping[str, packing.Entry]) -> Iterator[list[torch.Tensor]]:
+        """Loads the entries for the `with` block, and then restores this worker's values. Yields the tensors that have an entry."""
+        self._find()
+        own = {name: _device.to_host(self[name], copy=True) for name in entries if self._get(name) is not None}
+        restored = [self._changes.lend(name, self[name]) for name in own]
+        absent = [self._places[name] for name in entries if name in self._places and name not in own]
+        self.load_entries(entries)
         try:
-            yield [self[name] for name in own]
+            yield [self[name] for name in entries if name in self]
         finally:
-            self.load(own)
+            for name, values in own.items():
+                self._put(name, values)
+            for container, key in absent:
+                container[key] = None
+            for each in restored:
+                each()
 
-    def digests(self) -> dict[str, str]:
-        """The shape and a hash of each tensor."""
-        return {name: f"{list(self[name].shape)} {_digest(self[name])}" for name in self.names}
+    def values(self, names: Iterable[str], detached: bool = True) -> dict[str, torch.Tensor]:
+        return {name: self[name].detach() if detached else self[name] for name in names}
 
-    def values(self, names: list[str]) -> dict[str, torch.Tensor]:
-        return {name: self[name].detach() for name in names}
+    def restore(self, values: Mapping[str, torch.Tensor]) -> None:
+        """Loads the changed tensors of a saved state."""
+        self._find()
+        known = [name for name in values if name in self._places]
+        for name in known:
+            self._put(name, _device.to_host(values[name]))
+        self.changed = list(dict.fromkeys([*self.changed, *known]))
 
     @torch.no_grad()
-    def load(self, values: Mapping[str, torch.Tensor]) -> None:
-        for name, value in values.items():
-            if name in self.names and self[name].numel() == value.numel():
-                self[name].copy_(value.view(self[name].shape))
+    def _put(self, name: str, values: torch.Tensor) -> None:
+        """values: on the host."""
+        tensor, (container, key) = self._get(name), self._places[name]
+        if tensor is None:
+            container[key] = tensor = _device.upload(values.clone(), self._exchanged[0].device)
+        elif tensor.shape != values.shape:
+            tensor.data = _device.upload(values.to(tensor.dtype, copy=True), tensor.device)
+        else:
+            with torch.inference_mode(tensor.is_inference()), torch.no_grad():
+                tensor.copy_(_device.upload(values, tensor.device))
+        self._changes.accept(name, tensor, values)
 
-    def load_initial(self, values: Mapping[str, torch.Tensor], digests: Mapping[str, str], worker: str) -> None:
-        """Loads another worker's initial tensors. Raises a UsageError if their names or shapes differ."""
-        theirs = {name: digest.rpartition(" ")[0] for name, digest in digests.items()}
-        own = {name: str(list(self[name].shape)) for name in self.names}
-        for name in {**own, **theirs}:
-            if own.get(name) != theirs.get(name):
+    def digests(self) -> dict[str, str]:
+        """The shape and a hash of each tensor, except those of mirrors."""
+        return {name: f"{list(self[name].shape)} {_digest(self[name])}" for name in self.without(self.names, self.mirrors)}
+
+    def load_initial(self, values: Mapping[str, torch.Tensor], digests: Mapping[str, str], own: Mapping[str, str], worker: str) -> None:
+        """Loads another worker's initial tensors. Raises a UsageError if that worker's `digests` have other names or shapes."""
+        theirs, ours = ({name: digest.rpartition(" ")[0] for name, digest in each.items()} for each in (digests, own))
+        for name in {**ours, **theirs}:
+            if ours.get(name) != theirs.get(name):
                 raise UsageError(
-                    f"the workers' models differ: {name} is {own.get(name, 'missing')} in {worker} and"
+                    f"the workers' models differ: {name} is {ours.get(name, 'missing')} in {worker} and"
                     f" {theirs.get(name, 'missing')} in the first worker; all must build the same model"
                 )
-        self.load(values)
-        self._unchanged.update({name: _fingerprint(self[name]) for name in values if name in self._unchanged})
+        for name in values.keys() - self.changed:
+            self._put(name, _device.to_host(values[name]))
 
 
-def _is_trained(tensor: torch.Tensor) -> bool:
-    return isinstance(tensor, torch.nn.Parameter) and tensor.requires_grad
+def _places(owner: Mirror, prefix: str) -> Iterator[tuple[str, Any, Any]]:
+    """Each tensor's name, container and key."""
+    if not isinstance(owner, torch.nn.Module):
+        yield from ((f"{prefix}{key}", owner, key) for key in (owner if isinstance(owner, dict) else range(len(owner))))
+        return
+    for path, module in owner.named_modules():
+        for container, keys in _device.own_tensors(module):
+            yield from ((f"{prefix}{path}.{key}" if path else prefix + key, container, key) for key in keys)
 
 
-def _bytes(tensor: torch.Tensor) -> torch.Tensor:
-    return tensor.detach().resolve_conj().reshape(-1).clone(memory_format=torch.contiguous_format).view(torch.uint8)
-
-
-def _fingerprint(tensor: torch.Tensor) -> tuple[int, torch.Tensor]:
-    step = tensor.numel() // SAMPLE | 1  # odd, so that the sample is not one column
-    return 0 if tensor.is_inference() else tensor._version, _bytes(tensor.detach().reshape(-1)[::step]).cpu()
+def _is_plain(tensor: torch.Tensor) -> bool:
+    return not torch.nn.parameter.is_lazy(tensor) and tensor.layout == torch.strided and not tensor.is_quantized and not tensor.is_meta
 
 
 def _digest(tensor: torch.Tensor) -> str:
-    return hashlib.sha1(_bytes(tensor).cpu().numpy().data, usedforsecurity=False).hexdigest()[:16]
-
-
-def _unpacked(packed: bytes) -> dict[str, torch.Tensor]:
-    found, at = {}, 0
-    while at < len(packed):
-        (size,) = struct.unpack_from("<I", packed, at)
-        (count,) = struct.unpack_from("<I", packed, at + 4 + size)
-        numbers = np.frombuffer(packed, "<f4", count, at + 8 + size)
-        name = packed[at + 4 : at + 4 + size].decode()
-        values = numbers.astype("<u2").view("<i8") if name.startswith(COPIED) else numbers.astype(np.float32)
-        found[name.removeprefix(COPIED)] = torch.from_numpy(values)
-        at += 8 + size + 4 * count
-    return found
+    flat = _device.to_host(tensor).resolve_conj().reshape(-1).clone(memory_format=torch.contiguous_format)
+    return hashlib.sha1(flat.view(torch.uint8).numpy().data, usedforsecurity=False).hexdigest()[:16]

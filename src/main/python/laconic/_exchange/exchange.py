@@ -11,13 +11,16 @@ import mmap
 import tempfile
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
+from functools import partial
 from typing import Any, Callable
 
 import numpy as np
 import torch
 
+from laconic import _device
 from laconic._channel import group
 from laconic._exchange.trained_parameters import Piece, Spans, TrainedParameters
+from laconic._exchange.weight_copies import WeightCopies
 
 Common = Callable[[], Iterable[tuple[Piece, torch.Tensor]]]
 """Gives the common model of the present request, piece by piece."""
@@ -27,74 +30,75 @@ class Exchange:
     """Copies between the trained parameters, the vector and the common model. All processes of a worker make the same calls."""
 
     def __init__(self, trained: TrainedParameters, common: Common) -> None:
-        self._trained, self._common = trained, common
+        self.trained, self.common = trained, common
+        self.copies = WeightCopies(trained)
         self.vector = torch.empty(0)
         self.merges = False  # whether the worker keeps its own model; else each answer replaces the model
         self._rounding_errors: dict[int, torch.Tensor] = {}
-        """The rounding errors of 16-bit parameters. Without them, rounding would count as this worker's progress."""
+        """The rounding errors of parameters that are narrower than the vector. Without them, rounding would count as this worker's progress."""
         self._has_residual = False
 
-    def open(self, path: str, merges: bool) -> None:
+    def open(self, path: str, merges: bool, dtype: torch.dtype = torch.float32) -> None:
         flags = mmap.MAP_SHARED | getattr(mmap, "MAP_POPULATE", 0)  # Else page faults would slow down the first turn.
         with open(path, "r+b") as file:
-            self.vector = torch.from_numpy(np.frombuffer(mmap.mmap(file.fileno(), 0, flags), np.float32))
+            self.vector = torch.from_numpy(np.frombuffer(mmap.mmap(file.fileno(), 0, flags), np.float32)).view(dtype)
         self.merges = merges
 
     def _exact(self, piece: Piece) -> torch.Tensor:
-        values, errors = self._trained.values(piece), self._rounding_errors.get(piece.parameter)
-        return values if errors is None else values.float() + errors[piece.inside]
+        values, errors = self.trained.values(piece), self._rounding_errors.get(piece.parameter)
+        return values if errors is None else values.to(self.vector.dtype) + errors[piece.inside]
 
     def _set(self, piece: Piece, exact: torch.Tensor) -> None:
-        with self._trained.writing(piece) as values:
+        with self.trained.writing(piece) as values:
+            exact = _device.upload(exact, values.device)
             values.copy_(exact)
         if values.element_size() < exact.element_size():
             if piece.parameter not in self._rounding_errors:
-                count = self._trained.tensor(piece.parameter).numel()
+                count = self.trained.tensor(piece.parameter).numel()
                 self._rounding_errors[piece.parameter] = values.new_zeros(count, dtype=torch.bfloat16)
-            self._rounding_errors[piece.parameter][piece.inside] = exact.to(values.device) - values
+            self._rounding_errors[piece.parameter][piece.inside] = exact - values
 
     def _share(self, spans: Spans) -> None:
-        group.current.broadcast(self._trained.views(spans))
+        group.current.broadcast(self.trained.views(spans))
 
-    def report(self, spans: Spans) -> None:
-        """Writes these spans of the model to the vector. If answers replace the model, it writes how far the steps have moved them."""
+    def report(self, spans: Spans, downloads: _device.Downloads | None = None) -> None:
+        """Writes these spans of the model to the vector. If answers replace the model, it writes how far the steps have moved them.
+
+        downloads: what else comes from a GPU now. The call waits once for all.
+        """
         self.restore_residual()
-        self._write(spans)
+        downloads = downloads or _device.Downloads()
+        for piece in self.trained.pieces(spans) if not group.current.process else ():
+            downloads.add(self._exact(piece), partial(self._write, self.vector[piece.place]))
+        downloads.wait()
 
-    @group.runs_on_leader
-    def _write(self, spans: Spans) -> None:
-        """Copies from a GPU go to pinned memory, with one synchronization for all."""
-        pieces = list(self._trained.pieces(spans))
-        values: Iterable[torch.Tensor] = map(self._exact, pieces)
-        if any(p.is_cuda for p in self._trained.parameters):
-            values = [value.to("cpu", non_blocking=value.is_cuda) for value in values]
-            self._trained.synchronize()
-        for piece, value in zip(pieces, values):
-            if self.merges:
-                self.vector[piece.place].copy_(value)
-            else:
-                self.vector[piece.place].sub_(value.to("cpu", torch.float32))
+    def _write(self, part: torch.Tensor, values: torch.Tensor) -> None:
+        if self.merges:
+            part.copy_(values)
+        else:
+            part.sub_(values.to(part.dtype))
 
     def merge(self, spans: Spans) -> None:
         """Adds these spans of the vector to the model, without waiting for a GPU."""
-        self._add(spans)
-        self._share(spans)
+        with self.copies.following(spans):
+            self._add(spans)
+            self._share(spans)
 
     @group.runs_on_leader
     def _add(self, spans: Spans) -> None:
-        for piece in self._trained.pieces(spans):
-            tensor, part = self._trained.tensor(piece.parameter), self.vector[piece.place]
-            change = part.pin_memory().to(tensor.device, non_blocking=True) if tensor.is_cuda else part.to(tensor.device)
+        for piece in self.trained.pieces(spans):
+            tensor = self.trained.tensor(piece.parameter)
+            change = _device.upload(self.vector[piece.place], tensor.device, pin=spans is not self.trained.whole)
             if tensor.element_size() < change.element_size():
                 self._set(piece, self._exact(piece) + change)
             else:
-                with self._trained.writing(piece) as values:
+                with self.trained.writing(piece) as values:
                     values.add_(change)
 
     def load(self) -> None:
         """Puts the common model into the parameters, as for an evaluation. Training cannot go on from there."""
         self._take(self._copy)
-        self._share(self._trained.whole)
+        self._share(self.trained.whole)
 
     def restart(self, keep_residual: bool = False) -> None:
         """Makes the training go on from the common model.
@@ -102,20 +106,21 @@ class Exchange:
         keep_residual: whether to store this worker's difference to the common model in the vector, for `restore_residual`.
         """
         if keep_residual:
-            self.report(self._trained.whole)
+            self.report(self.trained.whole)
         self._has_residual = keep_residual
         self._rounding_errors.clear()
-        self._take(self._begin_at)
-        self._share(self._trained.whole)
+        with self.copies.following(self.trained.whole):
+            self._take(self._begin_at)
+            self._share(self.trained.whole)
 
     @group.runs_on_leader
     def _take(self, take: Callable[[Piece, torch.Tensor], object]) -> None:
-        for piece, common in self._common():
+        for piece, common in self.common():
             take(piece, common)
 
-    def _copy(self, piece: Piece, common: torch.Tensor) -> torch.Tensor:
-        with self._trained.writing(piece) as values:
-            return values.copy_(common)
+    def _copy(self, piece: Piece, common: torch.Tensor) -> None:
+        with self.trained.writing(piece) as values:
+            values.copy_(_device.upload(common, values.device))
 
     def _begin_at(self, piece: Piece, common: torch.Tensor) -> None:
         if self._has_residual:
@@ -123,54 +128,55 @@ class Exchange:
         if self.merges:
             self._set(piece, common)
         else:  # The steps begin at the common model as the parameters round it.
-            values = self._copy(piece, common)
-            self.vector[piece.place].copy_(values if values.element_size() < common.element_size() else common)
+            rounded = common.to(self.trained.tensor(piece.parameter).dtype)
+            self._copy(piece, rounded)
+            self.vector[piece.place].copy_(rounded)
 
     def restore_residual(self) -> None:
         """Adds the residual that `restart` has stored."""
         if self._has_residual:
             self._has_residual = False
-            self.merge(self._trained.whole)
+            self.merge(self.trained.whole)
 
     @group.runs_on_leader
     def differs(self) -> bool:
         """Whether the parameters differ from the common model."""
         differs = False
-        for piece, common in self._common():
+        for piece, common in self.common():
             if not differs:
-                values = self._trained.values(piece).cpu()
-                differs = not torch.equal(common.to(values.dtype).float(), values.float())
+                values = _device.to_host(self.trained.values(piece))
+                differs = not torch.equal(common.to(values.dtype).to(common.dtype), values.to(common.dtype))
         return differs
 
     @group.runs_on_leader
     def digest(self) -> str:
         """A hash of the parameters."""
         hashed = hashlib.sha1(usedforsecurity=False)
-        for tensor in self._trained.tensors():
-            hashed.update(_bytes(tensor.cpu()))
+        for tensor in self.trained.tensors():
+            hashed.update(_bytes(_device.to_host(tensor)))
         return hashed.hexdigest()
 
     @contextmanager
     def preserving(self) -> Iterator[None]:
         """Saves the parameters in a temporary file, and restores them after the `with` block."""
         with tempfile.TemporaryFile() as file:
-            for tensor in self._trained.tensors():
-                file.write(_bytes(tensor.cpu()))
+            for tensor in self.trained.tensors():
+                file.write(_bytes(_device.to_host(tensor)))
             yield
             file.seek(0)
-            for tensor in self._trained.tensors():
-                own = torch.empty(tensor.numel(), dtype=tensor.dtype)
+            for tensor in self.trained.tensors():
+                own = torch.empty(tensor.numel(), dtype=tensor.dtype, device="cpu")
                 file.readinto(_bytes(own))
                 tensor.copy_(own.view(tensor.shape))
 
     def saved(self) -> dict[str, Any]:
         """A copy of the model, for a checkpoint."""
-        return {"parameters": [tensor.to("cpu", copy=True) for tensor in self._trained.tensors()], "lost": dict(self._rounding_errors)}
+        return {"parameters": [_device.to_host(tensor, copy=True) for tensor in self.trained.tensors()], "lost": dict(self._rounding_errors)}
 
     def restore(self, saved: dict[str, Any]) -> None:
-        for tensor, value in zip(self._trained.tensors(), saved["parameters"]):
+        for tensor, value in zip(self.trained.tensors(), saved["parameters"]):
             tensor.copy_(value)
-        self._rounding_errors = {parameter: errors.reshape(-1) for parameter, errors in saved["lost"].items()}
+        self._rounding_errors = {index: errors.reshape(-1).to(self.trained.tensor(index).device) for index, errors in saved["lost"].items()}
 
 
 def _bytes(tensor: torch.Tensor) -> memoryview:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bisect import bisect_right
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Container, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from itertools import accumulate
 from typing import NamedTuple
@@ -11,7 +11,10 @@ from typing import NamedTuple
 import numpy as np
 import torch
 
+from laconic import _device
 from laconic.errors import UsageError
+
+SAMPLE = 256
 
 Spans = Iterable[Sequence[int]]
 """Parts of the flat vector, each as its first coordinate and the one behind its last."""
@@ -28,8 +31,9 @@ class Piece(NamedTuple):
 class TrainedParameters:
     """A module's parameters that require a gradient, in their order in Laconic's vectors."""
 
-    def __init__(self, model: torch.nn.Module) -> None:
-        named = {name: p for name, p in model.named_parameters() if p.requires_grad and p.numel()}
+    def __init__(self, model: torch.nn.Module, excluded: Container[int] = ()) -> None:
+        """excluded: the ids of parameters to leave out."""
+        named = {name: p for name, p in model.named_parameters() if p.requires_grad and p.numel() and id(p) not in excluded}
         if not named:
             raise UsageError("the model has no parameter that requires a gradient: there is nothing to train")
         self.parameters = list(named.values())
@@ -37,6 +41,7 @@ class TrainedParameters:
         self._bounds = [0, *accumulate(shape.numel() for shape in self.layers.values())]
         self.size = self._bounds[-1]
         self.whole: Spans = [(0, self.size)]
+        self.has_float64 = any(tensor.dtype == torch.float64 for tensor in self.tensors())
 
     def parts(self, vector: np.ndarray) -> list[torch.Tensor]:
         """Each parameter's view of a vector."""
@@ -76,10 +81,14 @@ class TrainedParameters:
             tensor = self.tensor(piece.parameter)
             yield tensor.view(-1)[piece.inside] if tensor.is_contiguous() else tensor
 
-    def synchronize(self) -> None:
-        """Waits until the GPUs have done what this process has queued."""
-        for device in {p.device for p in self.parameters if p.is_cuda}:
-            torch.cuda.current_stream(device).synchronize()
+    def devices(self) -> list[torch.device]:
+        """The accelerators that hold the parameters."""
+        return _device.devices_of(self.parameters)
+
+
+def sample(tensor: torch.Tensor) -> torch.Tensor:
+    """A copy of a few hundred values of a real tensor, as float32 on its device."""
+    return tensor.detach().reshape(-1)[:: tensor.numel() // SAMPLE | 1].to(torch.float32, copy=True)  # odd, so not one column
 
 
 def as_real(tensor: torch.Tensor) -> torch.Tensor:

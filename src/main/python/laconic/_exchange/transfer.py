@@ -4,14 +4,19 @@ from __future__ import annotations
 
 import json
 from collections import Counter
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from mmap import mmap
 from typing import Any
 
 import numpy as np
 import torch
 
+from laconic import _device
+
 SEQUENCES = {"list": list, "tuple": tuple, "set": set}
+
+COPIED_MAX = 1 << 16
+"""Smaller tensors are copied first. NumPy makes a tensor's memory fixed in size, and an observer resizes its buffers."""
 
 
 def encode(value: Any) -> bytes:
@@ -24,9 +29,10 @@ def parts(value: Any) -> list[Any]:
     return [json.dumps(_described(value, arrays)).encode(), b"\n", *arrays]
 
 
-def decode(data: bytes | mmap) -> Any:
+def decode(data: bytes | mmap, devices: Sequence[torch.device] = ()) -> Any:
+    """devices: the accelerators of this process's model. The first gets the tensors that were on an accelerator."""
     end = data.find(b"\n")
-    return _Reader(data, end + 1).value(json.loads(data[:end]))
+    return _Reader(data, end + 1, devices).value(json.loads(data[:end]))
 
 
 def _described(value: Any, arrays: list[Any]) -> Any:
@@ -37,9 +43,9 @@ def _described(value: Any, arrays: list[Any]) -> Any:
     if isinstance(value, np.ndarray):
         return {"array": _described(torch.from_numpy(value.copy()), arrays)}
     if isinstance(value, torch.Tensor) and value.layout == torch.strided:
-        flat = value.detach().cpu().resolve_conj().contiguous().reshape(-1)
+        flat = _device.to_host(value, copy=value.numel() <= COPIED_MAX).resolve_conj().contiguous().reshape(-1)
         arrays.append(flat.as_strided(flat.shape, (1,)).view(torch.uint8).numpy().data)  # A tensor of one element may have any stride.
-        return {"tensor": [str(value.dtype).partition(".")[2], list(value.shape), arrays[-1].nbytes, value.is_cuda]}
+        return {"tensor": [str(value.dtype).partition(".")[2], list(value.shape), arrays[-1].nbytes, not _device.is_on_host(value)]}
     if isinstance(value, Mapping):
         items = []
         for key, each in value.items():
@@ -56,8 +62,8 @@ def _described(value: Any, arrays: list[Any]) -> Any:
 
 
 class _Reader:
-    def __init__(self, data: bytes | mmap, at: int) -> None:
-        self._data, self._at = data, at
+    def __init__(self, data: bytes | mmap, at: int, devices: Sequence[torch.device]) -> None:
+        self._data, self._at, self._devices = data, at, devices
 
     def value(self, described: Any) -> Any:
         if not isinstance(described, dict):
@@ -72,9 +78,9 @@ class _Reader:
         items = {self.value(key): self.value(each) for key, each in content}
         return Counter(items) if kind == "counter" else items
 
-    def _tensor(self, dtype: str, shape: list[int], size: int, cuda: bool) -> torch.Tensor:
-        tensor = torch.empty(shape, dtype=getattr(torch, dtype))
+    def _tensor(self, dtype: str, shape: list[int], size: int, on_device: bool) -> torch.Tensor:
+        tensor = torch.empty(shape, dtype=getattr(torch, dtype), device="cpu")
         if size:
             tensor.reshape(-1).view(torch.uint8).numpy()[:] = np.frombuffer(self._data, np.uint8, size, self._at)
         self._at += size
-        return tensor.cuda() if cuda and torch.cuda.is_available() else tensor
+        return _device.upload(tensor, self._devices[0]) if on_device and self._devices else tensor

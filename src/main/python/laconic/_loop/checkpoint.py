@@ -7,13 +7,15 @@ import glob
 import os
 import time
 import warnings
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Callable
 
 import torch
+from torch.optim import Optimizer
 from torch.optim.lr_scheduler import ReduceLROnPlateau
 
+from laconic import _device
 from laconic._channel import group
 from laconic.errors import UsageError
 
@@ -22,7 +24,8 @@ COST = 50
 """The pause between periodic saves is at least so many times as long as the last save."""
 
 SavedState = dict[str, Any]
-"""The next `round`, the `position`, the `states` of objects, changed `buffers`, and the random generators' states as `drawn`.
+"""The next `round`, the `position`, the `states` of objects, changed `buffers`, an optimizer's `copies` of the weights,
+and the random generators' states as `drawn`.
 With a delay also the steps `taken` in that round, the fragments that are `unsent`, and beside a checkpoint the worker's own `model`.
 """
 
@@ -77,10 +80,21 @@ def load(objects: Mapping[str, Any], states: Mapping[str, Any]) -> list[str]:
             each.update(copy.deepcopy(states.get(name, {})))
         elif name in states:
             try:
-                each.load_state_dict(states[name])
+                _load_optimizer(each, states[name]) if isinstance(each, Optimizer) else each.load_state_dict(states[name])
             except (ValueError, KeyError, RuntimeError):  # as for an optimizer that got more parameters in a skipped epoch
                 failed.append(name)
     return failed
+
+
+def _load_optimizer(optimizer: Optimizer, saved: dict[str, Any]) -> None:
+    """torch rounds a loaded state to its parameter's type. Float32 master weights of a 16-bit model get their bits back here."""
+    # A ZeroRedundancyOptimizer removes the other processes' entries from what it loads.
+    optimizer.load_state_dict({**saved, "state": dict(saved["state"])} if "state" in saved else saved)
+    for index, p in enumerate(p for each in optimizer.param_groups for p in each["params"]):
+        for key, loaded in optimizer.state.get(p, {}).items():
+            value = saved.get("state", {}).get(index, {}).get(key)
+            if isinstance(value, torch.Tensor) and isinstance(loaded, torch.Tensor) and value.dtype != loaded.dtype:
+                optimizer.state[p][key] = value.to(loaded.device)
 
 
 def finish_schedules(schedulers: list[Any], position: Position) -> None:
@@ -102,7 +116,7 @@ class StateFiles:
         self._path, self._warn = path, warn
         self._next = time.monotonic() + EVERY_SECONDS
 
-    def newest(self, round: int) -> SavedState | None:
+    def newest(self, round: int, devices: Sequence[torch.device]) -> SavedState | None:
         """The last state up to a round, else the periodic one. Deletes those beside checkpoints of later, lost rounds."""
         if not self._path:
             return None
@@ -110,19 +124,22 @@ class StateFiles:
         for later in [beside.pop(each) for each in sorted(beside) if each > round]:
             if not group.current.process:
                 os.remove(later)
-        found = _read(self._path) if os.path.exists(self._path) else None
+        found: SavedState | None = _device.load(self._path, devices) if os.path.exists(self._path) else None
         if beside and not (found and max(beside) < found["round"] <= round):
-            found = _read(beside[max(beside)])
+            found = _device.load(beside[max(beside)], devices)
         return found
 
     def _beside_checkpoints(self) -> dict[int, str]:
         return {int(each.rpartition("-")[2]): each for each in glob.glob(f"{glob.escape(str(self._path))}-*")}
 
+    def is_due(self) -> bool:
+        """Whether it is time for a periodic save."""
+        return bool(self._path) and time.monotonic() >= self._next
+
     def save_periodically(self, saved: Callable[[], SavedState]) -> None:
         began = time.monotonic()
-        if self._path and began >= self._next:
-            self._write(saved(), self._path)
-            self._next = time.monotonic() + max(EVERY_SECONDS, COST * (time.monotonic() - began))
+        self._write(saved(), str(self._path))
+        self._next = time.monotonic() + max(EVERY_SECONDS, COST * (time.monotonic() - began))
 
     def save_beside_checkpoint(self, saved: SavedState) -> None:
         """Retains the previous file too, because the run's new checkpoint is not complete yet."""
@@ -145,9 +162,3 @@ class StateFiles:
         except Exception as error:  # noqa: BLE001 (a full disk, or any error of an object that cannot be pickled)
             self._warn(f"What the training loop needs after a crash cannot be saved: {error}.")
             self._path = None
-
-
-def _read(path: str) -> SavedState:
-    """A follower reads its leader's file, and must stay off the leader's GPU."""
-    saved: SavedState = torch.load(path, "cpu" if group.current.process else None, weights_only=False)
-    return saved

@@ -3,72 +3,96 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, Callable
+from typing import Any, Callable
 
 import torch
 
-from laconic import tensorfile
+from laconic import _device, tensorfile
 from laconic._channel import group
 from laconic._data.generators import preserving_generators
-from laconic._exchange import state
+from laconic._exchange import model_file, packing
+from laconic._exchange.buffers import Buffers
+from laconic._exchange.exchange import Exchange
+from laconic._loop.connection import Connection, Request
+from laconic._loop.rounds import Rounds
 from laconic.errors import UsageError
-
-if TYPE_CHECKING:
-    from laconic._loop.loop import Loop
 
 Evaluate = Callable[[], Mapping[str, Any]]
 
+Weights = Callable[[], "Mapping[str, torch.Tensor] | None"]
+"""Gives a `state_dict` of the unwrapped model, or None for the common model."""
+
 
 class CommonModel:
-    """Handles a loop's requests about the common model. Each argument `buffers` is the packed mean of the workers' buffers."""
+    """Handles a loop's requests about the common model. Their bytes are the workers' combined buffers."""
 
-    def __init__(self, loop: Loop, evaluate: Evaluate | None) -> None:
-        self._loop, self._evaluate = loop, evaluate
-        self._final: tuple[list[torch.Tensor], bytes] | None = None
+    def __init__(
+        self, connection: Connection, rounds: Rounds, exchange: Exchange, model: torch.nn.Module, buffers: Buffers, evaluate: Evaluate | None
+    ) -> None:
+        self._connection, self._rounds, self._exchange = connection, rounds, exchange
+        self._model, self._buffers, self._evaluate = model, buffers, evaluate
+        self.evaluating = False
+        self.final_weights: Weights | None = None  # in place of the common ones, such as a trainer's EMA
+        self._final: tuple[list[torch.Tensor], Request] | None = None
 
-    def evaluation(self, buffers: bytes) -> dict[str, Any]:
-        loop = self._loop
+    def evaluation(self, request: Request) -> dict[str, Any]:
         if self._evaluate is None:
             return {}
-        modes = [(module, module.training) for module in loop.model.modules()]
-        loop.model.eval()
-        loop.evaluating = True
-        with loop.rounds.preserving_own_model(), torch.no_grad(), preserving_generators(), loop.buffers.using(buffers):
-            loop.exchange.load()
+        modes = [(module, module.training) for module in self._model.modules()]
+        self._model.eval()
+        self.evaluating = True
+        with self._rounds.preserving_own_model(), torch.no_grad(), preserving_generators(), self._buffers.using(_entries(request)):
+            self._exchange.load()
             numbers = self._evaluate()
             if not isinstance(numbers, Mapping):
                 raise UsageError(f"evaluate must return a dict of numbers, it returned a {type(numbers).__name__}")
             measured = {name: float(value) for name, value in numbers.items()}  # A value may be a view of a buffer.
-        loop.evaluating = False
+        self.evaluating = False
         for module, training in modes:
             module.training = training
         return measured
 
-    def export(self, path: str, buffers: bytes) -> None:
-        loop = self._loop
-        with loop.rounds.preserving_own_model(), loop.buffers.using(buffers) as changed:
-            loop.exchange.load()
-            trained = [*loop.trained.parameters, *changed]
-            tensorfile.write(path, *state.arrays(loop.model, set(map(id, trained))))
+    def export(self, request: Request) -> None:
+        group.current.on_leader(lambda: self._export(request))
 
-    def load_final(self, buffers: bytes) -> None:
-        loop = self._loop
-        if loop.failed:
+    def _export(self, request: Request) -> None:
+        with self._rounds.preserving_own_model(), self._buffers.using(_entries(request)) as changed:
+            self._exchange.load()
+            trained = set(map(id, [*self._exchange.trained.parameters, *changed]))
+            tensorfile.write(request["path"], *model_file.arrays(self._model, trained, self.final_weights and self.final_weights()))
+
+    def load_final(self, request: Request, is_in_block: bool) -> None:
+        """is_in_block: whether the script still has to leave its block, which may change the model."""
+        connection, exchange = self._connection, self._exchange
+        if connection.failed:
             return
-        residual_check = loop.rounds.residual_check
-        warning = residual_check and group.current.on_leader(lambda: residual_check.warning(loop.sharing.worker))
+        residual_check = self._rounds.residual_check
+        warning = residual_check and group.current.on_leader(lambda: residual_check.warning(connection.sharing.worker))
         if warning:
-            loop.warn(warning)
-        loop.exchange.load()
-        loop.buffers.load_mean(buffers)
-        if not loop.left and loop.interface != "laconic.steps":  # The script still has to leave its block.
-            self._final = [p.detach().to("cpu", copy=True) for p in loop.trained.parameters], buffers
+            connection.warn(warning)
+        with exchange.copies.following(exchange.trained.whole):
+            exchange.load()
+        self._complete(request)
+        if is_in_block:
+            self._final = [_device.to_host(p, copy=True) for p in exchange.trained.parameters], request
 
-    @torch.no_grad()
+    def _complete(self, request: Request) -> None:
+        entries = _entries(request)
+        self._buffers.load_entries(entries)
+        self._exchange.copies.set_offsets({name: entry.values for name, entry in entries.items()})
+        weights = self.final_weights and self.final_weights()
+        if weights:
+            model_file.unwrapped(self._model).load_state_dict(weights, strict=False)
+
     def restore_final(self) -> None:
         """Restores the final model, which the script may have changed while it left the block."""
         if self._final:
-            for p, final in zip(self._loop.trained.parameters, self._final[0]):
-                p.copy_(final)
-            self._loop.buffers.load_mean(self._final[1])
-            self._final = None
+            (parameters, request), self._final = self._final, None
+            with self._exchange.copies.following(self._exchange.trained.whole):
+                for p, final in zip(self._exchange.trained.parameters, parameters):
+                    p.detach().copy_(final)
+            self._complete(request)
+
+
+def _entries(request: Request) -> dict[str, packing.Entry]:
+    return packing.unpacked(request.get("bytes", b""))

@@ -1,47 +1,46 @@
-"""Connects a script's training loop to a run, and handles the JVM's requests: the core of `laconic.sync`, `steps` and `prepare`.
-
-The JVM requests a round's local steps, and the script's own code takes them. The result is the model's displacement.
-Between two rounds this process handles all other requests. `laconic.process` in the Java sources lists them.
-"""
+"""Puts together the parts that connect a script's training loop to a run: the core of `laconic.sync`, `steps` and `prepare`."""
 
 from __future__ import annotations
 
 import atexit
-import os
+import json
 import sys
-import traceback
-from collections.abc import Iterator, Mapping, Sequence
-from contextlib import contextmanager, suppress
+from collections.abc import Mapping
+from contextlib import AbstractContextManager, nullcontext, suppress
 from types import FrameType
-from typing import Any, NoReturn
+from typing import Any, Callable
 
 import torch
-from torch.optim.swa_utils import AveragedModel
+from torch.optim import Optimizer
+from torch.optim.optimizer import register_optimizer_step_post_hook, register_optimizer_step_pre_hook
 
+from laconic import _device
 from laconic._channel import group
-from laconic._channel.channel import Channel, SilentChannel, describe_error, open_channel
+from laconic._channel.channel import Channel, SilentChannel, open_channel
 from laconic._channel.protocol import check, memory
 from laconic._data.shard import Sharing
-from laconic._exchange import state
 from laconic._exchange.buffers import Buffers
 from laconic._exchange.exchange import Exchange
+from laconic._exchange.mirrors import Mirror, Mirrors
 from laconic._exchange.ranges import Ranges
-from laconic._exchange.trained_parameters import TrainedParameters
-from laconic._loop.common_model import CommonModel, Evaluate
+from laconic._loop import optimizers
+from laconic._loop.buffer_rounds import BufferRounds
+from laconic._loop.checkpoint import Position
+from laconic._loop.common_model import CommonModel, Evaluate, Weights
+from laconic._loop.connection import Connection, Request
 from laconic._loop.logged_metrics import LoggedMetrics
+from laconic._loop.meetings import Meetings
+from laconic._loop.merge_check import MergeCheck
 from laconic._loop.peers import Peers
 from laconic._loop.recovery import Recovery
-from laconic._loop.rounds import Rounds
+from laconic._loop.rounds import Events, Numbers, Rounds
+from laconic._loop.saved_objects import SavedObjects
+from laconic._loop.script_checks import ScriptChecks
+from laconic._loop.script_model import ScriptModel
+from laconic._loop.start_comparison import StartComparison
 from laconic._loop.status import Status
+from laconic._loop.step_check import StepCheck
 from laconic.errors import UsageError
-
-LEFT = {"left": 1}
-"""The reply of a worker that takes no further part."""
-
-SCRIPT_ERROR, BAD_INPUT = 1, 2
-"""The exit codes of the command."""
-
-SHARDED = "the model is sharded, as by FSDP: Laconic needs a whole model in each process, as DistributedDataParallel has"
 
 current: Loop | None = None
 
@@ -70,225 +69,209 @@ def finish(error: BaseException | None) -> None:
 
 
 class Loop:
-    """A training process's connection to its run, with the state that the other modules share."""
+    """Makes the parts, and passes the events of the script and of the rounds on to them. No part knows the loop."""
 
     def __init__(
         self, channel: Channel, model: Any, objects: Mapping[str, Any] | None, evaluate: Evaluate | None, interface: str
     ) -> None:
         """interface: such as `laconic.sync`, for messages."""
-        self.channel, self.interface = channel, interface
+        self.channel, self.interface, self._evaluate = channel, interface, evaluate
+        self.connection = connection = Connection(channel)
+        self.warn, self.fail, self.reporting_errors = connection.warn, connection.fail, connection.reporting_errors
+        self.peers, self.position = Peers(connection), Position()
         self.logged, self.status = LoggedMetrics(), Status()
-        self.round = 0  # the open one; between rounds the next one
-        self.first_round = 0  # -1 for a method with a dense start, such as EF21
-        self.started = self.ended = self.left = self.failed = self.evaluating = False
-        self.stopping = False  # whether a worker has asked all to stop early
         self.left_by: str | None = None  # the exception that has left the block of laconic.sync
-        self.peers = Peers(self)
-        self.rounds, self.common = Rounds(self), CommonModel(self, evaluate)
-        self._request: dict[str, Any] | None = None  # the request for steps, until the loop has replied
-        self._handling = False  # whether any other request is being handled
-        channel.has_loop = True
-        self._begin = begin = self.receive()
-        worker = int(os.environ.get("LACONIC_RANK", "-1"))  # An attached process learns its number in its first round.
-        processes = group.current.process, group.current.size
-        self.sharing = Sharing(worker, begin["workers"], begin["split"], begin.get("alpha"), begin["seed"], *processes)
+        self._mirrors: dict[str, Mirror] = {}
+        self._final_weights: Weights | None = None
         with self.reporting_errors():
-            check(begin["protocol"])
-            if not begin["steps"]:
+            check(connection.begin["protocol"])
+            if not connection.begin["steps"]:
                 raise UsageError(
                     f"{interface} needs local.steps in the experiment, such as local.steps = 16: after so many steps the"
                     " workers' models meet"
                 )
-            self.model = _one_module(model)
-            self.recovery = Recovery(self, objects)
+            self.script_model, self.objects = ScriptModel(model), SavedObjects(objects)
+            self.model = self.script_model.module
+
+    @property
+    def sharing(self) -> Sharing:
+        return self.connection.sharing
+
+    @property
+    def started(self) -> bool:
+        return self.connection.started
+
+    @property
+    def ended(self) -> bool:
+        return self.connection.ended
 
     def start(self, ends: bool, caller: FrameType | None) -> None:
         """Describes the model to the JVM, and opens the first round.
 
         ends: whether the script ends the run. caller: the frame with the script's variables.
         """
+        connection = self.connection
         with self.reporting_errors():
-            _check_processes(self.model, self.interface)
-            self.trained = trained = TrainedParameters(self.model)
-            self.recovery.find_objects(caller)
-            self.buffers: Buffers = self.recovery.buffers
-            self.ranges = Ranges(trained, self._begin["vectors"], self.channel.send, self.receive)
-            self.exchange = Exchange(trained, self.ranges.common)
-            self.peers.publish_start()
-        self.started = True
-        self.channel.send(
-            {
-                "dimension": trained.size,
-                "layers": [{"name": name, "shape": list(shape)} for name, shape in trained.layers.items()],
-                "rows": [],
-                "test": 0,
-                "state": 0,
-                "digest": "0" * 16,
-                "software": f"torch {torch.__version__}",
-                "memory": memory(),
-                "loop": True,
-                "ends": ends,
-                "range": self.ranges.length,
-                "spans": True,
-            }
-        )
-        request = self.next_round()
+            self.script_model.check(self.interface)
+            self._make_parts(self._find_tensors(caller))
+        connection.started = True
+        self.channel.send({**self._description(), "ends": ends})
+        request = connection.next_round()
         if request:
             with self.reporting_errors():
+                self.exchange.open(request["vector"], request["residual"] or request["delay"] != 0, self._ranges.dtype)
                 self.rounds.begin(request)
-                self.recovery.join(request.get("returning", False), request.get("folder"))
+                self.recovery.join(request.get("returning", False), request.get("folder"), self._start.compare)
             self.rounds.start_clock()
+
+    def _find_tensors(self, caller: FrameType | None) -> list[str]:
+        """Finds the exchanged parameters, and all other tensors that may change. Returns the mirrors that the script has not named."""
+        found, is_shared = optimizers.in_process(), self.sharing.split != "own"  # With its own data a worker may have models of its own.
+        held = {id(p) for optimizer in found[0] for p in optimizers.parameters(optimizer)}
+        self.trained = self.script_model.trained(held)
+        self._ranges = Ranges(self.trained, self.connection.begin["vectors"], self.channel.send, self.connection.receive)
+        self.exchange = Exchange(self.trained, self._ranges.common)
+        self.exchange.copies.find_at_start(found[0])
+        self.objects.find(self.model, caller, found, list(self.exchange.copies.masters.values()))
+        mirrors = Mirrors(self.script_model.modules, held)
+        self._mirrors.update(mirrors.among(self.objects.named))
+        modules = {name: each for name, each in optimizers.variables(caller, {}) if is_shared and issubclass(type(each), torch.nn.Module)}
+        unnamed = {name: each for name, each in modules.items() if name not in self._mirrors and mirrors.is_mirror(each)}
+        self._mirrors.update(unnamed)
+        self._buffers = Buffers(self.model, self.trained.parameters, self.objects.outside if is_shared else {}, self._mirrors)
+        self._buffers.following = {id(p) for p in self.model.parameters() if p.requires_grad} - held
+        return list(unnamed)
+
+    def _make_parts(self, unnamed_mirrors: list[str]) -> None:
+        connection, peers, buffers, exchange = self.connection, self.peers, self._buffers, self.exchange
+        peers.devices = self.trained.devices()
+        events = Events(peers.have_finished_first, self._collect, lambda: self.recovery.save_periodically(), self._merging, self._merged)
+        self.rounds = rounds = Rounds(connection, exchange, events)
+        self._buffer_rounds = BufferRounds(connection, rounds, buffers, exchange.copies, self._evaluate is not None)
+        self._buffer_rounds.only_at_end, peers.topics["tensors"] = unnamed_mirrors, self._buffer_rounds.reply
+        self._meetings = Meetings(connection, peers, rounds, self._buffer_rounds, self.position)
+        self.recovery = Recovery(
+            connection, peers, rounds, self._meetings, self.position, self.objects, buffers, self._buffer_rounds, exchange.copies
+        )
+        self.common = CommonModel(connection, rounds, exchange, self.model, buffers, self._evaluate)
+        self.common.final_weights = lambda: self._final_weights() if self._final_weights else None
+        self._start = StartComparison(connection, peers, buffers)
+        self._checks = ScriptChecks(connection, self.objects, buffers, self.interface)
+        self._merge_check, self.step_check = MergeCheck(self.trained), StepCheck(self.trained)
+        self._hooks = [register_optimizer_step_pre_hook(self._before_optimizer), register_optimizer_step_post_hook(self._after_optimizer)]
+        connection.handlers = {
+            "widen": lambda _: self._ranges.widen(),
+            "start": lambda _: self._ranges.send(),
+            "look": self.common.evaluation,
+            "export": self.common.export,
+            "keep": lambda _: self.recovery.save_beside_checkpoint(),
+            "state": self._answer_peer,
+            "end": lambda request: self.common.load_final(request, not connection.left and self.interface != "laconic.steps"),
+        }
+
+    def _description(self) -> dict[str, Any]:
+        return {
+            "dimension": self.trained.size,
+            "layers": [{"name": name, "shape": list(shape)} for name, shape in self.trained.layers.items()],
+            "rows": [],
+            "test": 0,
+            "state": 0,
+            "digest": "0" * 16,
+            "software": f"torch {torch.__version__}",
+            "memory": memory(),
+            "loop": True,
+            "range": self._ranges.length,
+            "spans": True,
+            "float64": self.trained.has_float64,
+            **_device.describe([*self.trained.devices(), torch.device("cpu")][0]),
+        }
+
+    def _answer_peer(self, request: Request) -> bytes | None:
+        fields = json.loads(request["bytes"])
+        if "moments" in fields and not self.connection.left:
+            self.recovery.consolidate()
+        return self.peers.answer(fields)
+
+    def _collect(self, downloads: _device.Downloads) -> Callable[[], tuple[Numbers, Numbers]]:
+        self._start.publish_update(self.exchange)
+        numbers = self.status.collect(self.logged, self.position.step, self.trained, downloads)
+        publish_buffers = self._buffer_rounds.collect(self._meetings.occasion, downloads)
+
+        def collected() -> tuple[Numbers, Numbers]:
+            logged_and_progress = numbers(self.sharing.worker)
+            publish_buffers()
+            self._checks.check_buffers()
+            self._meetings.publish(self.connection.round + 1)
+            return logged_and_progress
+
+        return collected
+
+    def _merging(self) -> AbstractContextManager[None]:
+        self.step_check.reset()
+        checks = self.peers.others and self._meetings.occasion == "round" and not self._meetings.is_averaging
+        return self._merge_check.merging(self.rounds.steps, self.rounds.fragments) if checks else nullcontext()
+
+    def _merged(self, request: Request) -> None:
+        self._start.compare_update()
+        self._buffer_rounds.load_for_round()
+        if request.get("keep"):
+            self.recovery.save_beside_checkpoint(with_model=False)
+
+    def _before_optimizer(self, optimizer: Optimizer, *_: Any) -> None:
+        if self.ended:
+            return
+        self.step_check.reset()
+        if self._checks.is_new(optimizer):
+            self.recovery.load_new_objects()
+            self._buffers.following -= set(map(id, optimizers.parameters(optimizer)))
+            self._checks.check_optimizer(optimizer, [*self.trained.parameters, *self.exchange.copies.masters.values()])
+        self.exchange.copies.before_step(optimizer)
+        with self.reporting_errors():
+            self._merge_check.before_step(optimizer)
+
+    def _after_optimizer(self, optimizer: Optimizer, *_: Any) -> None:
+        if not self.ended:
+            self.exchange.copies.after_step(optimizer)
+            self._merge_check.after_step(optimizer)
 
     def count_step(self) -> None:
         if self.channel.disconnected:
-            self._interrupted()
+            self.connection.interrupted()
         self.rounds.count_step()
-        self.recovery.position.step += 1
-        self.recovery.position.unfinished = None
+        self.position.step += 1
+        self.position.unfinished = None
         self.channel.progress()
 
-    def average(self) -> None:
-        """Gives the script the common model now, buffers included."""
-        self.recovery.averaging = True
-        self.rounds.average()
-        if self.buffers.changed and not self.ended:
-            self.buffers.load_mean(self.peers.mean())
-        self.recovery.averaging = False
+    def average(self, waits: bool = True) -> None:
+        """Gives the script the common model now, buffers included. waits: false if the other workers do not come to this place."""
+        self._merge_check.cancel()
+        self.step_check.reset()
+        self._meetings.average(waits)
+
+    def meet(self, value: Any) -> list[Any]:
+        """As `average`. Returns each worker's value, which JSON must be able to hold; None for a worker that is not here."""
+        self.average()
+        return self._meetings.gather(value)
+
+    def add_copies(self, name: str, mirror: Mirror) -> None:
+        """Averages a second set of weights, such as an EMA, whenever the script gets the common model."""
+        self._mirrors[name] = mirror
+
+    def end_with(self, weights: Weights) -> None:
+        """Gives the workers and the model file these weights in place of the common ones. The function sees the averaged mirrors."""
+        self._final_weights = weights
 
     def leave(self) -> None:
         """The script has no more steps. Returns when the run is over, with the run's model."""
         if not self.started:
             self.fail(UsageError(f"the script ended before it began to train with {self.interface}"))
         if not self.ended:
-            self.recovery.check_schedules()
-            self.withdraw(self.rounds.finish())
-
-    def withdraw(self, reports: bool) -> None:
-        """Takes no further part. reports: whether the steps of the open round count."""
-        if self.ended:
-            return
-        self.left = True
-        if reports:
-            self.rounds.close()
-        else:
-            self.reply(LEFT)
-        self.next_round()
-
-    def reply(self, fields: dict[str, Any]) -> None:
-        """Replies to the request for steps."""
-        self._request = None
-        self.channel.send(fields)
-
-    def next_round(self, wait: bool = True) -> dict[str, Any] | None:
-        """Handles requests until one for steps arrives, and returns it. None if the run is over, or without `wait` if none is there."""
-        while not self._request and not self.ended and (wait or group.current.from_leader(self.channel.has_line)):
-            request = self.receive()
-            if request["do"] != "steps":
-                self.handle(request)
-            elif self.left or self.failed:
-                self.channel.send(LEFT)
-            else:
-                self.recovery.on_round_opened(request["round"], request.get("sampled", False))
-                self.sharing = self.sharing._replace(worker=request["worker"])
-                self.round, self.first_round, self._request = request["round"], request.get("first", 0), request
-                self.stopping |= request.get("stop", False)
-        return None if self.ended else self._request
-
-    def receive(self) -> dict[str, Any]:
-        line = group.current.from_leader(self.channel.receive)
-        return self._interrupted() if line is None else line
-
-    def _interrupted(self) -> NoReturn:
-        raise SystemExit(1 if self.failed else "laconic: the run was interrupted or has failed, so this script ends here")
-
-    def handle(self, request: dict[str, Any]) -> None:
-        """Handles any request except that for steps."""
-        do, data = request["do"], request.get("bytes", b"")
-        reply, attached = {}, b""
-        self._handling = True
-        with self.reporting_errors():
-            if do == "start":
-                self.ranges.send()
-            elif do == "look":
-                reply = self.common.evaluation(data)
-            elif do == "export":
-                group.current.on_leader(lambda: self.common.export(request["path"], data))
-            elif do == "keep":
-                self.recovery.save_beside_checkpoint()
-            elif do == "state":
-                attached = group.current.on_leader(lambda: self.recovery.reply_to_peer(data)) or b""
-            elif do == "end":
-                self.common.load_final(data)
-                self.ended = True
-                self.channel.release()
-                group.current.release()
-            self.channel.send(reply, attached)
-        self._handling = False
-
-    def notify(self, kind: str, text: str) -> None:
-        """Sends a text for the terminal and the summary. kind: `warning`, or `understood` for the description of the loop."""
-        if not self.ended:
-            self.channel.send({"progress": True, kind: text})
+            self._checks.check_schedules(self.position.step)
+            self._meetings.leave(needs_report=self._final_weights is not None and self._final_weights() is not None)
+        self.common.restore_final()
+        for hook in self._hooks:
+            hook.remove()
 
     def report_position(self) -> None:
         """Sends the step and epoch between two rounds, as after a trainer's last evaluation."""
-        if not self.ended:
-            self.channel.send({"progress": True, **self.status.position(self.recovery.position.step)})
-
-    def warn(self, text: str) -> None:
-        self.notify("warning", text)
-
-    @contextmanager
-    def reporting_errors(self) -> Iterator[None]:
-        """Reports an error in the `with` block to the JVM and ends the script, even if the script would catch the error."""
-        try:
-            yield
-        except Exception as error:  # noqa: BLE001 (the script's evaluate may raise any)
-            if not isinstance(error, UsageError):
-                traceback.print_exc()
-            self.fail(error)
-
-    def fail(self, error: BaseException) -> NoReturn:
-        """Reports an error and exits. The process first waits for the JVM to disconnect, so that it can still export the newest model."""
-        error = group.current.abort(error)
-        if self.started:
-            self.recovery.stop_saving()
-            if not self._handling:
-                self.next_round()  # An error is a reply, so it needs a request.
-        self.failed = True
-        if not self.started or not self.channel.is_child:
-            self.channel.send({"error": describe_error(error)})
-            self.ended = True
-            raise SystemExit(1 if self.channel.is_child else f"laconic: {describe_error(error)}")
-        self.reply({"error": describe_error(error), "code": BAD_INPUT if isinstance(error, UsageError) else SCRIPT_ERROR})
-        self.next_round()
-        raise SystemExit(1)
-
-
-def _check_processes(model: torch.nn.Module, interface: str) -> None:
-    """Refuses a sharded model, and a group whose processes cannot reach each other."""
-    kinds = {kind.__name__ for part in [*model.modules(), *model.parameters()] for kind in type(part).__mro__}
-    if kinds & {"FullyShardedDataParallel", "FSDPModule", "DTensor"}:
-        raise UsageError(SHARDED)
-    if group.current.size > 1 and interface == "laconic.steps":
-        raise UsageError("--processes-per-worker needs laconic.sync or laconic.prepare, and the script has laconic.steps")
-    if group.current.size > 1 and not torch.distributed.is_initialized():
-        raise UsageError(
-            f"--processes-per-worker needs a script for torchrun: call init_process_group before {interface}, and wrap the"
-            " model in DistributedDataParallel"
-        )
-
-
-def _one_module(model: Any) -> torch.nn.Module:
-    """Wraps several modules in one. Their parameters' names then begin with their indexes or keys."""
-    if isinstance(model, torch.nn.Module):
-        return model
-    modules = list(model.values() if isinstance(model, Mapping) else model if isinstance(model, Sequence) else [model])
-    for each in modules:
-        if not isinstance(each, torch.nn.Module):
-            raise UsageError(f"the model is a {type(each).__name__}: it must be a torch.nn.Module, or a list of modules")
-    plain = [state.unwrapped(each) for each in modules]
-    for each in plain:
-        if isinstance(each, AveragedModel):  # It follows another module, and no optimizer trains it.
-            each.requires_grad_(False)
-    return torch.nn.ModuleDict(dict(zip(model, plain))) if isinstance(model, Mapping) else torch.nn.ModuleList(plain)
+        self.connection.tell(self.status.position(self.position.step))

@@ -24,12 +24,16 @@ def parameters(optimizer: Optimizer) -> list[torch.Tensor]:
 
 
 def in_process() -> tuple[list[Optimizer], list[Any]]:
-    """All optimizers, and all schedulers that are not part of another one."""
+    """All optimizers, and all schedulers, that are not part of another one.
+
+    Searching all objects is a guess. Released scripts rely on it: `laconic.steps` gets no optimizer, and no interface gets schedulers.
+    """
     gc.collect()
     kinds = Optimizer, LRScheduler, ReduceLROnPlateau
     found = [each for each in gc.get_objects() if issubclass(type(each), kinds)]  # `isinstance` would initialize lazy objects.
-    optimizers = [each for each in found if isinstance(each, Optimizer) and unwrapped(each) is each]
     parts = {id(part) for each in found for part in vars(each).get("_schedulers", ())}
+    parts |= {id(vars(each).get("optim")) for each in found if hasattr(each, "consolidate_state_dict")}
+    optimizers = [each for each in found if isinstance(each, Optimizer) and unwrapped(each) is each and id(each) not in parts]
     schedulers = [each for each in found if not isinstance(each, Optimizer) and id(each) not in parts]
     return [each for each in optimizers if hasattr(each, "param_groups")], schedulers
 

@@ -24,7 +24,7 @@ class Passes:
     """Iterates over a script's loaders, seeds each pass, and resumes a pass after a restart."""
 
     def __init__(self, loop: Loop) -> None:
-        self._loop, self._recovery = loop, loop.recovery
+        self._loop = loop
         self._comparison = DataComparison(loop.peers.gather, loop.warn, group.current.from_leader)
         self._thread = threading.current_thread()
         self._newest: Shard | None = None
@@ -38,12 +38,12 @@ class Passes:
             self._newest = shard = shard_of(loader, self._loop.sharing)
             shard.count()
             if self._loop.started and not self._loop.ended:
-                self._newest = shard = self._comparison.agreed_shard(shard, self._recovery.position.verdicts)
+                self._newest = shard = self._comparison.agreed_shard(shard, self._loop.position.verdicts)
         return shard
 
     def batches(self, loader: Any) -> Generator[Any, None, None]:
         """This worker's batches of one pass; fewer after a restart within the pass, or if the run ends."""
-        loop, position = self._loop, self._recovery.position
+        loop, position = self._loop, self._loop.position
         index = position.passes
         position.passes += 1
         address = loop.sharing.seed, position.epoch, index
@@ -64,16 +64,16 @@ class Passes:
                 generators.restore(rng_states)
             while True:
                 due = trains and loop.rounds.due
-                self._recovery.rng_states = generators.states() if due else None
+                self._loop.recovery.rng_states = generators.states() if due else None
                 batch = self.next(batches)
                 if batch is END:
                     break
                 if not done:  # A loader draws a seed for new processes, but none for persistent ones.
                     self.seed_own(*address, "begun")
-                self._recovery.before_batch()
+                self._loop.recovery.before_batch()
                 if due:
                     loop.rounds.exchange()
-                self._recovery.rng_states = None
+                self._loop.recovery.rng_states = None
                 if loop.ended:
                     return
                 done += 1
@@ -81,6 +81,8 @@ class Passes:
                 self._note_progress(index, done, count, shard.batch_size())
                 if done == count:
                     del position.batches[index]
+                if trains:
+                    self.count_batch()
                 yield batch
             if not done and not index:
                 loop.fail(
@@ -90,15 +92,21 @@ class Passes:
                     )
                 )
         finally:
-            self._recovery.rng_states = None
+            self._loop.recovery.rng_states = None
             self.open -= trains
             position.batches.pop(index, None)
             if trains and not self.open:
                 self.seed_common(*address, "after")
 
+    def count_batch(self) -> None:
+        """`laconic.steps` counts each batch as a step, so it misses none."""
+        if self._loop.interface == "laconic.sync" and self._loop.peers.others:
+            with self._loop.reporting_errors():
+                self._loop.step_check.count_batch()
+
     def _note_progress(self, index: int, done: int, count: int | None, size: int | None) -> None:
         """Without `run.epochs` each pass is an epoch. With it only an epoch's first pass counts."""
-        status, epoch = self._loop.status, self._recovery.position.epoch
+        status, epoch = self._loop.status, self._loop.position.epoch
         if not epoch or not index:
             status.epoch = (epoch[1] if epoch else index) + (done / count if count else 0)
             status.samples += size or 0
@@ -112,10 +120,10 @@ class Passes:
 
     def _resumed(self, index: int) -> tuple[int | None, tuple[Any, ...] | None]:
         """The batches of a pass that were done before the restart, None for all; and the generators' states after them."""
-        recovery, target = self._recovery, self._recovery.target
+        recovery, target = self._loop.recovery, self._loop.recovery.target
         if not target:
             return 0, None
-        if recovery.position.epoch != target.epoch or index >= target.passes:
+        if self._loop.position.epoch != target.epoch or index >= target.passes:
             recovery.finish_restore()
             return 0, None
         if index < target.passes - 1:
@@ -144,11 +152,11 @@ class Passes:
             + (f" of {loop.sharing.processes} processes" if loop.sharing.processes > 1 else ""),
             _batches(shard) if shard else "each draws its own batches",
             f"{exchanged} of {total} tensors are exchanged, {loop.rounds.describe(steps)}",
-            "buffers are averaged if they change" if buffers else "",
-            f"saved for a restart: {', '.join(self._recovery.objects)}" if self._recovery.objects else "",
+            "buffers are shared if they change" if buffers else "",
+            f"saved for a restart: {', '.join(loop.objects.all)}" if loop.objects.all else "",
             end,
         ]
-        loop.notify("understood", "; ".join(filter(None, parts)))
+        loop.connection.tell({"understood": "; ".join(filter(None, parts))})
 
 
 def _batches(shard: Shard) -> str:

@@ -2,16 +2,16 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import Any, Callable
 
 import numpy as np
+import torch
 
+from laconic import _device
 from laconic._channel import group
-from laconic._exchange.trained_parameters import as_real
+from laconic._exchange.trained_parameters import TrainedParameters
+from laconic._loop.logged_metrics import LoggedMetrics
 from laconic.errors import UsageError
-
-if TYPE_CHECKING:
-    from laconic._loop.loop import Loop
 
 COUNTS = "samples", "tokens"
 
@@ -40,23 +40,32 @@ class Status:
         before, self._reported = self._reported, {"samples": self.samples, **logged}
         return {name: self._reported[name] - before.get(name, 0) for name in COUNTS if self._reported.get(name)}
 
+    def collect(
+        self, logged: LoggedMetrics, step: int, trained: TrainedParameters, downloads: _device.Downloads
+    ) -> Callable[[int], tuple[dict[str, float], dict[str, float]]]:
+        """After `downloads.wait`, the result gives what all processes of a worker have logged in the open round, and their status.
 
-def of_worker(loop: Loop) -> tuple[dict[str, float], dict[str, float]]:
-    """What all processes of the worker have logged in the open round, and their status. Refuses models that differ."""
-    logged = loop.logged.take()
-    status = {**loop.status.position(loop.recovery.position.step), **loop.status.take_counts(loop.logged.counts)}
-    status.update({"loss": logged["loss"]} if "loss" in logged else {})
-    if group.current.size == 1:
-        return logged, status
-    flat = [as_real(p.detach()).reshape(-1) for p in loop.trained.parameters]
-    sample = np.concatenate([each[:: len(each) // COMPARED | 1].float().cpu().numpy() for each in flat])
-    all_logged, statuses, samples = zip(*group.current.gather((logged, status, sample)))
-    if not all(np.allclose(sample, each, rtol=1e-4, atol=1e-7, equal_nan=True) for each in samples):
-        raise UsageError(
-            f"the processes of worker {loop.sharing.worker} have different models after their steps: wrap all that is"
-            " trained in DistributedDataParallel, which averages their gradients"
-        )
-    return _combined(all_logged), _combined(statuses)
+        The result takes the worker's number, and refuses processes whose models differ.
+        """
+        logged.download(downloads)
+        samples: list[torch.Tensor] = []
+        for tensor in trained.tensors() if group.current.size > 1 else ():
+            downloads.add(tensor.reshape(-1)[:: tensor.numel() // COMPARED | 1].to(torch.float32, copy=True), samples.append)
+
+        def of_worker(worker: int) -> tuple[dict[str, float], dict[str, float]]:
+            means = logged.take()
+            status = {**self.position(step), **self.take_counts(logged.counts), **({"loss": means["loss"]} if "loss" in means else {})}
+            if group.current.size == 1:
+                return means, status
+            all_means, statuses, models = zip(*group.current.gather((means, status, torch.cat(samples).numpy())))
+            if not all(np.allclose(models[0], each, rtol=1e-4, atol=1e-7, equal_nan=True) for each in models):
+                raise UsageError(
+                    f"the processes of worker {worker} have different models after their steps: wrap all that is"
+                    " trained in DistributedDataParallel, which averages their gradients"
+                )
+            return _combined(all_means), _combined(statuses)
+
+        return of_worker
 
 
 def _combined(numbers: tuple[dict[str, Any], ...]) -> dict[str, float]:

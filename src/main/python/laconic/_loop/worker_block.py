@@ -12,6 +12,7 @@ import torch
 from torch.optim import Optimizer
 from torch.utils.data import DataLoader
 
+from laconic import _device
 from laconic._data.sized_iterable import SizedIterable
 from laconic._loop import source
 from laconic._loop.block import Block
@@ -19,6 +20,7 @@ from laconic._loop.checkpoint import Position
 from laconic._loop.loop import Loop
 from laconic._loop.optimizers import variables
 from laconic._loop.passes import Passes
+from laconic._loop.step_check import REMEDY
 from laconic.errors import UsageError
 
 T = TypeVar("T")
@@ -28,13 +30,20 @@ class Stopped(BaseException):
     """Leaves the block when the run is over. A script's `except Exception` does not catch it."""
 
 
+class _Range(SizedIterable[int]):
+    """Can be indexed and reversed, as the range that it wraps."""
+
+    def __getitem__(self, index: Any) -> Any:
+        return self._original[index]
+
+
 class WorkerBlock(Block):
     """A worker's `run`. A round ends before the next batch of `shard`, or without a loader in the optimizer's step."""
 
     def __init__(self, loop: Loop, optimizer: Optimizer | Sequence[Optimizer]) -> None:
         with loop.reporting_errors():
             super().__init__(optimizer)
-        self._loop, self._recovery, self._passes = loop, loop.recovery, Passes(loop)
+        self._loop, self._passes = loop, Passes(loop)
         self._epoch_loops = 0
         self._inside = self._shards = self._step_read = False
 
@@ -48,14 +57,15 @@ class WorkerBlock(Block):
 
     @property
     def step(self) -> int:
-        if self._recovery.target and not self._step_read:  # A loop without a loader begins here.
+        if self._loop.started and self._loop.recovery.target and not self._step_read:  # A loop without a loader begins here.
             self._step_read = True
-            self._recovery.load_new_objects()
-        return self._recovery.position.step
+            self._loop.recovery.load_new_objects()
+        return self._loop.position.step
 
     def __enter__(self) -> Block:
         if self._loop.started:
             raise UsageError("a script has one block of laconic.sync: put all of its training into that block")
+        # Released scripts rely on two guesses: their variables name a second model, and their source shows whether they call `shard`.
         caller = sys._getframe(1)
         files = {caller.f_code.co_filename, getattr(sys.modules["__main__"], "__file__", None) or ""}
         self._shards = any(".shard" in source.names_used(file) for file in files)
@@ -77,7 +87,7 @@ class WorkerBlock(Block):
 
     def _on_exit(self, error: BaseException | None) -> bool:
         loop, self._inside = self._loop, False
-        if loop.failed or loop.channel.disconnected:
+        if loop.connection.failed or loop.channel.disconnected:
             return False
         if error and not isinstance(error, (Stopped, SystemExit)):
             if not loop.channel.is_child:  # In a notebook no launcher sees the cell's error.
@@ -85,26 +95,27 @@ class WorkerBlock(Block):
             loop.left_by = type(error).__name__
             return False
         if not self.step and not error:
-            loop.warn(f"The {type(self._counted_optimizer).__name__} that laconic.sync got has taken no step, so nothing was exchanged.")
+            idle = f"{type(self._counted_optimizer).__name__} that laconic.sync got has taken no step"
+            if not loop.ended and loop.peers.others and loop.rounds.is_changed():
+                loop.fail(UsageError(f"the weights have changed, but the {idle}: give it the optimizer that trains the model; {REMEDY}"))
+            loop.warn(f"The {idle}, so nothing was exchanged.")
         own = self._weights_set_by_script()
         loop.leave()
-        loop.common.restore_final()
         with torch.no_grad():
             for tensor, value in own:
                 tensor.copy_(value)
-        self._recovery.hook.remove()
         return isinstance(error, Stopped)
 
     def _weights_set_by_script(self) -> list[tuple[torch.Tensor, torch.Tensor]]:
         """The model's tensors with their values, if the script has set them after the last exchange, such as to its best epoch's."""
         loop = self._loop
-        if loop.ended or loop.rounds.taken or not self._recovery.position.step or not loop.rounds.is_changed():
+        if loop.ended or loop.rounds.taken or not self._loop.position.step or not loop.rounds.is_changed():
             return []
         loop.warn(
             "The script has changed the model after its last step. It keeps these weights behind the block, and"
             " model.safetensors has those of the last exchange."
         )
-        return [(tensor, tensor.detach().to("cpu", copy=True)) for tensor in [*loop.model.parameters(), *loop.model.buffers()]]
+        return [(tensor, _device.to_host(tensor, copy=True)) for tensor in [*loop.model.parameters(), *loop.model.buffers()]]
 
     def _check(self) -> None:
         if not self._inside:
@@ -115,6 +126,9 @@ class WorkerBlock(Block):
     def _is_after_block(self) -> bool:
         return self._loop.started and not self._inside
 
+    def _is_outside_training(self) -> bool:
+        return self._loop.started and (not self._inside or self._loop.common.evaluating)
+
     def _pre_hook(self, optimizer: Optimizer, *_: Any) -> None:
         self._check()
         self._loop.rounds.before_step()
@@ -122,28 +136,35 @@ class WorkerBlock(Block):
 
     def _on_step(self) -> None:
         loop, passes = self._loop, self._passes
-        target = self._recovery.target
+        target = self._loop.recovery.target
         if target:
             if target.epoch and not target.passes:
                 loop.warn(f"Worker {loop.sharing.worker} repeats the beginning of epoch {target.epoch[1]}, which has no run.shard.")
-            elif not target.passes and not self._step_read and not self._recovery.named:
+            elif not target.passes and not self._step_read and not loop.objects.named:
                 loop.warn(
                     f"Worker {loop.sharing.worker} continues after step {target.step}, but its script does not read run.step. So it"
                     " counts its steps from the beginning again, and so does a schedule that it computes from them."
                 )
-            self._recovery.finish_restore()
+            self._loop.recovery.finish_restore()
         loop.count_step()
         passes.describe(f"steps of {type(self._counted_optimizer).__name__}", "")
         if passes.has_common_seed:  # The script draws these batches itself.
             passes.seed_own(loop.sharing.seed, "step", self.step)
         if loop.rounds.taken > loop.rounds.steps or loop.rounds.due and not passes.open:
-            self._recovery.position.unfinished = "iteration"
+            self._loop.position.unfinished = "iteration"
             loop.rounds.exchange()
             self._check()
 
     def steps(self, count: int) -> Iterable[int]:
         self._loop.status.steps = count
-        return super().steps(count)
+        steps = range(self.step, count)
+        return steps if self._is_after_block() else _Range(steps, lambda: self._steps(steps), lambda: len(steps))
+
+    def _steps(self, steps: range) -> Iterator[int]:
+        for step in steps:
+            if self._inside:
+                self._passes.count_batch()
+            yield step
 
     def epochs(self, *bounds: int) -> Iterable[int]:
         epochs = range(*bounds)
@@ -155,7 +176,7 @@ class WorkerBlock(Block):
 
     def _epochs(self, which: int, epochs: range) -> Iterator[int]:
         self._check()
-        recovery, position = self._recovery, self._recovery.position
+        recovery, position = self._loop.recovery, self._loop.position
         self._loop.status.epochs = len(epochs)
         if recovery.target:
             recovery.reload_states()
@@ -178,7 +199,7 @@ class WorkerBlock(Block):
         return SizedIterable(loader, lambda: self._batches(loader), lambda: self._passes.shard(loader).count())
 
     def _batches(self, loader: Iterable[T]) -> Iterator[T]:
-        if self._is_after_block() or self._loop.evaluating:
+        if self._is_outside_training():
             yield from loader
             return
         self._check()
@@ -187,10 +208,10 @@ class WorkerBlock(Block):
         self._check()
 
     def average(self) -> None:
-        if self._is_after_block() or self._loop.evaluating:
+        if self._is_outside_training():
             return
         self._check()
-        position = self._recovery.position
+        position = self._loop.position
         position.unfinished = "epoch" if position.passes and not self._passes.open else "iteration"
         self._loop.average()
         self._check()

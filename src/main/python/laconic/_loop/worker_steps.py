@@ -15,6 +15,7 @@ from laconic._loop import loop as loops
 from laconic._loop.common_model import Evaluate
 from laconic._loop.loop import Loop
 from laconic._loop.passes import Passes
+from laconic._loop.script_model import modules_of
 from laconic.errors import UsageError
 
 EMPTY_PASSES_MAX = 100_000
@@ -38,7 +39,8 @@ def steps(
         _steps = Steps(loop)
     elif not _steps.loop.ended:
         with _steps.loop.reporting_errors():
-            _steps.loop.recovery.named.update(checkpoint.check(state))  # A script may make a new optimizer for each epoch.
+            _steps.check_model(model)
+            _steps.loop.objects.named.update(checkpoint.check(state))  # A script may make a new optimizer for each epoch.
     return _Loader(_steps, loader, source.in_loop(caller))
 
 
@@ -68,9 +70,18 @@ class Steps:
         self.loop, self.passes = loop, Passes(loop)
         self._empty_passes = 0
 
+    def check_model(self, model: Any) -> None:
+        """Refuses another model than the first call's, such as a new one for each fold."""
+        known = {id(p) for p in [*self.loop.model.parameters(), *self.loop.objects.outside.values()]}
+        if any(id(p) not in known for module in modules_of(model) for p in module.parameters()):
+            raise UsageError(
+                "laconic.steps has got another model than at its first call: a run trains one model, so start a run for each, or"
+                " give the first call a list of all modules"
+            )
+
     def batches(self, loader: Iterable[Any], in_epochs: bool, caller: FrameType | None) -> Iterator[Any]:
         """One pass if the script repeats the loop; else passes until the run is over."""
-        loop, position = self.loop, self.loop.recovery.position
+        loop, position = self.loop, self.loop.position
         if not loop.started:
             loop.start(in_epochs, caller)
             if not in_epochs and isinstance(loader, range) and loader.step == 1 and loop.sharing.workers > 1:
@@ -102,10 +113,10 @@ class Steps:
 
     def _after_break(self) -> None:
         loop = self.loop
-        if loop.ended or loop.left or loop.failed:
+        if loop.ended or loop.connection.left or loop.connection.failed:
             return
         try:
-            loop.average()
+            loop.average(waits=False)
         except SystemExit:  # Python ignores what a closing generator raises, and the script would continue.
             sys.stdout.flush()
             os._exit(1)

@@ -12,8 +12,8 @@ import torch
 from torch.nn.modules.batchnorm import _BatchNorm as BatchNorm
 from torch.utils.data import DataLoader
 
-from laconic import tensorfile
-from laconic._exchange import state
+from laconic import _device, tensorfile
+from laconic._exchange import model_file
 from laconic._exchange.trained_parameters import TrainedParameters, as_real
 from laconic._serve.accuracy import accuracy_counts
 from laconic._serve.batches import Batches
@@ -54,7 +54,7 @@ class Module:
             raise UsageError(
                 "loss must be a function (outputs, targets) -> mean loss, such as torch.nn.functional.cross_entropy"
             )
-        plain = state.unwrapped(model)
+        plain = model_file.unwrapped(model)
         self._data = {"train": Batches("train", train, plain, device)}
         if test is not None:
             self._data["test"] = Batches("test", test, plain, device)
@@ -79,7 +79,7 @@ class Module:
     def contents(self, rows: np.ndarray) -> Iterable[bytes]:
         for batch in self._data["train"].load([rows]):
             for tensor in filter(torch.is_tensor, batch.parts):
-                yield tensor.cpu().double().numpy().tobytes()
+                yield _device.to_host(tensor).double().numpy().tobytes()
 
     def dry_run(self, rows: np.ndarray, steps: bool) -> tuple[float | None, int]:
         if steps and self._optimizer is None:
@@ -165,7 +165,7 @@ class Module:
     @torch.no_grad()
     def export(self, path: str) -> None:
         self._prepare_for_evaluation()
-        tensorfile.write(path, *state.arrays(self._model))
+        tensorfile.write(path, *model_file.arrays(self._model))
 
     @torch.no_grad()
     def _load(self) -> None:

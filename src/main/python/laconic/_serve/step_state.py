@@ -8,6 +8,7 @@ from typing import Any
 import torch
 from torch.nn.modules.batchnorm import _BatchNorm as BatchNorm
 
+from laconic import _device
 from laconic._exchange.trained_parameters import as_real
 from laconic.errors import UsageError
 
@@ -146,7 +147,7 @@ def _encode(value: Any, like: Any, numbers: torch.Tensor) -> None:
     """Writes a value as float32."""
     plain = _plain(value)
     if _plain(like).dtype in WIDE:
-        plain = plain.cpu()
+        plain = _device.to_host(plain)
         bits = plain.view(torch.int64) if plain.is_floating_point() else plain.long()
         plain = torch.stack([bits >> 48, bits >> 24 & 0xFFFFFF, bits & 0xFFFFFF])
     numbers.copy_(plain.flatten())

@@ -14,7 +14,7 @@ import torch
 
 from laconic._channel import group
 from laconic._data.shard import length
-from laconic._loop.loop import SHARDED
+from laconic._loop.script_model import SHARDED
 from laconic._trainers.trainer_loop import Method, TrainerLoop, override, rows_of, wrap
 
 

@@ -13,7 +13,7 @@ from typing import Any
 import torch
 
 from laconic._channel import group
-from laconic._loop.loop import SHARDED
+from laconic._loop.script_model import SHARDED
 from laconic._trainers.trainer_loop import Method, TrainerLoop, override, rows_of, wrap
 
 STAGES = "ready", "started", "processed", "completed"
@@ -119,7 +119,7 @@ class LightningLoop(TrainerLoop):
         _set(self._epoch_loop.batch_progress.total, state["batches"])
         for counter, counts in zip(self._counters(), state["counters"]):
             counter.load_state_dict(counts)
-        self._epoch_loop._batches_that_stepped = self.loop.recovery.position.step
+        self._epoch_loop._batches_that_stepped = self.loop.position.step
         self._global_step = trainer.global_step
         for callback in trainer.callbacks:
             if state["callbacks"].get(callback.state_key):

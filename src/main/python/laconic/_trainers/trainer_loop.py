@@ -54,11 +54,11 @@ class TrainerLoop:
         raise NotImplementedError
 
     def state_dict(self) -> dict[str, Any]:
-        return {**self.trainer_state(), "stopping": self.loop.stopping}
+        return {**self.trainer_state(), "stopping": self.loop.connection.stopping}
 
     def load_state_dict(self, state: dict[str, Any]) -> None:
         self.restored = state
-        self.loop.stopping |= state["stopping"]
+        self.loop.connection.stopping |= state["stopping"]
 
     @property
     def loop(self) -> Loop:
@@ -73,7 +73,7 @@ class TrainerLoop:
 
     @property
     def should_stop(self) -> bool:
-        return self.loop.ended or self.loop.stopping
+        return self.loop.ended or self.loop.connection.stopping
 
     def refuse(self, why: str) -> NoReturn:
         self.loop.fail(UsageError(why))
@@ -87,7 +87,7 @@ class TrainerLoop:
         loop = self.loop
         if loop.started:
             raise UsageError(f"a script trains once: a trainer of {INTERFACE} cannot train again")
-        loop.recovery.named.update(objects)
+        loop.objects.named.update(objects)
         loop.start(True, None)
         if checkpoint and not self.restored and not loop.ended:
             self.refuse(
@@ -95,7 +95,7 @@ class TrainerLoop:
                 " to begin with that model, load it before the trainer is made"
             )
         self._passes.seed_common(loop.sharing.seed, "block")
-        self._averaged_at, self.training = loop.recovery.position.step, True
+        self._averaged_at, self.training = loop.position.step, True
         try:
             yield
         except Exception as error:
@@ -143,8 +143,8 @@ class TrainerLoop:
 
     def average(self) -> None:
         """Gives the trainer the common model, at most once per step."""
-        if self.training and not self.loop.ended and self._averaged_at != self.loop.recovery.position.step:
-            self._averaged_at = self.loop.recovery.position.step
+        if self.training and not self.loop.ended and self._averaged_at != self.loop.position.step:
+            self._averaged_at = self.loop.position.step
             self._report_early_stop()
             self.loop.average()
 
@@ -154,7 +154,7 @@ class TrainerLoop:
 
     def _report_early_stop(self) -> None:
         if not self.should_stop and self.stops_early():
-            self.loop.stopping = True
+            self.loop.connection.stopping = True
             self.loop.peers.stop_all()
 
     def leave(self) -> None:
@@ -165,8 +165,6 @@ class TrainerLoop:
             self.training = False
             self.loop.report_position()
             self.loop.leave()
-            self.loop.common.restore_final()
-            self.loop.recovery.hook.remove()
 
 
 def wrap(owner: Any, name: str, around: Method) -> None:

@@ -10,8 +10,8 @@ from client import Client
 from nets import module, net, torch
 from torch import nn
 
-from laconic import tensorfile
-from laconic._exchange import state
+from laconic import _device, tensorfile
+from laconic._exchange import model_file
 
 FLOAT8 = getattr(torch, "float8_e4m3fn", None)  # PyTorch 2.0 has none
 
@@ -49,23 +49,23 @@ def test_the_metadata_names_pytorch_and_tied_weights_have_both_names(tmp_path):
 @pytest.mark.parametrize("dtype", [torch.float32, torch.bfloat16])
 def test_tensors_on_the_cpu_are_not_copied(dtype):
     model = net().to(dtype)
-    array = np.ascontiguousarray(state.arrays(model)[0]["0.weight"])
+    array = np.ascontiguousarray(model_file.arrays(model)[0]["0.weight"])
     assert array.ctypes.data == model[0].weight.data_ptr()
 
 
 def test_the_host_has_one_tensor_of_a_device_at_a_time(tmp_path, monkeypatch):
     copies = []
 
-    def copy_to_host(tensor):
+    def copy_to_host(tensor, _):
         assert all(copy() is None for copy in copies)
         array = tensor.numpy().copy()
         if array.size:
             copies.append(weakref.ref(array))
         return torch.from_numpy(array)
 
-    monkeypatch.setattr(torch.Tensor, "cpu", copy_to_host)
+    monkeypatch.setattr(_device, "to_host", copy_to_host)
     model, file = net(), str(tmp_path / "model.safetensors")
-    tensorfile.write(file, *state.arrays(model))
+    tensorfile.write(file, *model_file.arrays(model))
     assert len(copies) == 4
     assert np.array_equal(tensorfile.read(file)["2.weight"], model[2].weight.detach().numpy())
 

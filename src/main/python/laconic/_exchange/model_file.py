@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import warnings
-from collections.abc import Container
+from collections.abc import Container, Mapping
 from typing import Any
 
 import numpy as np
 import torch
+
+from laconic import _device
 
 WRAPPERS = (torch.nn.DataParallel, torch.nn.parallel.DistributedDataParallel)
 
@@ -19,16 +21,17 @@ METADATA = {"format": "pt"}
 
 
 class LazyArray:
-    """A tensor that is copied to the host only when NumPy converts it. A contiguous tensor on the CPU is not copied."""
+    """A tensor that is copied to the host only when NumPy converts it. A contiguous parameter on the CPU is not copied."""
 
-    def __init__(self, tensor: torch.Tensor) -> None:
+    def __init__(self, tensor: torch.Tensor, is_parameter: bool) -> None:
         """Raises a TypeError if the file format has no such type."""
         self._tensor = tensor.detach()
+        self._copies = not is_parameter  # NumPy makes a tensor's memory fixed in size, and an observer resizes its buffers.
         self.shape = tuple(tensor.shape)
         self.dtype = _array(torch.empty(0, dtype=tensor.dtype, device="cpu")).dtype
 
     def __array__(self, dtype: Any = None, copy: bool | None = None) -> np.ndarray:
-        array = _array(self._tensor)
+        array = _array(_device.to_host(self._tensor, self._copies))
         return array.astype(dtype or array.dtype, copy=bool(copy))
 
 
@@ -44,27 +47,28 @@ def unwrapped(model: torch.nn.Module) -> torch.nn.Module:
 
 
 def arrays(
-    model: torch.nn.Module, trained: Container[int] | None = None
+    model: torch.nn.Module, trained: Container[int] | None = None, weights: Mapping[str, torch.Tensor] | None = None
 ) -> tuple[dict[str, LazyArray], dict[str, str], dict[str, str]]:
     """The arguments of `tensorfile.write`: the state's arrays, the types that NumPy lacks, and the metadata.
 
     Warns of entries that are not arrays. Tied weights appear under each of their names, as `load_state_dict` requires.
-    trained: the ids of the parameters to include; None for all.
+    trained: the ids of the parameters to include; None for all. weights: values to write in place of the model's.
     """
     found, types, others = {}, {}, []
     module = unwrapped(model)
-    named = module.named_parameters(remove_duplicate=False)
-    excluded = {name for name, p in named if trained is not None and id(p) not in trained}
-    for name, value in module.state_dict().items():
-        if name in excluded:
+    parameters = dict(module.named_parameters(remove_duplicate=False))
+    frozen = {name for name, p in parameters.items() if trained is not None and id(p) not in trained}
+    for name, own in module.state_dict().items():
+        if _owner(name, parameters) in frozen:
             continue
+        value = weights[name].to(own.dtype) if weights and name in weights and isinstance(own, torch.Tensor) else own
         if not isinstance(value, torch.Tensor) or value.layout != torch.strided or value.is_quantized:
             others.append(name)
             continue
         if _type_name(value) in UNKNOWN_TO_NUMPY:
             types[name] = UNKNOWN_TO_NUMPY[_type_name(value)]
         try:
-            found[name] = LazyArray(value)
+            found[name] = LazyArray(value, name in parameters)
         except TypeError:
             others.append(name)
     if others:
@@ -75,9 +79,16 @@ def arrays(
     return found, types, METADATA
 
 
+def _owner(name: str, parameters: Container[str]) -> str:
+    """The parameter that an entry describes, as `layer.weight` for QLoRA's constants `layer.weight.absmax`; else an empty name."""
+    while name and name not in parameters:
+        name = name.rpartition(".")[0]
+    return name
+
+
 def _array(tensor: torch.Tensor) -> np.ndarray:
-    """The tensor on the host. Numbers of a type that NumPy does not know come as integers with the same bits."""
-    tensor = tensor.cpu().resolve_conj()
+    """Numbers of a type that NumPy does not know come as integers with the same bits."""
+    tensor = tensor.resolve_conj()
     if tensor.dtype == torch.complex128:  # The format lacks it, and training had only float32 precision.
         tensor = tensor.to(torch.complex64)
     if _type_name(tensor) in UNKNOWN_TO_NUMPY:

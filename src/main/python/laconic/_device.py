@@ -1,0 +1,135 @@
+"""Every copy to or from a GPU, every wait for one, and the private fields of torch that Laconic reads.
+
+The other modules never ask where a tensor lies. So tests on a stand-in device cover all code that differs on a GPU.
+"""
+
+from __future__ import annotations
+
+import socket
+from collections.abc import Collection, Iterable, Sequence
+from contextlib import AbstractContextManager, nullcontext
+from typing import Any, Callable
+
+import torch
+
+PINNED_BYTES = 256 << 20
+"""The most pinned memory that downloads hold. A larger fragment takes further waits, during which the GPU only copies."""
+
+
+def is_on_host(tensor: torch.Tensor) -> bool:
+    return tensor.device.type == "cpu"
+
+
+def devices_of(tensors: Iterable[torch.Tensor]) -> list[torch.device]:
+    """The accelerators that hold these tensors, in the order of the tensors."""
+    return list(dict.fromkeys(tensor.device for tensor in tensors if not is_on_host(tensor)))
+
+
+def synchronize(devices: Iterable[torch.device]) -> None:
+    """Waits until the devices have done what this process has queued."""
+    for device in devices:
+        if device.type == "cuda":
+            torch.cuda.current_stream(device).synchronize()
+        elif hasattr(getattr(torch, device.type, None), "synchronize"):
+            getattr(torch, device.type).synchronize()
+
+
+def to_host(tensor: torch.Tensor, copy: bool = False) -> torch.Tensor:
+    """Waits for the device. Without `copy`, a tensor on the host is returned as it is."""
+    return tensor.detach().to("cpu", copy=copy)
+
+
+def upload(values: torch.Tensor, device: torch.device, pin: bool = False) -> torch.Tensor:
+    """The values on a device. The caller may overwrite them at once.
+
+    pin: whether to copy them through pinned memory, so that the call returns while the GPU is busy.
+    """
+    if device.type != "cuda" or not is_on_host(values):
+        return values.to(device)
+    return (values.pin_memory() if pin else values).to(device, non_blocking=True)
+
+
+class Downloads:
+    """Copies many tensors to the host, and waits for their devices once."""
+
+    def __init__(self, devices: Iterable[torch.device] = (), waiting: AbstractContextManager[None] | None = None) -> None:
+        """devices: to wait for even if no tensor comes from them. waiting: encloses the first wait, as for a timer."""
+        self._devices, self._waiting = set(devices), waiting
+        self._pending: list[tuple[torch.Tensor, Callable[[torch.Tensor], object]]] = []
+        self._bytes = 0
+
+    def add(self, tensor: torch.Tensor, use: Callable[[torch.Tensor], object]) -> None:
+        """Calls `use` with the tensor's values on the host: now if the tensor is there, and else by the end of `wait`."""
+        if is_on_host(tensor):
+            use(tensor)
+            return
+        size = tensor.numel() * tensor.element_size()
+        if self._pending and self._bytes + size > PINNED_BYTES:
+            self.wait()
+        self._bytes += size
+        self._devices.add(tensor.device)
+        self._pending.append((tensor.to("cpu", non_blocking=True) if tensor.device.type == "cuda" else tensor, use))
+
+    def wait(self) -> None:
+        with self._waiting or nullcontext():
+            synchronize(self._devices)
+        pending, self._pending, self._bytes, self._devices, self._waiting = self._pending, [], 0, set(), None
+        for values, use in pending:
+            use(to_host(values))
+
+
+def load(path: str, devices: Sequence[torch.device]) -> Any:
+    """Reads a file of `torch.save`. A tensor that was saved on a GPU goes to `home`."""
+
+    def place(storage: Any, location: str) -> Any:
+        device = home(torch.device(location), devices)
+        return storage if device.type == "cpu" else torch.serialization.default_restore_location(storage, str(device))  # type: ignore[no-untyped-call]
+
+    return torch.load(path, place, weights_only=False)
+
+
+def home(saved_on: torch.device, devices: Sequence[torch.device]) -> torch.device:
+    """The device for a tensor that another process had on `saved_on`. devices: the accelerators of this process's model."""
+    if saved_on.type == "cpu" or saved_on in devices:
+        return saved_on
+    return devices[0] if devices else torch.device("cpu")
+
+
+def describe(device: torch.device) -> dict[str, str]:
+    """The device's name for the user, and for a GPU an id that is equal in all processes that share the GPU."""
+    if device.type == "cpu":
+        return {"device": "cpu"}
+    if device.type != "cuda":
+        return {"device": str(device), "device_id": f"{socket.gethostname()} {device}"}
+    properties = torch.cuda.get_device_properties(device)
+    known = {"device_id": str(properties.uuid)} if hasattr(properties, "uuid") else {}  # since PyTorch 2.5
+    return {"device": f"{device} ({properties.name})", **known}
+
+
+def seed_generators(seed: int) -> None:
+    """Seeds the generators of the accelerators, if the script uses any."""
+    if torch.cuda.is_initialized():  # type: ignore[no-untyped-call]
+        torch.cuda.manual_seed_all(seed)
+    elif torch.backends.mps.is_available():
+        torch.mps.manual_seed(seed)
+
+
+def generator_states() -> tuple[torch.Tensor, ...]:
+    """The state of the current GPU's generator; empty if the script uses no GPU."""
+    return (torch.cuda.get_rng_state(),) if torch.cuda.is_initialized() else ()  # type: ignore[no-untyped-call]
+
+
+def restore_generators(states: Sequence[torch.Tensor]) -> None:
+    if states and torch.cuda.is_available():
+        torch.cuda.set_rng_state(states[0])
+
+
+def version(tensor: torch.Tensor) -> int:
+    """A count of the tensor's changes in place. It misses changes through `.data`."""
+    return 0 if tensor.is_inference() else tensor._version
+
+
+def own_tensors(module: torch.nn.Module) -> list[tuple[dict[str, Any], Collection[str]]]:
+    """The dicts of a module's parameters and of its buffers, each with the keys that `state_dict` has. A value may be None."""
+    persistent = [name for name in module._buffers if name not in module._non_persistent_buffers_set]
+    return [(module._parameters, module._parameters), (module._buffers, persistent)]

@@ -1,0 +1,88 @@
+"""Finds which of many tensors have changed, with one wait for their devices."""
+
+from __future__ import annotations
+
+from collections.abc import Container, Mapping
+from typing import Callable, NamedTuple
+
+import torch
+
+from laconic import _device
+
+SAMPLE = 4096
+"""The size of the sample that shows changes through `.data`, which a tensor's version misses."""
+
+CHUNK = 1 << 22
+INTEGERS = {1: torch.uint8, 2: torch.int16, 4: torch.int32, 8: torch.int64, 16: torch.int64}
+
+
+class _Seen(NamedTuple):
+    version: tuple[int, int]
+    shape: torch.Size
+    sample: int
+    checksum: int | None
+
+
+class Changes:
+    """What each named tensor was like at the last look."""
+
+    def __init__(self) -> None:
+        self._seen: dict[str, _Seen] = {}
+
+    def look(self, tensors: Mapping[str, torch.Tensor], changing: Container[str], downloads: _device.Downloads) -> Callable[[], list[str]]:
+        """After `downloads.wait`, the result gives the names of the tensors that are new or have changed since the last look.
+
+        changing: tensors for which a new version is a change. Of others the values must differ too, because
+        DistributedDataParallel overwrites constant tensors with the same values.
+        """
+        versions = {name: _version(tensor) for name, tensor in tensors.items()}
+        touched = {name for name in tensors if name not in self._seen or self._seen[name].version != versions[name]}
+        sums = {(name, "sample"): _checksum(_sample(tensor)) for name, tensor in tensors.items()}
+        sums.update({(name, "all"): _checksum(tensors[name]) for name in touched if name not in changing})
+        numbers: dict[tuple[str, str], int] = {}
+        for device in {each.device for each in sums.values()}:
+            keys = [key for key, each in sums.items() if each.device == device]
+            stacked = torch.stack([sums[key] for key in keys])
+            downloads.add(stacked, lambda values, keys=keys: numbers.update(zip(keys, values.tolist())))  # type: ignore[misc]
+
+        def changed() -> list[str]:
+            before, self._seen = self._seen, {}
+            for name, tensor in tensors.items():
+                checksum = numbers.get((name, "all")) if name in touched else before[name].checksum
+                self._seen[name] = _Seen(versions[name], tensor.shape, numbers[name, "sample"], checksum)
+            unsure = {name for name in touched if name not in before or name in changing}
+            return [name for name in tensors if name in unsure or before[name][1:] != self._seen[name][1:]]
+
+        return changed
+
+    def accept(self, name: str, tensor: torch.Tensor, values: torch.Tensor) -> None:
+        """Laconic has put these values of the host into a tensor. That is no change by the script."""
+        values = values.to(tensor.dtype)
+        self._seen[name] = _Seen(_version(tensor), tensor.shape, int(_checksum(_sample(values))), int(_checksum(values)))
+
+    def lend(self, name: str, tensor: torch.Tensor) -> Callable[[], None]:
+        """Laconic is about to overwrite a tensor. Call the result when the tensor has its own values again."""
+        seen = self._seen.get(name)
+        untouched = seen is not None and seen.version == _version(tensor)
+
+        def restored() -> None:
+            if seen:
+                self._seen[name] = seen._replace(version=_version(tensor)) if untouched else seen
+
+        return restored
+
+
+def _version(tensor: torch.Tensor) -> tuple[int, int]:
+    return id(tensor), _device.version(tensor)
+
+
+def _sample(tensor: torch.Tensor) -> torch.Tensor:
+    return tensor.detach().reshape(-1)[:: tensor.numel() // SAMPLE | 1]  # odd, so that the sample is not one column
+
+
+def _checksum(tensor: torch.Tensor) -> torch.Tensor:
+    """Fletcher's sum of the bits, on the tensor's device. It also differs between two masks with equally many ones."""
+    flat = tensor.detach().resolve_conj().reshape(-1)
+    words = (chunk.clone(memory_format=torch.contiguous_format).view(INTEGERS[flat.element_size()]) for chunk in torch.split(flat, CHUNK))
+    sums = [each.cumsum(0).sum() for each in words]
+    return sums[0] if len(sums) == 1 else torch.stack(sums).cumsum(0).sum()

@@ -1,0 +1,96 @@
+"""Packs tensors for the JVM, which combines those of all workers. `BufferMean` in the Java sources is the other end.
+
+An entry is a name, a count, and that many float32. The JVM averages the entries of a plain name. Other tensors travel as 16-bit
+pieces, one in each float32, and their names have a prefix.
+"""
+
+from __future__ import annotations
+
+import json
+import struct
+from typing import NamedTuple
+
+import numpy as np
+import torch
+
+WIDE = "=~"
+"""Float64, averaged."""
+
+COPY = "=:"
+"""A line of JSON with worker, type and shape, and then the tensor's bytes. The JVM takes the first worker's."""
+
+INTEGERS = "="
+"""Int64 of the first worker, as release 024cb729 sends them."""
+
+MARK = "?"
+"""An entry without numbers. It says which request needs tensors that are not in the message."""
+
+
+class Entry(NamedTuple):
+    values: torch.Tensor
+    worker: int | None = None  # of a copy, which also has its own shape
+
+
+def mean(name: str, values: torch.Tensor) -> bytes:
+    """Empty for values that are not finite, so that they spoil no other worker's."""
+    if not values.isfinite().all():
+        return b""
+    if values.dtype == torch.float64:
+        return _pieces(WIDE + name, _bytes(values))
+    return _entry(name, values.to(torch.float32, copy=True).numpy())
+
+
+def copy(name: str, values: torch.Tensor, worker: int) -> bytes:
+    """Empty for values with a NaN, so that the next worker's are taken. An observer's range begins at infinity."""
+    if values.is_floating_point() and values.element_size() > 1 and values.isnan().any():
+        return b""
+    head = json.dumps([worker, str(values.dtype).partition(".")[2], list(values.shape)]).encode()
+    return _pieces(COPY + name, head + b"\n" + _bytes(values))
+
+
+def mark(request: str) -> bytes:
+    return _entry(MARK + request, np.empty(0))
+
+
+def unpacked(packed: bytes) -> dict[str, Entry]:
+    found, at = {}, 0
+    while at < len(packed):
+        (size,) = struct.unpack_from("<I", packed, at)
+        (count,) = struct.unpack_from("<I", packed, at + 4 + size)
+        name, numbers = packed[at + 4 : at + 4 + size].decode(), np.frombuffer(packed, "<f4", count, at + 8 + size)
+        at += 8 + size + 4 * count
+        if name.startswith(COPY):
+            found[name[len(COPY) :]] = _copy_of(numbers.astype("<u2").tobytes())
+        elif name.startswith(WIDE):
+            found[name[len(WIDE) :]] = Entry(torch.from_numpy(numbers.astype("<u2").view("<f8")))
+        elif name.startswith(INTEGERS):
+            found[name[len(INTEGERS) :]] = Entry(torch.from_numpy(numbers.astype("<u2").view("<i8")))
+        elif not name.startswith(MARK):
+            found[name] = Entry(torch.from_numpy(numbers.copy()))
+    return found
+
+
+def _copy_of(data: bytes) -> Entry:
+    end = data.index(b"\n")
+    worker, dtype, shape = json.loads(data[:end])
+    values = torch.empty(shape, dtype=getattr(torch, dtype), device="cpu")
+    size = values.numel() * values.element_size()
+    if size:
+        values.view(-1).view(torch.uint8).copy_(torch.from_numpy(np.frombuffer(data, np.uint8, size, end + 1).copy()))
+    return Entry(values, worker)
+
+
+def _bytes(values: torch.Tensor) -> bytes:
+    """Copies first: `numpy` makes a tensor's memory fixed in size, and an observer resizes its buffers."""
+    flat = values.detach().resolve_conj().reshape(-1).clone(memory_format=torch.contiguous_format)
+    return flat.view(torch.uint8).numpy().tobytes() if flat.numel() else b""
+
+
+def _pieces(name: str, data: bytes) -> bytes:
+    """Pads to whole int64, as which release 024cb729 reads every name that begins with `=`."""
+    return _entry(name, np.frombuffer(data + bytes(-len(data) % 8), "<u2"))
+
+
+def _entry(name: str, numbers: np.ndarray) -> bytes:
+    text = name.encode()
+    return b"".join([struct.pack("<I", len(text)), text, struct.pack("<I", numbers.size), numbers.astype("<f4").tobytes()])

@@ -1,0 +1,157 @@
+"""Moves an optimizer's own copies of the weights whenever an exchange moves the weights.
+
+Master weights, MADGRAD's start and a schedule-free optimizer's second point are such copies. An optimizer writes the weights from
+them, and would so undo every merge.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping
+from contextlib import contextmanager
+from typing import Any
+from weakref import WeakKeyDictionary
+
+import torch
+from torch.optim import Optimizer
+
+from laconic import _device
+from laconic._exchange.trained_parameters import Spans, TrainedParameters, sample
+
+CLOSE = 0.01
+"""An entry of an optimizer's state is a copy if it first differs from the weights by at most this share of their norm."""
+
+AVERAGED_BY_TORCH = "ax"
+"""The only copy that one of torch's own optimizers makes: ASGD's."""
+
+
+class WeightCopies:
+    """Finds the copies, by comparing each new key of an optimizer's state with the weights."""
+
+    def __init__(self, trained: TrainedParameters) -> None:
+        self._trained = trained
+        self._index = {id(p): index for index, p in enumerate(trained.parameters)}
+        self._keys: WeakKeyDictionary[Optimizer, dict[Any, bool]] = WeakKeyDictionary()  # whether each key is a copy
+        self._before: WeakKeyDictionary[Optimizer, dict[int, torch.Tensor]] = WeakKeyDictionary()  # samples before its first step
+        self.masters: dict[int, torch.Tensor] = {}
+        """By parameter, the tensor that an optimizer holds in its place, and that the script copies into the model."""
+
+    def __bool__(self) -> bool:
+        return bool(self.masters) or any(any(keys.values()) for keys in self._keys.values())
+
+    def find_at_start(self, optimizers: list[Optimizer]) -> None:
+        """Call it before the first exchange, while master weights equal the model's."""
+        held = {id(p): p for optimizer in optimizers for group in optimizer.param_groups for p in group["params"]}
+        free = [index for index, p in enumerate(self._trained.parameters) if id(p) not in held]
+        for master in [p for p in held.values() if id(p) not in self._index]:
+            index = next((index for index in free if _equal(master, self._trained.parameters[index])), None)
+            if index is not None:
+                free.remove(index)
+                self.masters[index] = master
+        for optimizer in optimizers:
+            self.after_step(optimizer)
+
+    def before_step(self, optimizer: Optimizer) -> None:
+        if not is_of_torch(optimizer) and optimizer not in self._before:
+            held = [p for group in optimizer.param_groups for p in group["params"] if id(p) in self._index]
+            self._before[optimizer] = {id(p): sample(p) for p in held}
+
+    def after_step(self, optimizer: Optimizer) -> None:
+        known = self._keys.setdefault(optimizer, {})
+        states = [(p, state) for p, state in optimizer.state.items() if id(p) in self._index and isinstance(state, dict)]
+        first = not known
+        for key in {key for _, state in states for key in state} - known.keys():
+            pairs = [(p, state[key]) for p, state in states if _fits(state.get(key), p)]
+            if first and is_of_torch(optimizer):
+                known[key] = key == AVERAGED_BY_TORCH
+            else:
+                known[key] = bool(pairs) and _are_copies(pairs, self._before.get(optimizer))
+
+    def _places(self) -> Iterator[tuple[int, dict[Any, torch.Tensor], Any]]:
+        """Each copy's parameter, dict and key. A wrapper may share the state of its optimizer."""
+        seen = set()
+        for optimizer, keys in self._keys.items():
+            for key in sorted([key for key in keys if keys[key]], key=str):
+                for p, state in optimizer.state.items():
+                    if id(p) in self._index and _fits(state.get(key), p) and id(state[key]) not in seen and state[key] is not p:
+                        seen.add(id(state[key]))
+                        yield self._index[id(p)], state, key
+
+    @contextmanager
+    def following(self, spans: Spans) -> Iterator[None]:
+        """The copies make the same move as these spans of the weights make in the `with` block."""
+        copies: dict[int, list[torch.Tensor]] = {index: [master] for index, master in self.masters.items()}
+        for index, state, key in self._places():
+            copies.setdefault(index, []).append(state[key])
+        pieces = [piece for piece in self._trained.pieces(spans) if piece.parameter in copies] if copies else []
+        before = [self._trained.values(piece).clone() for piece in pieces]
+        yield
+        for piece, old in zip(pieces, before):
+            for copy in copies[piece.parameter]:
+                flat = copy.detach().contiguous().view(-1)
+                flat[piece.inside] = _moved(flat[piece.inside], old, self._trained.values(piece))
+                if not copy.is_contiguous():
+                    copy.detach().copy_(flat.view(copy.shape))
+
+    def saved(self, optimizers: Mapping[str, Optimizer]) -> dict[str, Any]:
+        """The keys of the copies, the master weights, and the weights to which all of them belong now."""
+        keys = {name: [key for key, is_copy in self._keys.get(each, {}).items() if is_copy] for name, each in optimizers.items()}
+        indexes = {*self.masters, *(index for index, _, _ in self._places())}
+        masters = {index: master.detach() for index, master in self.masters.items()}
+        return {"keys": keys, "masters": masters, "weights": {index: self._trained.tensor(index) for index in indexes}}
+
+    def restore(self, saved: Mapping[str, Any], optimizers: Mapping[str, Optimizer]) -> None:
+        """The optimizers have loaded their states. Moves the copies from the saved weights to the present ones."""
+        for name in saved["keys"].keys() & optimizers.keys():
+            self._keys.setdefault(optimizers[name], {}).update(dict.fromkeys(saved["keys"][name], True))
+        for index, state, key in list(self._places()):
+            if index in saved["weights"]:  # Not in place: the optimizer may load the same tensor again.
+                state[key] = _moved(state[key], saved["weights"][index], self._trained.tensor(index))
+        for index in saved["masters"].keys() & self.masters.keys():
+            self.masters[index].detach().copy_(_moved(saved["masters"][index], saved["weights"][index], self._trained.tensor(index)))
+
+    def offsets(self) -> Iterator[tuple[str, torch.Tensor]]:
+        """How far each copy is from its weight. Master weights are left out: they differ only by rounding."""
+        for name, (index, copy) in self._named().items():
+            if not _equal(copy, self._trained.tensor(index)):
+                yield name, _wide(copy) - self._trained.tensor(index).to(copy.device)
+
+    def set_offsets(self, offsets: Mapping[str, torch.Tensor]) -> None:
+        for name, (index, copy) in self._named().items():
+            if name in offsets:
+                copy.copy_(offsets[name].view(copy.shape).to(copy.device) + self._trained.tensor(index).to(copy.device))
+
+    def _named(self) -> dict[str, tuple[int, torch.Tensor]]:
+        return {f"optimizer/{index}/{key}": (index, state[key].detach()) for index, state, key in self._places()}
+
+
+def is_of_torch(optimizer: Optimizer) -> bool:
+    return type(optimizer).__module__.startswith(("torch.optim", "torch.distributed.optim"))
+
+
+def _fits(value: Any, p: torch.Tensor) -> bool:
+    return isinstance(value, torch.Tensor) and value.is_floating_point() and p.is_floating_point() and value.shape == p.shape
+
+
+def _equal(copy: torch.Tensor, p: torch.Tensor) -> bool:
+    return _fits(copy, p) and torch.equal(copy.detach().to(p.device, p.dtype), p.detach())
+
+
+def _are_copies(pairs: list[tuple[torch.Tensor, torch.Tensor]], before: Mapping[int, torch.Tensor] | None) -> bool:
+    """pairs: each parameter and its entry. before: samples of the parameters before the optimizer's first step."""
+
+    def joined(samples: Iterable[torch.Tensor]) -> torch.Tensor:
+        return torch.cat([_device.to_host(each) for each in samples])
+
+    entries, now = joined(sample(entry) for _, entry in pairs), joined(sample(p) for p, _ in pairs)
+    earlier = joined(before[id(p)] for p, _ in pairs) if before and all(id(p) in before for p, _ in pairs) else now
+    return bool(now.any()) and any((entries - weights).norm() <= CLOSE * weights.norm() for weights in (now, earlier))
+
+
+def _wide(tensor: torch.Tensor) -> torch.Tensor:
+    return tensor.to(torch.promote_types(tensor.dtype, torch.float32))
+
+
+def _moved(copy: torch.Tensor, before: torch.Tensor, after: torch.Tensor) -> torch.Tensor:
+    """A copy keeps its bits where the weight has not moved."""
+    before, after = before.to(copy.device), after.to(copy.device)
+    return torch.where(before == after, copy, (_wide(copy) - before + after).to(copy.dtype))

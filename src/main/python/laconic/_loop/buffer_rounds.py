@@ -1,0 +1,118 @@
+"""Decides which buffers go with a report, and when a training loop loads the workers' combined buffers.
+
+Small buffers go to this worker's JVM in every round, and cross the network only when a worker needs them. Large ones, such as an
+EMA, stay in the script until a meeting, an evaluation or the model file needs them.
+"""
+
+from __future__ import annotations
+
+import os
+import struct
+from collections.abc import Collection
+from typing import Callable, Literal
+
+import torch
+
+from laconic import _device
+from laconic._channel import group
+from laconic._exchange import packing
+from laconic._exchange.buffers import COUNTER, Buffers
+from laconic._exchange.weight_copies import WeightCopies
+from laconic._loop.connection import Connection, Request
+from laconic._loop.rounds import Rounds
+
+SMALL_BYTES = 1 << 20
+
+COPIED_BYTES = 16 << 10
+"""For each step, so many bytes of the first worker's buffers are copied during the training. Larger buffers wait for more steps."""
+
+DELAYED_STEPS = 16
+"""The fewest steps between two such copies in a loop with a delay, because the loop waits for each copy."""
+
+Occasion = Literal["round", "meeting", "end"]
+
+
+class BufferRounds:
+    def __init__(self, connection: Connection, rounds: Rounds, buffers: Buffers, copies: WeightCopies, evaluates: bool) -> None:
+        """evaluates: whether the script has a function `evaluate`."""
+        self._connection, self._rounds, self._buffers, self._copies = connection, rounds, buffers, copies
+        self._evaluate_every = int(os.environ.get("LACONIC_EVALUATE_EVERY", "1")) if evaluates else 0
+        self.only_at_end: Collection[str] = ()  # the mirrors that the script has not named
+        self.unfrozen: dict[str, torch.Tensor] = {}  # with a delay, the trained tensors at the last report
+        self._complete = True  # whether the last report had all that a meeting needs
+
+    def _chosen(self, round: int, occasion: Occasion) -> list[str]:
+        buffers = self._buffers
+        shared, trained = buffers.without(buffers.changed, self.only_at_end), buffers.trained
+        if occasion == "end":
+            return buffers.changed
+        evaluated = self._evaluate_every and round % self._evaluate_every == 0
+        if occasion == "meeting" or evaluated or buffers.size(shared) - buffers.size(trained) <= SMALL_BYTES:
+            return shared
+        return trained + self._copied(round)
+
+    def _copied(self, round: int) -> list[str]:
+        """The buffers that are copied from the first worker before this round."""
+        names = self._buffers.copied if self._connection.sharing.workers > 1 else []
+        steps = max(self._buffers.size(names) // COPIED_BYTES, DELAYED_STEPS if self._rounds.delay else 1)
+        return names if round % -(-steps // self._rounds.steps) == 0 else []
+
+    def collect(self, occasion: Occasion, downloads: _device.Downloads) -> Callable[[], None]:
+        """Begins to find the changed tensors, and to copy them for the report. The result publishes them."""
+        buffers, round = self._buffers, self._connection.round + 1
+        looked = buffers.look(downloads)
+        entries: dict[str, bytes] = {}
+        group.current.on_leader(lambda: buffers.pack(self._chosen(round, occasion), self._connection.sharing.worker, downloads, entries))
+
+        def publish() -> None:
+            looked()
+            self.publish(round, occasion, entries)
+            if self._rounds.delay:
+                self.unfrozen = {name: value.clone() for name, value in buffers.values(buffers.trained).items()}
+
+        return publish
+
+    def publish(self, round: int, occasion: Occasion, entries: dict[str, bytes]) -> None:
+        """entries: of the tensors that are packed already."""
+        changed, names = self._buffers.changed, self._chosen(round, occasion)
+        self._complete = set(names) >= set(self._buffers.without(changed, self.only_at_end))
+        marks = ["look"] if self._evaluate_every and not self._complete else []
+        marks += ["export"] if len(names) < len(changed) or self._copies and occasion != "end" else []
+        if (changed or self._copies) and not group.current.process:
+            packed = self._packed(names, occasion, entries) + b"".join(map(packing.mark, marks))
+            self._connection.tell({"publish": "buffers", "round": round}, packed)
+
+    def _packed(self, names: list[str], occasion: Occasion, entries: dict[str, bytes]) -> bytes:
+        downloads = _device.Downloads()
+        self._buffers.pack([name for name in names if name not in entries], self._connection.sharing.worker, downloads, entries)
+        downloads.wait()
+        offsets = self._copies.offsets() if occasion == "end" else ()
+        return b"".join([*(entries[name] for name in names), *(packing.mean(name, _device.to_host(offset)) for name, offset in offsets)])
+
+    def reply(self, request: Request) -> bytes:
+        """All changed tensors, when the JVM has found a mark. The round in front leaves out a worker that has stopped earlier."""
+        return struct.pack(">q", min(request["tensors"], self._connection.round)) + self._packed(self._buffers.changed, "end", {})
+
+    def is_behind(self, occasion: Occasion) -> bool:
+        """Whether the last report lacks what the occasion needs, as when the script has changed a buffer since."""
+        modified = [name for name in self._buffers.look_now() if not name.endswith(COUNTER)]
+        return bool(modified) if occasion == "end" else bool(self._buffers.without(modified, self.only_at_end)) or not self._complete
+
+    def _combined(self) -> dict[str, packing.Entry]:
+        return packing.unpacked(self._connection.call({"ask": "mean", "round": self._connection.round}))
+
+    def load_for_round(self) -> None:
+        """Loads the mean of the trained tensors, and the first worker's buffers if they are due."""
+        buffers, worker = self._buffers, self._connection.sharing.worker
+        trained, copied = buffers.trained, self._copied(self._connection.round)
+        if not trained and not copied or self._connection.ended:
+            return
+        since = {name: buffers[name].detach() - value for name, value in self.unfrozen.items() if name in buffers}
+        entries = self._combined()
+        buffers.load_entries({name: entries[name] for name in trained + copied if name in entries and entries[name].worker != worker})
+        for name in since.keys() & entries.keys():
+            buffers[name].detach().add_(since[name])
+
+    def load_for_meeting(self) -> None:
+        if self._buffers.without(self._buffers.changed, self.only_at_end) and not self._connection.ended:
+            self._buffers.load_entries(self._combined())

@@ -1,0 +1,134 @@
+"""A training loop's end of the protocol with the JVM: the open round, the dispatch of other requests, notices and errors.
+
+The JVM requests a round's local steps, and the script's own code takes them. Between two rounds this process handles all other
+requests. `laconic.process` in the Java sources lists them.
+"""
+
+from __future__ import annotations
+
+import os
+import traceback
+from collections.abc import Iterator
+from contextlib import contextmanager
+from typing import Any, Callable, NoReturn
+
+from laconic._channel import group
+from laconic._channel.channel import Channel, describe_error
+from laconic._data.shard import Sharing
+from laconic.errors import UsageError
+
+LEFT = {"left": 1}
+"""The reply of a worker that takes no further part."""
+
+SCRIPT_ERROR, BAD_INPUT = 1, 2
+"""The exit codes of the command."""
+
+Request = dict[str, Any]
+
+
+class Connection:
+    """Knows where this worker stands in the run. It knows nothing of the model."""
+
+    def __init__(self, channel: Channel) -> None:
+        """Waits for the request `begin`."""
+        self.channel = channel
+        self.handlers: dict[str, Callable[[Request], dict[str, Any] | bytes | None]] = {}
+        """By the name of a request. A handler returns the reply's fields or bytes."""
+        self.round = 0  # the open one; between rounds the next one
+        self.first_round = 0  # -1 for a method with a dense start, such as EF21
+        self.started = self.ended = self.left = self.failed = False
+        self.joined = False  # whether this process has the state of the open round
+        self.missed = False  # whether the others have gone on without this worker
+        self.sampled = False  # whether only some workers take part in each round
+        self.stopping = False  # whether a worker has asked all to stop early
+        self._request: Request | None = None  # the request for steps, until the loop has replied
+        self._handling = False  # whether any other request is being handled
+        channel.has_loop = True
+        self.begin = begin = self.receive()
+        worker = int(os.environ.get("LACONIC_RANK", "-1"))  # An attached process learns its number in its first round.
+        processes = group.current.process, group.current.size
+        self.sharing = Sharing(worker, begin["workers"], begin["split"], begin.get("alpha"), begin["seed"], *processes)
+
+    def reply(self, fields: dict[str, Any]) -> None:
+        """Replies to the request for steps."""
+        self._request = None
+        self.channel.send(fields)
+
+    def next_round(self, wait: bool = True) -> Request | None:
+        """Handles requests until one for steps arrives, and returns it. None if the run is over, or without `wait` if none is there."""
+        while not self._request and not self.ended and (wait or group.current.from_leader(self.channel.has_line)):
+            request = self.receive()
+            if request["do"] != "steps":
+                self._handle(request)
+            elif self.left or self.failed:
+                self.channel.send(LEFT)
+            else:
+                self.sampled = request.get("sampled", False)
+                self.missed |= self.joined and not self.sampled and request["round"] > self.round
+                self.sharing = self.sharing._replace(worker=request["worker"])
+                self.round, self.first_round, self._request = request["round"], request.get("first", 0), request
+                self.stopping |= request.get("stop", False)
+        return None if self.ended else self._request
+
+    def call(self, request: dict[str, Any], data: bytes = b"") -> bytes:
+        """Asks the JVM, and handles its requests while it waits. So two workers that call each other do not deadlock."""
+        if not self.next_round():  # The JVM reads only while it waits for a reply.
+            return b""
+        self.channel.send({"progress": True, **request}, data)
+        while "do" in (line := self.receive()):
+            self._handle(line)
+        reply: bytes = line.get("bytes", b"")
+        return reply
+
+    def receive(self) -> Request:
+        line = group.current.from_leader(self.channel.receive)
+        return self.interrupted() if line is None else line
+
+    def interrupted(self) -> NoReturn:
+        raise SystemExit(1 if self.failed else "laconic: the run was interrupted or has failed, so this script ends here")
+
+    def _handle(self, request: Request) -> None:
+        self._handling = True
+        with self.reporting_errors():
+            reply = self.handlers[request["do"]](request) if request["do"] in self.handlers else None
+            if request["do"] == "end":
+                self.ended = True
+                self.channel.release()
+                group.current.release()
+            self.channel.send(reply if isinstance(reply, dict) else {}, reply if isinstance(reply, bytes) else b"")
+        self._handling = False
+
+    def tell(self, fields: dict[str, Any], data: bytes = b"") -> None:
+        """Sends a progress line, which gets no reply."""
+        if not self.ended:
+            self.channel.send({"progress": True, **fields}, data)
+
+    def warn(self, text: str) -> None:
+        """Sends a text for the terminal and the summary."""
+        self.tell({"warning": text})
+
+    @contextmanager
+    def reporting_errors(self) -> Iterator[None]:
+        """Reports an error in the `with` block to the JVM and ends the script, even if the script would catch the error."""
+        try:
+            yield
+        except Exception as error:  # noqa: BLE001 (the script's evaluate may raise any)
+            if not isinstance(error, UsageError):
+                traceback.print_exc()
+            self.fail(error)
+
+    def fail(self, error: BaseException) -> NoReturn:
+        """Reports an error and exits. The process first waits for the JVM to disconnect, so that it can still export the newest model."""
+        error = group.current.abort(error)
+        if self.started:
+            self.joined = False  # The state may be that of half a step, so it is neither saved nor copied.
+            if not self._handling:
+                self.next_round()  # An error is a reply, so it needs a request.
+        self.failed = True
+        if not self.started or not self.channel.is_child:
+            self.channel.send({"error": describe_error(error)})
+            self.ended = True
+            raise SystemExit(1 if self.channel.is_child else f"laconic: {describe_error(error)}")
+        self.reply({"error": describe_error(error), "code": BAD_INPUT if isinstance(error, UsageError) else SCRIPT_ERROR})
+        self.next_round()
+        raise SystemExit(1)

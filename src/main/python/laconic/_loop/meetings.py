@@ -1,0 +1,142 @@
+"""Lets the workers meet at one place of the script, such as `run.average()`, and gives them the common model there.
+
+Workers reach a place after different numbers of steps, as when a GradScaler skips a step in one of them. So the early ones take part
+in rounds without steps until all are there. With each report a worker publishes whether it waits.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+from typing import Any
+
+from laconic._loop.buffer_rounds import BufferRounds, Occasion
+from laconic._loop.checkpoint import Position
+from laconic._loop.connection import Connection
+from laconic._loop.peers import Peers
+from laconic._loop.rounds import AUTO, Rounds
+
+Status = dict[str, Any]
+"""The `round` after a worker's last report, its `step` and `pass`, whether it has `missed` rounds, and the step at which it was
+`restored`. While it waits: the round `since` which it has reported all its steps, and whether it `leaves`.
+"""
+
+
+class Meetings:
+    def __init__(self, connection: Connection, peers: Peers, rounds: Rounds, buffers: BufferRounds, position: Position) -> None:
+        self._connection, self._peers, self._rounds, self._buffers, self._position = connection, peers, rounds, buffers, position
+        self.restored_step: int | None = None
+        """The step at which this process has resumed. It may or may not meet the others there, so nobody waits for it at this step."""
+        self._open: Occasion = "round"
+        self._waiting: Status = {}
+        self._gathers = 0, 0  # a round, and this worker's gathers in it
+
+    @property
+    def is_averaging(self) -> bool:
+        return self._open == "meeting"
+
+    @property
+    def occasion(self) -> Occasion:
+        """Of the report that is being made."""
+        return self._open if self._rounds.owed <= 1 else "round"
+
+    @contextmanager
+    def _opened(self, occasion: Occasion) -> Iterator[None]:
+        self._open = occasion
+        with self._rounds.waiting():
+            self._rounds.merge()
+            yield
+        self._open, self._waiting = "round", {}
+
+    def average(self, waits: bool = True) -> None:
+        """Gives the script the common model. waits: false if the other workers do not come to this place."""
+        rounds, connection = self._rounds, self._connection
+        with self._opened("meeting"):
+            if not connection.ended and not rounds.owed and self._buffers.is_behind("meeting"):
+                rounds.unsent = 1
+            if rounds.delay == AUTO or waits and self._peers.others and not connection.sampled and not connection.missed:
+                self._wait_for_others(leaves=False)
+            else:
+                self._send_owed(leaving=0)
+            rounds.take_common()
+            self._buffers.load_for_meeting()
+
+    def leave(self, needs_report: bool = False) -> None:
+        """The script has no more steps. Returns when the run is over.
+
+        needs_report: whether the model file must be written after this call. The last round's file may be written already.
+        """
+        rounds, connection = self._rounds, self._connection
+        with self._opened("end"):
+            if not connection.ended and not rounds.owed and (needs_report or self._buffers.is_behind("end") and not rounds.is_changed()):
+                rounds.unsent = 1
+            if rounds.delay == AUTO and not connection.ended:
+                rounds.undo_changes()
+                self._wait_for_others(leaves=True)
+            else:
+                self._send_owed(leaving=1)
+            self._waiting = {"since": connection.round + 1, "leaves": True}
+            rounds.withdraw(reports=bool(rounds.owed) and not connection.ended and not self._peers.have_finished_first())
+
+    def _send_owed(self, leaving: int) -> None:
+        while self._rounds.owed > leaving and not self._connection.ended:
+            self._rounds.exchange_now()
+
+    def publish(self, round: int) -> None:
+        """round: the next one that this worker reports."""
+        status = {"round": round, "step": self._position.step, "pass": self._pass(), "restored": self.restored_step}
+        self._peers.publish("waiting", {**status, "missed": self._connection.missed, **self._waiting})
+
+    def _pass(self) -> list[int]:
+        return [*(self._position.epoch or ()), self._position.passes]
+
+    def _wait_for_others(self, leaves: bool) -> None:
+        """A barrier: takes part in rounds without steps until all workers are here, and have reported all their steps."""
+        rounds, connection = self._rounds, self._connection
+        if rounds.delay != AUTO and not rounds.owed and self._are_all_here():
+            return
+        self._waiting = {"since": connection.round + 1, "leaves": leaves}
+        while not connection.ended:
+            if rounds.owed:
+                self._waiting["since"] = connection.round + rounds.owed
+            rounds.exchange_now()
+            if not rounds.owed and all(_has_arrived(each, connection.round, leaves) for each in self._awaited(leaves)):
+                break
+
+    def _are_all_here(self) -> bool:
+        """For a worker whose last report came before this place. If all have come here so, they need no further round."""
+        if self._connection.ended or self._position.step == self.restored_step:
+            return True
+        return len(self._awaited(leaves=False)) > len(self._peers.others) and all(self._gather({}))
+
+    def _awaited(self, leaves: bool) -> list[Status]:
+        """The workers that have reported the last round, without those that are known not to come to this place."""
+        present = [each for each in self._peers.gathered("waiting") if each and each["round"] >= self._connection.round]
+        if leaves:
+            return present
+        if self._position.step == self.restored_step:
+            return []
+        steps = {self._position.step, *(each.get("step") for each in present if "since" in each)} - {None}
+        late = [each for each in present if each.get("missed") and self._rounds.delay != AUTO]
+        return [each for each in present if each not in late and not self._was_restored_beyond(each, steps)]
+
+    def _was_restored_beyond(self, other: Status, steps: set[Any]) -> bool:
+        """steps: at which workers wait here."""
+        restored = other.get("restored")
+        return restored is not None and "since" not in other and (restored in steps or other.get("pass", []) > self._pass())
+
+    def gather(self, value: Any) -> list[Any]:
+        """Each worker's value; None for a worker that is not at this place. Call it after `average`."""
+        return [each and each.get("value") for each in self._gather({"value": value})]
+
+    def _gather(self, fields: dict[str, Any]) -> list[Any]:
+        """All gathers of a round are numbered in one sequence, so workers that make different calls cannot deadlock."""
+        if not self._connection.next_round():
+            return []
+        round = self._connection.round
+        self._gathers = round, self._gathers[1] + 1 if self._gathers[0] == round else 1
+        return self._peers.gather(f"meeting {round} {self._gathers[1]}", {"here": True, **fields})
+
+
+def _has_arrived(status: Status, round: int, leaves: bool) -> bool:
+    return "since" in status and status["since"] <= round and status["leaves"] >= leaves

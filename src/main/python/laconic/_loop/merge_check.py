@@ -1,0 +1,120 @@
+"""Refuses a script whose next step undoes each merge, so that its workers never learn from each other.
+
+`WeightCopies` moves the copies of the weights that it knows. An optimizer or a script may keep others.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass, field
+
+import torch
+from torch.optim import Optimizer
+
+from laconic import _device
+from laconic._exchange.trained_parameters import TrainedParameters, sample
+from laconic._exchange.weight_copies import is_of_torch
+from laconic.errors import UsageError
+
+STEPS_MIN = 4
+"""With fewer steps in a turn, one ordinary step can be as long as a merge."""
+
+TURNS = 1, 2, 4, 8, 16, 32, 64
+"""The turns with a check. Workers that never learn from each other drift apart, so later checks are clearer."""
+
+UNDONE = 0.4
+"""A merge is undone if the next step ends within this share of the merge's length from the weights before the merge."""
+
+SHARE = 0.25
+"""Of the sampled coordinates that a merge has moved, this share must be undone, in two checks."""
+
+MERGES_MAX = 4
+"""A check is given up after so many further merges without a second step, as in a script without an optimizer."""
+
+
+@dataclass
+class _Check:
+    """Samples of all parameters, from a merge to the beginning of the second step after it."""
+
+    merge: torch.Tensor
+    last: torch.Tensor
+    moved: torch.Tensor  # by anything but a merge
+    written: torch.Tensor  # by anything but a merge or an optimizer of torch
+    stepped: set[int] = field(default_factory=set)
+    merges: int = 0
+
+
+class MergeCheck:
+    def __init__(self, trained: TrainedParameters) -> None:
+        self._trained = trained
+        self._turns, self._due = 0.0, list(TURNS)
+        self._check: _Check | None = None
+        self._undone = False
+
+    def _samples(self) -> list[torch.Tensor]:
+        device = self._trained.parameters[0].device
+        return [sample(tensor).to(device) for tensor in self._trained.tensors()]
+
+    @contextmanager
+    def merging(self, steps: int, fragments: int) -> Iterator[None]:
+        """Encloses a merge. steps: of a round."""
+        self._turns += 1 / fragments
+        if self._check:
+            self._note(self._check, by_torch=False)
+            yield
+            self._check.last, self._check.merges = torch.cat(self._samples()), self._check.merges + 1
+            self._check = self._check if self._check.merges < MERGES_MAX else None
+        elif self._due and self._turns >= self._due[0] and steps * fragments >= STEPS_MIN:
+            del self._due[0]
+            before = torch.cat(self._samples())
+            yield
+            after = torch.cat(self._samples())
+            self._check = _Check(after - before, after, torch.zeros_like(after), torch.zeros_like(after))
+        else:
+            yield
+
+    def cancel(self) -> None:
+        """Laconic changes the weights otherwise than by a merge."""
+        self._check = None
+
+    def _note(self, check: _Check, by_torch: bool) -> None:
+        now = torch.cat(self._samples())
+        check.moved += now - check.last
+        if not by_torch:
+            check.written += (now - check.last).abs()
+        check.last = now
+
+    def before_step(self, optimizer: Optimizer) -> None:
+        """Raises a UsageError if merges are undone."""
+        check = self._check
+        if check:
+            self._note(check, by_torch=False)
+            if id(optimizer) in check.stepped:
+                self._check = None
+                self._judge(check)
+
+    def after_step(self, optimizer: Optimizer) -> None:
+        if self._check:
+            self._note(self._check, is_of_torch(optimizer))
+            self._check.stepped.add(id(optimizer))
+
+    def _judge(self, check: _Check) -> None:
+        values = _device.to_host(torch.stack([check.merge, check.moved, check.written]))
+        if not values[2].any():  # Only torch's optimizers write the weights, and they keep no copy.
+            self._due = self._due if not values[1].any() else []
+            return
+        undone, merged = {}, 0
+        for name, (merge, moved, written) in zip(self._trained.layers, torch.split(values, list(map(len, self._samples())), dim=1)):
+            inside = merge != 0
+            merged += int(inside.sum())
+            if written.any() and (merge + moved)[inside].norm() < UNDONE * merge.norm():
+                undone[name] = int(inside.sum())
+        if undone and sum(undone.values()) >= SHARE * merged:
+            if self._undone:
+                raise UsageError(
+                    f"each step undoes the exchange of {next(iter(undone))}, so the workers never learn from each other: the optimizer or"
+                    " the script writes the weights from a copy; keep that copy in the optimizer's state[parameter], or train the"
+                    " weights themselves"
+                )
+            self._undone = True

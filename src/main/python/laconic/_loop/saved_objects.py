@@ -1,0 +1,73 @@
+"""Finds the objects whose state a restarted worker needs: the script's optimizers and schedulers, and those that it names."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from types import FrameType
+from typing import Any
+
+import torch
+from torch.optim import Optimizer
+
+from laconic._loop import checkpoint, optimizers
+
+SEARCHES_MAX = 20
+"""A search of the process's objects takes a tenth of a second, and a script may make an optimizer for each batch."""
+
+
+class SavedObjects:
+    def __init__(self, state: Mapping[str, Any] | None) -> None:
+        self.named = checkpoint.check(state)  # the script's argument `state`
+        self.schedulers: list[Any] = []
+        self.tensors: list[torch.Tensor] = []  # the model's parameters, and those of `outside`
+        self.outside: dict[str, torch.Tensor] = {}  # what an optimizer holds besides the model, by the name of its variable
+        self.variable_names: dict[int, str] = {}
+        self._found: dict[str, Any] = {}
+        self._searches = 0
+
+    @property
+    def all(self) -> dict[str, Any]:
+        """All objects whose state is saved, by name."""
+        named = {id(optimizers.unwrapped(each) if isinstance(each, Optimizer) else each) for each in self.named.values()}
+        return {**{name: each for name, each in self._found.items() if id(each) not in named}, **self.named}
+
+    @property
+    def optimizers(self) -> dict[str, Optimizer]:
+        return {name: optimizers.unwrapped(each) for name, each in self.all.items() if isinstance(each, Optimizer)}
+
+    @property
+    def may_search(self) -> bool:
+        return self._searches < SEARCHES_MAX
+
+    def find(
+        self, model: torch.nn.Module, caller: FrameType | None, found: tuple[list[Optimizer], list[Any]], masters: list[torch.Tensor]
+    ) -> None:
+        """found: all optimizers and schedulers of the process. masters: the tensors that optimizers hold in place of the model's."""
+        inside = set(map(id, [*model.parameters(), *masters]))
+        names = self.variable_names = optimizers.variable_names(caller, self.named)
+        held = [p for optimizer in found[0] for p in optimizers.parameters(optimizer)]
+        self.outside = dict(sorted({names[id(p)]: p for p in held if id(p) not in inside and id(p) in names}.items()))
+        self.tensors = [*model.parameters(), *self.outside.values(), *masters]
+        self._name(*found)
+
+    def _name(self, found: list[Optimizer], schedulers: list[Any]) -> None:
+        self._found = optimizers.named(found, schedulers, self.tensors)
+        self.schedulers = [each for each in self._found.values() if not isinstance(each, Optimizer)]
+
+    def search_again(self) -> bool:
+        """Searches for optimizers and schedulers again. Returns whether there is a new one."""
+        before = set(self._found)
+        if self.may_search:
+            self._searches += 1
+            self._found, self.schedulers = {}, []  # Else they would keep alive what the script has replaced.
+            self._name(*optimizers.in_process())
+        return bool(set(self._found) - before)
+
+    def consolidate(self) -> None:
+        """Gathers in the leader the state that a ZeroRedundancyOptimizer spreads over a worker's processes. All must call it."""
+        for optimizer in self.sharded:
+            optimizer.consolidate_state_dict()
+
+    @property
+    def sharded(self) -> list[Any]:
+        return [each for each in self.optimizers.values() if hasattr(each, "consolidate_state_dict")]

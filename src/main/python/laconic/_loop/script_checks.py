@@ -1,0 +1,67 @@
+"""Warns of what a script trains besides the exchanged parameters, and of a schedule that does not fit a worker's share."""
+
+from __future__ import annotations
+
+from weakref import WeakKeyDictionary
+
+import torch
+from torch.optim import Optimizer
+
+from laconic._exchange.buffers import Buffers
+from laconic._loop import optimizers
+from laconic._loop.connection import Connection
+from laconic._loop.saved_objects import SavedObjects
+
+
+class ScriptChecks:
+    def __init__(self, connection: Connection, objects: SavedObjects, buffers: Buffers, interface: str) -> None:
+        self._connection, self._objects, self._buffers, self._interface = connection, objects, buffers, interface
+        self._groups: WeakKeyDictionary[Optimizer, int] = WeakKeyDictionary()
+        self._trained: list[str] = []
+
+    def is_new(self, optimizer: Optimizer) -> bool:
+        """True at an optimizer's first step, and when it has got more parameters."""
+        known, self._groups[optimizer] = self._groups.get(optimizer), len(optimizer.param_groups)
+        return known != len(optimizer.param_groups)
+
+    def check_optimizer(self, optimizer: Optimizer, exchanged: list[torch.Tensor]) -> None:
+        shared = set(map(id, [*exchanged, *self._buffers.values(self._buffers.names, detached=False).values()]))
+        held = [p for p in optimizers.parameters(optimizer) if isinstance(p, torch.nn.Parameter) and p.grad is not None]
+        names = [self._objects.variable_names.get(id(p), f"a parameter of shape {list(p.shape)}") for p in held if id(p) not in shared]
+        if names and self._objects.may_search:
+            self._connection.warn(
+                f"The optimizer {type(optimizer).__name__} moves {short_list(names)}, which the workers do not exchange, so each"
+                f" trains its own. To exchange them, give {self._interface} a list of all modules."
+            )
+
+    def check_buffers(self) -> None:
+        """Warns of the tensors that have begun to be trained outside the exchanged vector."""
+        before, self._trained = self._trained, self._buffers.trained
+        new = [name for name in self._trained if name not in before]
+        unfrozen = [name for name in new if name not in self._buffers.outside]
+        outside = [name for name in new if name in self._buffers.outside]
+        if unfrozen:
+            self._connection.warn(
+                f"The script has unfrozen {short_list(unfrozen)}. The workers average them after every round, without compression."
+                f" To compress them, freeze them only after {self._interface} has begun."
+            )
+        if outside:
+            self._connection.warn(
+                f"An optimizer moves {short_list(outside)}, which the model does not have. The workers average them after every"
+                f" round, without compression, and model.safetensors lacks them. Give {self._interface} a list of all modules."
+            )
+
+    def check_schedules(self, step: int) -> None:
+        """Warns of a schedule whose length was computed from the whole loader."""
+        workers = self._connection.sharing.workers
+        for scheduler in self._objects.schedulers if workers > 1 else ():
+            total = getattr(scheduler, "total_steps", None) or getattr(scheduler, "T_max", None)
+            if total and scheduler.last_epoch == step and 0.75 <= scheduler.last_epoch * workers / total <= 1.25:
+                self._connection.warn(
+                    f"{type(scheduler).__name__} has taken only {scheduler.last_epoch} of its {total} steps, because each of"
+                    f" {workers} workers has a share of the batches. Compute its length from that share."
+                )
+
+
+def short_list(names: list[str]) -> str:
+    return ", ".join(names[:3]) + (f" and {len(names) - 3} more" if len(names) > 3 else "")

@@ -1,0 +1,63 @@
+"""Makes one module of what a script gives as its model, and chooses the parameters that the workers exchange."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Container, Mapping, Sequence
+from typing import Any
+
+import torch
+from torch.optim.swa_utils import AveragedModel
+
+from laconic._channel import group
+from laconic._exchange import model_file
+from laconic._exchange.mirrors import Mirrors
+from laconic._exchange.trained_parameters import TrainedParameters
+from laconic.errors import UsageError
+
+SHARDED = "the model is sharded, as by FSDP: Laconic needs a whole model in each process, as DistributedDataParallel has"
+
+
+class ScriptModel:
+    def __init__(self, given: Any) -> None:
+        """given: a module, or a list or dict of modules. The parameters' names then begin with the modules' indexes or keys."""
+        self.modules = modules_of(given)
+        if isinstance(given, torch.nn.Module):
+            self.module = given
+            return
+        for each in self.modules:
+            if isinstance(each, AveragedModel):  # It follows another module, and no optimizer trains it.
+                each.requires_grad_(False)
+        self.module = torch.nn.ModuleDict(dict(zip(given, self.modules))) if isinstance(given, Mapping) else torch.nn.ModuleList(self.modules)
+
+    def check(self, interface: str) -> None:
+        """Refuses a sharded model, and a group whose processes cannot reach each other."""
+        kinds = {kind.__name__ for part in [*self.module.modules(), *self.module.parameters()] for kind in type(part).__mro__}
+        if kinds & {"FullyShardedDataParallel", "FSDPModule", "DTensor"}:
+            raise UsageError(SHARDED)
+        if group.current.size > 1 and interface == "laconic.steps":
+            raise UsageError("--processes-per-worker needs laconic.sync or laconic.prepare, and the script has laconic.steps")
+        if group.current.size > 1 and not torch.distributed.is_initialized():
+            raise UsageError(
+                f"--processes-per-worker needs a script for torchrun: call init_process_group before {interface}, and wrap the"
+                " model in DistributedDataParallel"
+            )
+
+    def trained(self, held: Container[int]) -> TrainedParameters:
+        """The parameters that require a gradient, without a module that mirrors another one and has no optimizer, such as an EMA.
+
+        held: the ids of the parameters that optimizers hold.
+        """
+        everything, mirrors = TrainedParameters(self.module), Mirrors(self.modules, held)
+        if os.environ.get("LACONIC_DIMENSION") == str(everything.size):  # A run of release 024cb729 has the mirror in its vector.
+            return everything
+        return TrainedParameters(self.module, {id(p) for each in self.modules if mirrors.is_mirror(each) for p in each.parameters()} - mirrors.own)
+
+
+def modules_of(given: Any) -> list[torch.nn.Module]:
+    several = not isinstance(given, torch.nn.Module)
+    modules = list(given.values() if several and isinstance(given, Mapping) else given if several and isinstance(given, Sequence) else [given])
+    for each in modules:
+        if not isinstance(each, torch.nn.Module):
+            raise UsageError(f"the model is a {type(each).__name__}: it must be a torch.nn.Module, or a list of modules")
+    return [model_file.unwrapped(each) for each in modules]

@@ -1,0 +1,78 @@
+"""Compares a worker with the others at its start: its machine, its buffers and frozen parameters, and its first update."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import os
+import socket
+from typing import Any
+
+import torch
+
+from laconic._exchange.buffers import Buffers
+from laconic._exchange.exchange import Exchange
+from laconic._loop.connection import Connection, Request
+from laconic._loop.peers import Peers
+
+
+class StartComparison:
+    def __init__(self, connection: Connection, peers: Peers, buffers: Buffers) -> None:
+        """Publishes what `compare` gathers. Make it before any training."""
+        self._connection, self._peers, self._buffers = connection, peers, buffers
+        self._digests = buffers.digests() if connection.sharing.workers > 1 else {}
+        cores = sorted(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else []
+        self._own = {"machine": _digest([socket.gethostname(), cores]), "buffers": _digest(self._digests)}
+        self._update: str | None = None  # the hash of the first round's result
+        peers.publish("start", self._own)
+        peers.topics["digests"] = self._differing
+
+    def _differing(self, request: Request) -> dict[str, Any]:
+        names = [name for name, digest in self._digests.items() if digest != request["digests"].get(name) and name in self._buffers]
+        return {"digests": self._digests, "values": self._buffers.values(names)}
+
+    def compare(self) -> None:
+        """Takes this worker's share of the cores, and the first worker's buffers and frozen parameters."""
+        worker, own = self._connection.sharing.worker, self._own
+        if not self._peers.others:
+            return
+        workers = {k: each for k, each in enumerate(self._peers.gather("start", own)) if each}
+        workers.setdefault(worker, own)
+        _share_cores(sum(each["machine"] == own["machine"] for each in workers.values()))
+        if workers[min(workers)]["buffers"] == own["buffers"]:
+            return
+        for other in sorted(workers.keys() - {worker}):
+            start = self._peers.fetch(other, "digests", self._digests)
+            if start:
+                self._buffers.load_initial(start["values"], start["digests"], self._digests, f"worker {worker}")
+                return
+        self._connection.warn(f"Worker {worker} has other buffers or frozen parameters than the run, and could copy none.")
+
+    def publish_update(self, exchange: Exchange) -> None:
+        """Call it before each report."""
+        if self._connection.round == self._connection.first_round and self._peers.others and exchange.differs():
+            self._update = exchange.digest()
+            self._peers.publish("update", self._update)
+
+    def compare_update(self) -> None:
+        """Warns of workers whose first round had the same result. Call it after each merge."""
+        update, self._update = self._update, None
+        same = [str(k) for k, each in enumerate(self._peers.gather("update", update, wait=False)) if each == update] if update else []
+        if len(same) > 1:
+            self._connection.warn(
+                f"Workers {', '.join(same[:-1])} and {same[-1]} sent the same update, so they train on the same batches."
+                " Seed a generator of the script's own with the worker's rank, or draw from the global generators."
+            )
+
+
+def _digest(value: Any) -> str:
+    return hashlib.blake2b(json.dumps(value).encode(), digest_size=8).hexdigest()
+
+
+def _share_cores(workers: int) -> None:
+    """Divides the cores among the workers of one machine. A thread count that the script has set stays."""
+    if "LACONIC_CORES" in os.environ:
+        share = max(1, min(int(os.environ["LACONIC_CORES"]) // workers, int(os.environ["LACONIC_THREADS_MAX"])))
+        given, now = int(os.environ.get("LACONIC_THREADS", os.environ["LACONIC_CORES"])), torch.get_num_threads()
+        if share < now <= given or now == given < share:
+            torch.set_num_threads(share)
