@@ -37,6 +37,15 @@ for epoch in range(1 if mode == "stop" else 3):
     assert others and all(each == first for each in others), "evaluations see the common model"
 assert rows[0, 0] != rows[0, per_epoch], "each epoch is shuffled anew"
 
+summary = json.loads(Path("run/summary.json").read_text())
+losses = {}
+for records in reversed(processes[:: len(processes) // 2]):  # of the workers' first processes; worker 0 counts most
+    before_end = records[: next(index for index, each in enumerate(records) if "final" in each)]
+    losses.update({each["evaluated"]: each["loss"] for each in before_end if "evaluated" in each})
+for prefix, step in ("", max(losses)), ("best_", min(losses, key=losses.get)):
+    assert summary[prefix + "validation_step"] == step
+    assert summary[prefix + "validation_loss"] == pytest.approx(losses[step], rel=1e-6)
+
 assert [file for file in Path("out-0").rglob("*") if file.suffix in (".ckpt", ".safetensors")]
 assert not [file for file in Path("out-1").rglob("*") if file.is_file()], "only rank 0 writes"
 for saved in Path().glob("out-0/model.safetensors"):

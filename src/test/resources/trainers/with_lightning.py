@@ -22,8 +22,9 @@ class Model(lightning.LightningModule):
         self.trainer.should_stop |= common.stops(self.global_step)
 
     def validation_step(self, rows):
-        self.log("val_loss", common.loss(self.layers, rows), batch_size=len(rows))
-        common.record(evaluated=self.global_step, model=self.state_dict())
+        loss = common.loss(self.layers, rows)
+        self.log("val_loss", loss, batch_size=len(rows))
+        common.record(evaluated=self.global_step, model=self.state_dict(), loss=loss)
 
     def configure_optimizers(self):
         optimizer, steps = torch.optim.AdamW(self.parameters(), 0.06), self.trainer.estimated_stepping_batches

@@ -22,8 +22,8 @@ class Watch(TrainerCallback):
     def on_step_end(self, args, state, control, **_):
         control.should_training_stop |= common.stops(state.global_step)
 
-    def on_evaluate(self, args, state, control, model, **_):
-        common.record(evaluated=state.global_step, model=model.state_dict())
+    def on_evaluate(self, args, state, control, model, metrics, **_):
+        common.record(evaluated=state.global_step, model=model.state_dict(), loss=metrics["eval_loss"])
 
 
 rows = [{"labels": row} for row in range(64)]

@@ -181,7 +181,7 @@ public sealed interface Report {
             EXIT,
             /** The settings that the run has chosen, as lines of an experiment file below a comment. Replaces any earlier choice. */
             CHOICE,
-            /** The progress of the training loops, as {@link LoopProgress} writes it. */
+            /** The progress of the training loops, as {@link LoopProgress} writes it; or a {@link Validation}. */
             PROGRESS
         }
     }

@@ -142,6 +142,7 @@ final class ChannelSession {
         transfer.offer(x, NONE, NONE);
         ask(Map.of("do", "end"), buffers);
         source.awaitEnd();
+        lines.drain(); // A trainer may have evaluated the final model.
     }
 
     /** Closes the channel, and makes the process exit. */

@@ -1,5 +1,6 @@
 package laconic.process;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -15,6 +16,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import laconic.node.Report;
+import laconic.node.Validation;
 import laconic.process.channel.AttachedProcess;
 import laconic.process.channel.JsonChannel;
 import laconic.process.channel.OutputTail;
@@ -262,7 +265,7 @@ public final class ModelProcess implements AutoCloseable {
     private ModelDescription open(boolean first) {
         for (int attempt = 0; true; attempt++) {
             try {
-                session = ChannelSession.open(source, setup, timeout, requests, first);
+                session = ChannelSession.open(source, setup, timeout, this::onProgress, first);
                 return session.model();
             } catch (UncheckedIOException e) {
                 throw new ProcessException(e.getCause().getMessage(), List.of());
@@ -275,6 +278,17 @@ public final class ModelProcess implements AutoCloseable {
                 throw closed();
             }
         }
+    }
+
+    private byte[] onProgress(JsonChannel.Line line, JsonChannel lines) throws IOException, ProcessGoneException {
+        JsonNode fields = line.fields();
+        if (!fields.has("validated")) {
+            return requests.onProgress(line, lines);
+        }
+        Validation validation = new Validation(
+                fields.get("validated").longValue(), fields.get("loss").doubleValue());
+        published.addNotice(Report.Script.Kind.PROGRESS, validation.text());
+        return null;
     }
 
     private Map<String, Double> answer(ScriptRequest scriptRequest, Parameters x, float[] state, float[] into) {
@@ -363,7 +377,7 @@ public final class ModelProcess implements AutoCloseable {
     }
 
     private ChannelSession reopen(ModelDescription before) throws IOException, ProcessGoneException {
-        ChannelSession again = ChannelSession.open(source, setup, timeout, requests, false);
+        ChannelSession again = ChannelSession.open(source, setup, timeout, this::onProgress, false);
         if (threads > 0) {
             again.limitThreads(threads);
         }

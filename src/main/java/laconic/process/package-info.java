@@ -38,6 +38,7 @@
  * {progress, copy: "read", range}, {progress, copy: "write", range}
  * {progress, steps, trained, waited, copied, samples, tokens, loss}; the round's figures, as far as known
  *     {…, step, epoch, done, validation_loss}; in the same line or alone: the loop's position
+ * {progress, validated: step, loss}; a trainer's evaluation, also after the reply to {@code end}
  * {progress, ask: "stop"}; each loop's next {@code steps} sets {@code stop}
  * {progress, understood: a sentence}, {progress, warning: a sentence}
  * {progress, publish: key, bytes}, {progress, publish: "buffers", round, bytes}

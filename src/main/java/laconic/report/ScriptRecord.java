@@ -11,13 +11,15 @@ import java.util.Map;
 import java.util.Set;
 import laconic.node.LoopProgress;
 import laconic.node.Report;
+import laconic.node.Validation;
 import laconic.report.directory.AtomicFile;
 import laconic.report.directory.RunDirectory;
 import laconic.report.directory.SummaryJson;
+import laconic.report.directory.ValidationCsv;
 import laconic.report.directory.Warning;
 import laconic.trial.Trial;
 
-/** Records a run's training scripts in the run directory: their output, progress, detected setup, warnings and exit code. */
+/** Records a run's training scripts in the run directory: their output, progress, validation loss, detected setup, warnings and exit code. */
 final class ScriptRecord {
 
     /** One warning per line, written at once, so that a resumed run still has them. */
@@ -28,6 +30,7 @@ final class ScriptRecord {
     private final Path directory;
     private final Trial trial;
     private final Set<String> warnings = new LinkedHashSet<>();
+    private final ValidationCsv validations;
     private String understood;
     private int exitCode;
     private boolean progressBegun;
@@ -35,6 +38,7 @@ final class ScriptRecord {
     ScriptRecord(Path directory, Trial trial) throws IOException {
         this.directory = directory;
         this.trial = trial;
+        validations = new ValidationCsv(directory);
         if (Files.exists(directory.resolve(WARNINGS))) {
             warnings.addAll(Files.readAllLines(directory.resolve(WARNINGS)));
         }
@@ -45,6 +49,11 @@ final class ScriptRecord {
     }
 
     void take(Report.Script report) throws IOException {
+        Validation validation = Validation.in(report);
+        if (validation != null) {
+            validations.add(report.worker(), validation);
+            return;
+        }
         switch (report.kind()) {
             case OUTPUT -> {
                 if (!trial.runsScripts()) { // Else the scripts write these files themselves.
@@ -93,6 +102,7 @@ final class ScriptRecord {
 
     /** Adds the fields of {@code summary.json}. */
     void addTo(Map<String, Object> summary) {
+        validations.addTo(summary);
         if (understood != null) {
             summary.put("script", understood);
         }

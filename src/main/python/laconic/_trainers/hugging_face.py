@@ -135,8 +135,10 @@ class HuggingFaceLoop(TrainerLoop):
 
     def _evaluate(self, evaluate: Method, *arguments: Any, **named: Any) -> Any:
         metrics = self.with_common_model(evaluate, *arguments, **named)
+        # After the training the script may evaluate other data, or the best checkpoint.
+        if self.training or not (arguments or named or self.trainer.args.load_best_model_at_end):
+            self.report_validation(metrics.get("eval_loss"))
         if self.training:
-            self.loop.status.validation_loss = metrics.get("eval_loss")
             self.trainer.control.should_training_stop |= self.should_stop
         return metrics
 

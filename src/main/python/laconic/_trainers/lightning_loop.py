@@ -156,8 +156,7 @@ class LightningLoop(TrainerLoop):
     def _validate(self, run: Method) -> Any:
         outputs = self.with_common_model(run)
         if self.training:
-            loss = self.trainer.callback_metrics.get("val_loss")
-            self.loop.status.validation_loss = None if loss is None else float(loss)
+            self.report_validation(self.trainer.callback_metrics.get("val_loss"))
             self.trainer.should_stop |= self.should_stop
         return outputs
 

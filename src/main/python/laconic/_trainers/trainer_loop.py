@@ -37,6 +37,7 @@ class TrainerLoop:
         self.training = False
         self._loop: Loop | None = None
         self._averaged_at = 0
+        self._validated_at: int | None = None
 
     def model(self) -> torch.nn.Module:
         raise NotImplementedError
@@ -151,6 +152,13 @@ class TrainerLoop:
     def with_common_model(self, method: Method, *arguments: Any, **named: Any) -> Any:
         self.average()
         return method(*arguments, **named)
+
+    def report_validation(self, loss: Any) -> None:
+        """Sends the loss of the trainer's evaluation to the run, also after the last round. The first loss of each step counts."""
+        loop = self._loop
+        if loop and loop.started and loss is not None and self._validated_at != loop.recovery.position.step:
+            self._validated_at, loop.status.validation_loss = loop.recovery.position.step, float(loss)
+            loop.channel.send({"progress": True, "validated": self._validated_at, "loss": float(loss)})
 
     def _report_early_stop(self) -> None:
         if not self.should_stop and self.stops_early():

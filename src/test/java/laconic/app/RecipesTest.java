@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import laconic.process.PythonScripts;
+import laconic.report.directory.Run;
+import laconic.report.directory.RunDirectory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -78,6 +80,25 @@ class RecipesTest {
 
         assertThat(run.code()).as(run.toString()).isZero();
         python("check.py", mode);
+    }
+
+    @Test
+    void anEvaluationAfterTheTrainingReachesTheSummary() throws Exception {
+        String script = Files.readString(TRAINERS.resolve("with_transformers.py"))
+                        .replace("eval_strategy=\"epoch\"", "eval_strategy=\"no\"")
+                + """
+                trainer.evaluate(rows[8:16])
+                print(trainer.evaluate()["eval_loss"], file=open(f"loss-{common.WORKER}", "w"))
+                """;
+        Files.writeString(directory.resolve("afterwards.py"), script);
+
+        Cli run = train(TRAINERS, "afterwards.py", "--set local.steps=3", "plain");
+
+        assertThat(run.code()).as(run.toString()).isZero();
+        Run ended = RunDirectory.read(directory.resolve("run"));
+        assertThat(ended.number("validation_loss"))
+                .isEqualTo(Double.parseDouble(Files.readString(directory.resolve("loss-0"))));
+        assertThat(ended.number("validation_step")).isEqualTo(12);
     }
 
     @Test

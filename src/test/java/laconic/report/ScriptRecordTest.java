@@ -6,11 +6,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import laconic.experiment.Experiment;
 import laconic.node.Column;
 import laconic.node.Report;
 import laconic.node.Report.Script.Kind;
 import laconic.node.Row;
+import laconic.node.Validation;
+import laconic.report.directory.Run;
+import laconic.report.directory.RunDirectory;
+import laconic.report.page.Comparison;
 import laconic.trial.Trial;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,6 +60,34 @@ class ScriptRecordTest {
         assertThat(file("report.html"))
                 .contains(">Laconic has chosen &lt;1/10&gt; for $1</p>")
                 .doesNotContain("chosen all");
+    }
+
+    private static Report validated(int worker, long step, double loss) {
+        return new Report.Script(Kind.PROGRESS, worker, 0, 0, new Validation(step, loss).text());
+    }
+
+    @Test
+    void summaryAndComparisonHaveTheLastAndTheLowestValidationLossOfAResumedRun() throws IOException {
+        Recorder first = new Recorder(directory, trial);
+        first.accept(new Report.Evaluated(new Row().set(Column.ROUND, 0)));
+        List.of(validated(0, 10, Double.NaN), validated(1, 20, 0.125), validated(0, 20, 0.25), validated(0, 50, 0.01))
+                .forEach(first);
+        first.close("interrupted");
+        Recorder resumed = Recorder.resume(directory, trial, 0);
+        List.of(validated(0, 30, 0.25), validated(1, 30, 0.125), validated(1, 40, 0.75))
+                .forEach(resumed);
+        resumed.close("interrupted");
+
+        assertThat(file("validation.csv").lines())
+                .containsExactly("step,worker,loss", "10,0,NaN", "20,0,0.25", "30,0,0.25", "40,1,0.75");
+        Run run = RunDirectory.read(directory);
+        assertThat(Stream.of("validation_loss", "validation_step", "best_validation_loss", "best_validation_step")
+                        .map(run::number))
+                .containsExactly(0.75, 40.0, 0.25, 20.0);
+        assertThat(Comparison.table(List.of(run)))
+                .contains("validation loss  best validation loss")
+                .containsPattern(" 0.75 +0.25 ");
+        assertThat(directory.resolve("progress.csv")).doesNotExist();
     }
 
     @Test

@@ -81,6 +81,25 @@ public final class JsonChannel implements Closeable {
         }
     }
 
+    /** Passes the progress lines that have arrived since the last reply to the listener. Waits for no further line. */
+    public void drain() throws ProcessGoneException {
+        try {
+            while (hasInput()) {
+                listener.onProgress(next(), this);
+            }
+        } catch (IOException e) {
+            throw new ProcessGoneException(source.describeExit());
+        }
+    }
+
+    private boolean hasInput() throws IOException {
+        if (!receiveBuffer.hasRemaining()) {
+            channel.read(receiveBuffer.clear());
+            receiveBuffer.flip();
+        }
+        return receiveBuffer.hasRemaining();
+    }
+
     private void write(Map<String, Object> fields, byte[] bytes) throws IOException, ProcessGoneException {
         Map<String, Object> all = new LinkedHashMap<>(fields);
         if (bytes.length > 0) {

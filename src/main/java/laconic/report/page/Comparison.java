@@ -17,11 +17,14 @@ import java.util.stream.Stream;
 import laconic.node.Column;
 import laconic.report.directory.NumberText;
 import laconic.report.directory.Run;
+import laconic.report.directory.ValidationCsv;
 
 /** Compares several runs: writes an HTML page with their curves overlaid, and formats a table for the terminal. */
 public final class Comparison {
     private static final String TIME = "time";
     private static final String ENDED = "ended";
+    private static final String VALIDATION = "validation loss";
+    private static final String BEST_VALIDATION = "best validation loss";
     /** The dash stands for directories of earlier builds, which record no outcome. */
     private static final Set<String> ENDS_AS_ASKED = Set.of("stopped", "–");
     /** The tolerance within which two optima count as those of the same objective. */
@@ -36,6 +39,8 @@ public final class Comparison {
         FIELDS.put("rounds", run -> NumberText.number(run.last(Column.ROUND), 15));
         FIELDS.put(ENDED, Comparison::end);
         FIELDS.put("loss", run -> NumberText.number(run.last(Column.LOSS), 8));
+        FIELDS.put(VALIDATION, run -> NumberText.number(run.number(ValidationCsv.LAST), 6));
+        FIELDS.put(BEST_VALIDATION, run -> NumberText.number(run.number(ValidationCsv.BEST), 6));
         FIELDS.put("gap", run -> NumberText.number(run.last(Column.GAP), 3));
         FIELDS.put("total bits", run -> NumberText.quantity(run.totalBits(run.rows() - 1), "bit"));
         FIELDS.put(TIME, run -> NumberText.duration(run.last(Column.TIME_S)));
@@ -50,7 +55,7 @@ public final class Comparison {
         return interrupted ? "interrupted" : run.text("outcome");
     }
 
-    /** The table's columns for these runs; without time if none is modelled. */
+    /** The table's columns for these runs; without time if none is modelled, and without validation if no trainer has any. */
     private static Map<String, Function<Run, String>> fields(List<Run> runs) {
         Map<String, Function<Run, String>> fields = new LinkedHashMap<>(FIELDS);
         if (!Tables.timed(runs)) {
@@ -58,6 +63,10 @@ public final class Comparison {
         }
         if (runs.stream().allMatch(run -> ENDS_AS_ASKED.contains(end(run)))) {
             fields.remove(ENDED);
+        }
+        if (runs.stream().noneMatch(run -> run.summary().containsKey(ValidationCsv.LAST))) {
+            fields.remove(VALIDATION);
+            fields.remove(BEST_VALIDATION);
         }
         return fields;
     }
