@@ -328,6 +328,11 @@ public final class Experiment {
         return hasScript() && Boolean.TRUE.equals(problem().settings().get(ProcessProblem.LOOP));
     }
 
+    /** Whether the script's training loop exchanges its parameters as float64. */
+    public boolean hasFloat64Loop() {
+        return hasScript() && Boolean.TRUE.equals(problem().settings().get(ProcessProblem.FLOAT64));
+    }
+
     /** The scripts that may run on this machine: those beside the experiment file. */
     public Scripts scripts() {
         return Scripts.beside(directory);

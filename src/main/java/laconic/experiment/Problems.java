@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import laconic.compress.Wire;
 import laconic.math.Randomness;
 import laconic.objective.GeneratedProblems;
 import laconic.objective.Loss;
@@ -35,6 +36,7 @@ public final class Problems {
      * @param scripts that may be run here; null for none
      * @param range coordinates that are copied, stored or sent at a time
      * @param sendsModel whether evaluations send a script's model to a worker and back
+     * @param wire the type of values in messages
      */
     public record Given(
             int workers,
@@ -46,7 +48,8 @@ public final class Problems {
             LocalStepPlan rounds,
             Scripts scripts,
             int range,
-            boolean sendsModel) {}
+            boolean sendsModel,
+            Wire wire) {}
 
     /**
      * A problem, and its settings including computed values.

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import laconic.compress.Compressor;
+import laconic.compress.Wire;
 import laconic.math.SeededRandomness;
 import laconic.math.StartVector;
 import laconic.objective.Layer;
@@ -23,6 +24,7 @@ import laconic.process.ScriptModel;
 import laconic.process.ScriptSetup;
 import laconic.process.Scripts;
 import laconic.process.channel.ProcessException;
+import laconic.process.vector.Precision;
 import laconic.process.vector.StoredVector;
 
 /** Defines the problem type {@code process}, whose model comes from a user's script: declares its keys and starts the script. */
@@ -69,6 +71,11 @@ public final class ProcessProblem {
     public static final Key<Boolean> LOOP =
             Key.optional("loop", Kind.flag(), "whether the script has a training loop; set by the script");
 
+    static final Key<Boolean> FLOAT64 = Key.optional(
+            "float64",
+            Kind.flag(),
+            "whether the loop exchanges its parameters as float64; set by the script and precision.wire");
+
     static final Entry<Problems.Builder> ENTRY = new Entry<>(
             NAME,
             "a model of one's own",
@@ -86,6 +93,7 @@ public final class ProcessProblem {
                     EVALUATION_ROWS,
                     LAYERS,
                     LOOP,
+                    FLOAT64,
                     SampleKeys.DATA_DIGEST),
             "script = train.py",
             ProcessProblem::make);
@@ -135,6 +143,11 @@ public final class ProcessProblem {
             // In a cluster run begun by a release without this key, the hub cannot talk to loops.
             boolean earlier = given.scripts().closed() && s.get(LAYERS) != null && s.get(LOOP) == null;
             boolean loop = model.loop() && !earlier;
+            boolean float64 = model.precision() == Precision.FLOAT64;
+            if (!float64 && Boolean.TRUE.equals(s.get(FLOAT64))) {
+                throw s.place(FLOAT64)
+                        .refuse("= true needs precision.wire = float64, and a training loop with a float64 parameter");
+            }
             String digest = digest(model, model.start());
             String configured = s.get(SampleKeys.DATA_DIGEST);
             if (loop && !given.scripts().workers().isEmpty() && configured != null && !configured.equals(digest)) {
@@ -143,6 +156,7 @@ public final class ProcessProblem {
             }
             Settings found = s.with(SCRIPT, name, null)
                     .with(LOOP, loop ? true : null, null)
+                    .with(FLOAT64, float64 ? true : null, null)
                     .with(
                             LAYERS,
                             model.layers().stream().map(ProcessProblem::text).toList(),
@@ -172,13 +186,16 @@ public final class ProcessProblem {
     }
 
     private static ModelProcesses started(Script script, Settings s, Problems.Given given) {
+        // A run with layers but without the key has begun in float32, perhaps with an earlier release.
+        boolean float64 = s.get(FLOAT64) == null ? s.get(LAYERS) == null : s.get(FLOAT64);
         ScriptSetup setup = new ScriptSetup(
                 given.seed(),
                 given.workers(),
                 s.get(SPLIT),
                 s.get(SampleKeys.DIRICHLET_ALPHA),
                 given.rounds().steps() != 0,
-                given.range());
+                given.range(),
+                float64 && given.wire() == Wire.FLOAT64);
         Long most = s.get(PROCESSES);
         try {
             return new ModelProcesses(

@@ -172,6 +172,9 @@ public final class FrameCodec {
             start(out, Kind.WORKING, from).zigzag(working.round()).varint(working.nextHeartbeatNanos());
         } else if (message instanceof Message.EvaluationRequest request) {
             start(out, Kind.EVALUATION_REQUEST, from).varint(request.round()).floats(request.x());
+            if (request.wide().length > 0) {
+                out.vector(request.wide());
+            }
         } else if (message instanceof Message.EvaluationResult result) {
             ReportFrames.result(result, start(out, Kind.EVALUATION_RESULT, from));
         } else if (message instanceof Message.Part part) {
@@ -318,7 +321,7 @@ public final class FrameCodec {
             case RECOLLECTION -> message(from, PeerFrames.recollection(in));
             case BROKEN -> message(from, new Message.NodeFailure(in.choice(Report.Outcome.values()), in.text()));
             case WORKING -> message(from, new Message.Heartbeat(in.zigzag(), in.varint()));
-            case EVALUATION_REQUEST -> message(from, new Message.EvaluationRequest(in.varint(), in.floats()));
+            case EVALUATION_REQUEST -> message(from, evaluationRequest(in));
             case EVALUATION_RESULT -> message(from, ReportFrames.result(in));
             case EVALUATION_FAILURE -> message(from, new Message.EvaluationFailure(in.varint(), in.text()));
             case PART -> message(from, ReportFrames.part(in));
@@ -353,6 +356,19 @@ public final class FrameCodec {
             case INCIDENT -> report(from, ReportFrames.incident(in));
             case FINISHED -> report(from, ReportFrames.finished(in));
         };
+    }
+
+    /** A float64 model follows an empty float32 model, so that all other requests keep the bytes of earlier releases. */
+    private static Message evaluationRequest(FrameReader in) throws DecodeException {
+        Message.EvaluationRequest request = new Message.EvaluationRequest(in.varint(), in.floats());
+        if (request.hasModel() || !in.hasMore()) {
+            return request;
+        }
+        double[] wide = in.vector();
+        if (wide.length == 0) {
+            throw new DecodeException("an evaluation request has an empty float64 model");
+        }
+        return new Message.EvaluationRequest(request.round(), request.x(), wide);
     }
 
     private static Envelope message(int from, Message message) {

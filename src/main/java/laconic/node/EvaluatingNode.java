@@ -47,8 +47,8 @@ public final class EvaluatingNode implements Node {
     }
 
     private void beginEvaluation(Outbox out) {
-        Ranges held = waiting == null || waiting.x().length > 0 ? null : node.heldModel(waiting.round());
-        if (held != null || waiting != null && waiting.x().length > 0) {
+        Ranges held = waiting == null || waiting.hasModel() ? null : node.heldModel(waiting.round());
+        if (held != null || waiting != null && waiting.hasModel()) {
             round = waiting.round();
             newest = evaluator.at(waiting, held);
             waiting = null;

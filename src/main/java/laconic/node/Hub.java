@@ -121,7 +121,8 @@ public final class Hub {
     }
 
     private void requestEvaluation(long number, Row counts, BitSet available, Outbox out) {
-        evaluation = new PendingEvaluation(number, counts, model, plan.timeoutNanos());
+        evaluation = new PendingEvaluation(
+                number, counts, model, plan.timeoutNanos(), schedule.remote().float64());
         isFinal = met(counts.round(), gap, counts, out) != null;
         wireBytes = out.wireBytes();
         share(out);

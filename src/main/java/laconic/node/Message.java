@@ -306,17 +306,30 @@ public sealed interface Message {
      * Hub to node: evaluate the model x. For models that the hub cannot evaluate itself.
      *
      * @param round the finished rounds, or their complement {@code ~round} if training continues meanwhile; the reply has the same
-     * @param x shape (d); empty if the node holds the model itself
+     * @param x shape (d); empty if the node holds the model itself, or gets it as {@code wide}
+     * @param wide the model, if it is exchanged in float64; else empty
      */
-    record EvaluationRequest(long round, float[] x) implements Message {
+    record EvaluationRequest(long round, float[] x, double[] wide) implements Message {
+
+        public EvaluationRequest(long round, float[] x) {
+            this(round, x, new double[0]);
+        }
+
+        public boolean hasModel() {
+            return x.length + wide.length > 0;
+        }
+
         @Override
         public long otherBytes() {
-            return 4L * x.length;
+            return 4L * x.length + 8L * wide.length;
         }
 
         @Override
         public boolean equals(Object other) {
-            return other instanceof EvaluationRequest that && round == that.round && Arrays.equals(x, that.x);
+            return other instanceof EvaluationRequest that
+                    && round == that.round
+                    && Arrays.equals(x, that.x)
+                    && Arrays.equals(wide, that.wide);
         }
 
         @Override

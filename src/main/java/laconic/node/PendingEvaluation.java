@@ -20,8 +20,9 @@ final class PendingEvaluation {
     private final HubModel model;
     private final long timeoutNanos;
     private final BitSet refused = new BitSet();
-    /** The model, for nodes that do not hold it; null until it is needed. */
-    private float[] x;
+    private final boolean float64;
+    /** The request for nodes that do not hold the model; null until it is needed. */
+    private Message.EvaluationRequest withModel;
 
     private int asked = NOBODY;
     private long deadlineNanos;
@@ -36,23 +37,27 @@ final class PendingEvaluation {
      * @param number the round field of the {@link Message.EvaluationRequest}
      * @param counts the round's row, which the result completes
      * @param timeoutNanos how long a node may be silent before another is asked
+     * @param float64 whether the model is sent as float64
      */
-    PendingEvaluation(long number, Row counts, HubModel model, long timeoutNanos) {
+    PendingEvaluation(long number, Row counts, HubModel model, long timeoutNanos, boolean float64) {
+        this.float64 = float64;
         this.number = number;
         this.counts = counts;
         this.model = model;
         this.timeoutNanos = timeoutNanos;
         if (number < 0) { // Training continues, so copy the model before it changes.
-            x();
+            withModel();
         }
     }
 
-    private float[] x() {
-        if (x == null) {
+    private Message.EvaluationRequest withModel() {
+        if (withModel == null) {
             Ranges ranges = model.ranges();
-            x = ranges.floats(0, ranges.length());
+            withModel = float64
+                    ? new Message.EvaluationRequest(number, HELD, ranges.whole().clone())
+                    : new Message.EvaluationRequest(number, ranges.floats(0, ranges.length()));
         }
-        return x;
+        return withModel;
     }
 
     Row counts() {
@@ -78,7 +83,7 @@ final class PendingEvaluation {
         asked = next < 0 ? remaining.nextSetBit(0) : next;
         result = null;
         if (asked != NOBODY) {
-            out.send(asked, new Message.EvaluationRequest(number, model.isHeldBy(asked) ? HELD : x()));
+            out.send(asked, model.isHeldBy(asked) ? new Message.EvaluationRequest(number, HELD) : withModel());
         }
         restartTimeout(out);
     }

@@ -11,13 +11,15 @@ import laconic.coding.Chunks;
  * @param reportsModel whether {@link Report.Finished} carries the model's values over the network
  * @param spools collect the chunks of a model file
  * @param cancelled whether the run is to end after the current round, with a last model file
+ * @param float64 whether the model is sent as float64, and not as float32
  */
 public record RemoteEvaluation(
         boolean sendsModel,
         Files files,
         boolean reportsModel,
         Supplier<Chunks.Spool> spools,
-        BooleanSupplier cancelled) {
+        BooleanSupplier cancelled,
+        boolean float64) {
 
     /** Which evaluations bring a model file to the hub. */
     public enum Files {
@@ -33,6 +35,11 @@ public record RemoteEvaluation(
     public static final RemoteEvaluation SENDING = withoutFetching(true);
 
     public static RemoteEvaluation withoutFetching(boolean sendsModel) {
-        return new RemoteEvaluation(sendsModel, Files.ATTACHED, true, null, () -> false);
+        return new RemoteEvaluation(sendsModel, Files.ATTACHED, true, null, () -> false, false);
+    }
+
+    /** A copy that sends the model as float64. */
+    public RemoteEvaluation inFloat64() {
+        return new RemoteEvaluation(sendsModel, files, reportsModel, spools, cancelled, true);
     }
 }

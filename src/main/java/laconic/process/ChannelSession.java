@@ -14,6 +14,7 @@ import laconic.process.channel.ProcessGoneException;
 import laconic.process.channel.ProcessSource;
 import laconic.process.channel.Watchdog;
 import laconic.process.vector.Parameters;
+import laconic.process.vector.Precision;
 import laconic.process.vector.SharedMemory;
 
 /** The connection to one script process, from handshake to close: its JSON channel, its shared memory and its model's description. */
@@ -91,12 +92,17 @@ final class ChannelSession {
                     source + " has the Python package of an earlier release: take the one that came with Laconic");
         }
         int range = begun.path("range").intValue();
-        memory = new SharedMemory(file, range > 0 ? 2L * range : 2 * dimension + state);
+        Precision precision = Precision.FLOAT32;
+        if (setup.keepsFloat64() && begun.path("float64").asBoolean()) {
+            ask(Map.of("do", "widen"), JsonChannel.NO_BYTES);
+            precision = Precision.FLOAT64;
+        }
+        memory = new SharedMemory(file, range > 0 ? 2L * range : 2 * dimension + state, precision);
         transfer = range > 0
-                ? new VectorTransfer.ByRanges(memory, (int) dimension, range)
+                ? new VectorTransfer.ByRanges(memory, (int) dimension, range, precision)
                 : new VectorTransfer.Whole(
                         memory, (int) dimension, (int) Math.max(setup.range(), dimension / ScriptSetup.RANGES_MAX));
-        model = ModelDescription.of(begun, first ? transfer.start(this) : null);
+        model = ModelDescription.of(begun, precision, first ? transfer.start(this) : null);
     }
 
     JsonChannel lines() {

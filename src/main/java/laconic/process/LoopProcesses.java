@@ -48,9 +48,7 @@ final class LoopProcesses implements ModelProcesses.Backend {
         for (int worker : workers) {
             ProcessRank rank = new ProcessRank(workers.headSet(worker).size(), workers.size());
             ModelProcess process = worker == firstWorker ? first : launcher.loop(worker, rank, model);
-            loops.put(
-                    worker,
-                    new TrainingLoop(worker, launcher.setup(), process, model.dimension(), loops::get, automatic));
+            loops.put(worker, new TrainingLoop(worker, launcher.setup(), process, model, loops::get, automatic));
         }
         forwarder.scheduleWithFixedDelay(
                 () -> loops.values().forEach(TrainingLoop::forward),

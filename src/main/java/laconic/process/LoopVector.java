@@ -6,7 +6,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -17,12 +16,13 @@ import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 import laconic.compress.Fragments;
 import laconic.compress.Payload;
-import laconic.math.Float32Summary;
 import laconic.math.Kernels;
 import laconic.math.Ranges;
 import laconic.math.Span;
 import laconic.node.DeclinedException;
+import laconic.process.vector.Numbers;
 import laconic.process.vector.Parameters;
+import laconic.process.vector.Precision;
 import laconic.process.vector.ScratchBlock;
 import laconic.process.vector.SharedMemory;
 import laconic.store.TemporaryFolder;
@@ -54,9 +54,10 @@ final class LoopVector {
      *
      * @param detached has the values if the loop owned the vector when they were due; else null, and the vector has them
      */
-    private record Held(Span span, float[] detached) {}
+    private record Held(Span span, Numbers detached) {}
 
     private final int dimension;
+    private final Precision precision;
     private final LocalStepPlan plan;
     private final Fragments fragments;
     private final Path besideProcess;
@@ -75,7 +76,8 @@ final class LoopVector {
     private CompletableFuture<?> pendingRequest = CompletableFuture.completedFuture(null);
 
     /** @param besideProcess the only folder that an attached process is known to share; null for a child process */
-    LoopVector(int dimension, LocalStepPlan plan, Fragments fragments, Path besideProcess) {
+    LoopVector(int dimension, Precision precision, LocalStepPlan plan, Fragments fragments, Path besideProcess) {
+        this.precision = precision;
         this.dimension = dimension;
         this.plan = plan;
         this.fragments = fragments;
@@ -85,7 +87,7 @@ final class LoopVector {
 
     private SharedMemory memory() {
         if (memory == null) {
-            long bytes = (long) Float.BYTES * dimension;
+            long bytes = (long) precision.bytes() * dimension;
             try {
                 file = Files.createTempFile(folder(bytes), "laconic-vector-", "");
                 try (OutputStream zeros =
@@ -95,7 +97,7 @@ final class LoopVector {
                         zeros.write(block, 0, (int) Math.min(left, block.length));
                     }
                 }
-                memory = new SharedMemory(file, dimension);
+                memory = new SharedMemory(file, dimension, precision);
             } catch (IOException e) {
                 throw new DeclinedException(
                         "the temporary folder needs room for " + (bytes >> 20) + " MB: " + e.getMessage());
@@ -142,11 +144,12 @@ final class LoopVector {
                                 from + count,
                                 (array, first, some, at) ->
                                         System.arraycopy(array, first, block.wide, at - from, some));
-                        block.round(kernels, count);
+                        precision.round(kernels, block, count);
                     })));
         } else if (merges) {
             changed.add(writeChange(
-                    new Held(Span.all(dimension), null), (block, from, count) -> read(x, from, count, block)));
+                    new Held(Span.all(dimension), null),
+                    (block, from, count) -> precision.read(x, from, block, count)));
         }
         invalidate();
         reported = plan.residualInModel() ? fragments.spans(round) : List.of(Span.all(dimension));
@@ -159,18 +162,17 @@ final class LoopVector {
                 "fragments", plan.residualInModel() ? fragments.count().applyAsInt(round) : 1);
     }
 
-    /** Replaces the held values by what {@code next} writes to {@code narrow}, minus these values. */
+    /** Replaces the held values by the values that {@code next} gives the block, minus the held ones. */
     private Span writeChange(Held before, ScratchBlock.Pass next) {
         int first = before.span.from();
         ScratchBlock.inParallel(before.span.length(), (block, from, count) -> {
             next.over(block, first + from, count);
             if (before.detached == null) {
-                memory.get(first + from, block.other, 0, count);
+                precision.subtract(memory, first + from, block, count);
             } else {
-                System.arraycopy(before.detached, from, block.other, 0, count);
+                precision.subtract(before.detached, from, block, count);
             }
-            block.subtractOther(count);
-            memory.put(first + from, block.narrow, 0, count);
+            precision.put(memory, first + from, block, count);
         });
         return before.span;
     }
@@ -188,12 +190,6 @@ final class LoopVector {
         return pairs;
     }
 
-    /** Reads x into {@code narrow} through {@code other}, because reading may itself use the block's other two arrays. */
-    private static void read(Parameters x, int from, int count, ScratchBlock block) {
-        x.read(from, count, block.other, 0);
-        System.arraycopy(block.other, 0, block.narrow, 0, count);
-    }
-
     /**
      * Writes x − y to {@code into}, whose first coordinate is {@code offset}. Coordinates that the loop has not reported stay as they are.
      *
@@ -205,13 +201,12 @@ final class LoopVector {
             AtomicBoolean finite = new AtomicBoolean(true);
             ScratchBlock.inParallel(span.length(), (block, from, count) -> {
                 if (plan.merges()) {
-                    read(x, span.from() + from, count, block);
-                    memory.get(span.from() + from, block.other, 0, count);
-                    block.subtractOther(count);
+                    precision.read(x, span.from() + from, block, count);
+                    precision.subtract(memory, span.from() + from, block, count);
                 } else {
-                    memory.get(span.from() + from, block.narrow, 0, count);
+                    precision.get(memory, span.from() + from, block, count);
                 }
-                if (!new Float32Summary(kernels.widen(block.narrow, block.wide, 0, count)).finite()) {
+                if (!precision.widen(kernels, block, count)) {
                     finite.set(false);
                 }
                 System.arraycopy(block.wide, 0, into, span.from() - offset + from, count);
@@ -242,7 +237,7 @@ final class LoopVector {
     }
 
     private void hold(Span span, int offset, double[] z, Payload counted) {
-        float[] detached = pendingRequest.isDone() ? null : new float[span.length()];
+        Numbers detached = pendingRequest.isDone() ? null : Numbers.zeros(span.length(), precision);
         held.put(span.from(), new Held(span, detached));
         boolean byParts = counted != null && counted.hasParts();
         double[] rest = counted == null || byParts ? z : z.clone();
@@ -255,11 +250,11 @@ final class LoopVector {
             if (byParts) {
                 counted.addTo(block.wide, 0, -1, first + from, first + from + count);
             }
-            block.round(kernels, count);
+            precision.round(kernels, block, count);
             if (detached == null) {
-                memory.put(span.from() + from, block.narrow, 0, count);
+                precision.put(memory, span.from() + from, block, count);
             } else {
-                System.arraycopy(block.narrow, 0, detached, from, count);
+                precision.put(detached, from, block, count);
             }
         });
     }
@@ -281,10 +276,8 @@ final class LoopVector {
         }
         for (Span piece : storedPieces()) {
             out.vector(piece.length(), () -> {
-                float[] numbers = new float[piece.length()];
-                memory.get(piece.from(), numbers, 0, numbers.length);
-                double[] exact = new double[numbers.length];
-                Arrays.setAll(exact, j -> numbers[j]);
+                double[] exact = new double[piece.length()];
+                memory.from(piece.from(), precision).read(0, exact.length, exact, 0);
                 return exact;
             });
         }
@@ -310,9 +303,11 @@ final class LoopVector {
         for (Span piece : storedPieces()) {
             double[] exact = new double[piece.length()];
             in.vector(exact);
-            float[] numbers = new float[exact.length];
-            kernels.narrow(numbers, exact, numbers, 0, exact.length);
-            memory().put(piece.from(), numbers, 0, numbers.length);
+            ScratchBlock.each(0, exact.length, (block, from, count) -> {
+                System.arraycopy(exact, from, block.wide, 0, count);
+                precision.round(kernels, block, count);
+                precision.put(memory(), piece.from() + from, block, count);
+            });
         }
     }
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
 import laconic.objective.Layer;
+import laconic.process.vector.Precision;
 import laconic.process.vector.StoredVector;
 
 /**
@@ -19,6 +20,8 @@ import laconic.process.vector.StoredVector;
  * @param loop whether the script has its own training loop. Its replies then depend on its state, and it evaluates the model itself
  * @param ends whether that loop ends by itself, as after some epochs
  * @param memory the process's memory use in bytes; 0 if not reported
+ * @param hasFloat64 whether a training loop has a float64 parameter
+ * @param precision in which the process exchanges its parameters
  */
 public record ModelDescription(
         List<Layer> layers,
@@ -30,14 +33,19 @@ public record ModelDescription(
         StoredVector start,
         boolean loop,
         boolean ends,
-        long memory) {
+        long memory,
+        boolean hasFloat64,
+        Precision precision) {
 
     /** Limited by the length of a Java array. */
     static final int DIMENSION_MAX = Integer.MAX_VALUE - VectorTransfer.BLOCK * 2;
 
     /** Whether a process with the other model may replace this one's process. */
     boolean isCompatibleWith(ModelDescription other) {
-        return layers.equals(other.layers) && digest.equals(other.digest) && state == other.state;
+        return layers.equals(other.layers)
+                && digest.equals(other.digest)
+                && state == other.state
+                && precision == other.precision;
     }
 
     /** The number of coordinates d of x. */
@@ -53,7 +61,7 @@ public record ModelDescription(
                 return "it trains " + other.layer(k) + " where the first process trains " + layer(k);
             }
         }
-        return null;
+        return precision == other.precision ? null : "only one of it and the first process has float64 parameters";
     }
 
     private String layer(int k) {
@@ -64,7 +72,7 @@ public record ModelDescription(
     }
 
     /** Parses the reply to {@code begin}. */
-    static ModelDescription of(JsonNode begun, StoredVector start) {
+    static ModelDescription of(JsonNode begun, Precision precision, StoredVector start) {
         List<Layer> layers = new ArrayList<>();
         int offset = 0;
         for (JsonNode layer : begun.get("layers")) {
@@ -89,6 +97,8 @@ public record ModelDescription(
                 start,
                 begun.path("loop").asBoolean(),
                 begun.path("ends").asBoolean(),
-                begun.path("memory").asLong());
+                begun.path("memory").asLong(),
+                begun.path("float64").asBoolean(),
+                precision);
     }
 }

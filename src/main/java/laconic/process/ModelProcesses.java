@@ -99,12 +99,15 @@ public final class ModelProcesses implements AutoCloseable {
 
     /** The vector of a worker's training loop. Like the loop, it outlives the worker's node. */
     synchronized LoopVector vector(int worker, LocalStepPlan plan) {
-        int dimension = begun().join().dimension();
+        ModelDescription model = begun().join();
+        int dimension = model.dimension();
         Path folder = launcher.canStart()
                 ? null
                 : launcher.script().file().toAbsolutePath().getParent();
         return vectors.computeIfAbsent(
-                worker, absent -> new LoopVector(dimension, plan, plan.fragments(dimension, automatic), folder));
+                worker,
+                absent -> new LoopVector(
+                        dimension, model.precision(), plan, plan.fragments(dimension, automatic), folder));
     }
 
     /** As {@link ModelProcess#ask}, on the worker's process. */

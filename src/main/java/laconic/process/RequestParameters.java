@@ -1,49 +1,52 @@
 package laconic.process;
 
 import java.lang.invoke.VarHandle;
-import java.util.Arrays;
 import laconic.process.vector.Parameters;
+import laconic.process.vector.Precision;
 
 /** The parameters of a request to a script. Another thread may {@link #copy} them while the worker overwrites them. */
 final class RequestParameters implements Parameters {
 
     private final Parameters point;
-    /** The backing array; null if the worker's replica is read directly. */
+    /** The backing array of a float32 copy, which a later request may reuse; else null. */
     private final float[] array;
+
+    private final boolean isView;
 
     private volatile boolean overwritten;
 
-    private RequestParameters(Parameters point, float[] array) {
+    private RequestParameters(Parameters point, float[] array, boolean isView) {
+        this.isView = isView;
         this.point = point;
         this.array = array;
     }
 
     /** A view of a point that stays as it is until the step ends. */
     static RequestParameters view(Parameters point) {
-        return new RequestParameters(point, null);
+        return new RequestParameters(point, null, true);
     }
 
     /** @param spare the parameters of a finished request, whose array is reused; null for none */
     static RequestParameters copyOf(Parameters point, int dimension, RequestParameters spare) {
+        if (point.precision() == Precision.FLOAT64) {
+            return new RequestParameters(point.copy(dimension), null, false);
+        }
         if (spare != null) {
             spare.overwritten = true;
         }
         float[] x = spare == null || spare.array == null ? new float[dimension] : spare.array;
         point.read(0, dimension, x, 0);
-        return new RequestParameters(Parameters.of(x), x);
+        return new RequestParameters(Parameters.of(x), x, false);
     }
 
     void onStepEnded() {
-        overwritten |= array == null;
+        overwritten |= isView;
     }
 
     /** Whether these copied parameters have the values of a point. */
-    boolean equalsPoint(Parameters x) {
-        float[] block = new float[Math.min(array.length, VectorTransfer.BLOCK)];
-        for (int from = 0; from < array.length; from += block.length) {
-            int count = Math.min(block.length, array.length - from);
-            x.read(from, count, block, 0);
-            if (!Arrays.equals(block, 0, count, array, from, from + count)) {
+    boolean equalsPoint(Parameters x, int dimension) {
+        for (int from = 0; from < dimension; from += VectorTransfer.BLOCK) {
+            if (!agrees(x, from, Math.min(VectorTransfer.BLOCK, dimension - from))) {
                 return false;
             }
         }
@@ -53,6 +56,16 @@ final class RequestParameters implements Parameters {
     @Override
     public void read(int from, int count, float[] into, int at) {
         point.read(from, count, into, at);
+    }
+
+    @Override
+    public void read(int from, int count, double[] into, int at) {
+        point.read(from, count, into, at);
+    }
+
+    @Override
+    public Precision precision() {
+        return point.precision();
     }
 
     @Override

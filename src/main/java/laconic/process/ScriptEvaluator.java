@@ -77,7 +77,10 @@ public final class ScriptEvaluator {
                 .thenCompose(started -> processes.buffers(worker, round))
                 .thenApply(buffers -> {
                     StoredVector start = processes.runStart();
-                    Parameters x = held == null ? start.plus(Parameters.of(request.x())) : start.plus(held);
+                    Parameters sent = request.wide().length > 0
+                            ? Parameters.of(Ranges.of(request.wide()))
+                            : Parameters.of(request.x());
+                    Parameters x = held == null ? start.plus(sent) : start.plus(held);
                     processes.setLatestModel(x);
                     return scriptRequest -> processes.ask(
                             worker, new ScriptRequest.WithBuffers(scriptRequest, buffers), x, state, NONE);

@@ -8,8 +8,10 @@ package laconic.process;
  * @param alpha the concentration of {@link Split#DIRICHLET}; null for other splits
  * @param steps whether {@link ScriptRequest.Steps} will be requested, which needs an optimizer in the script
  * @param range the number of coordinates that are copied, stored or sent at a time
+ * @param keepsFloat64 whether a training loop with float64 parameters exchanges float64
  */
-public record ScriptSetup(long seed, int workers, Split split, Double alpha, boolean steps, int range) {
+public record ScriptSetup(
+        long seed, int workers, Split split, Double alpha, boolean steps, int range, boolean keepsFloat64) {
 
     /** A little below 2^20: the arrays of a range then fill whole regions of the heap. */
     public static final int RANGE = 1_048_000;
@@ -18,7 +20,7 @@ public record ScriptSetup(long seed, int workers, Split split, Double alpha, boo
     public static final int RANGES_MAX = 4096;
 
     public ScriptSetup(long seed, int workers, Split split, Double alpha, boolean steps) {
-        this(seed, workers, split, alpha, steps, RANGE);
+        this(seed, workers, split, alpha, steps, RANGE, false);
     }
 
     public ScriptSetup(long seed, int workers, Split split, boolean steps) {

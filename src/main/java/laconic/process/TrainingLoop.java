@@ -20,8 +20,8 @@ import laconic.process.calibration.RoundSettings;
 import laconic.process.channel.JsonChannel;
 import laconic.process.channel.OutputTail;
 import laconic.process.channel.ScriptExit;
-import laconic.process.vector.Float32Bytes;
 import laconic.process.vector.Parameters;
+import laconic.process.vector.Precision;
 import laconic.process.vector.StoredVector;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,6 +51,7 @@ public final class TrainingLoop implements RoundSettings.Worker {
     private final ModelProcess process;
     private final PublishedState published;
     private final int dimension;
+    private final Precision precision;
     private final int range;
     private final IntFunction<TrainingLoop> localLoops;
     private final Map<String, CompletableFuture<byte[]>> gathered = new HashMap<>();
@@ -77,7 +78,7 @@ public final class TrainingLoop implements RoundSettings.Worker {
             int worker,
             ScriptSetup setup,
             ModelProcess process,
-            int dimension,
+            ModelDescription model,
             IntFunction<TrainingLoop> localLoops,
             RoundSettings automatic) {
         this.automatic = automatic;
@@ -85,10 +86,22 @@ public final class TrainingLoop implements RoundSettings.Worker {
         workers = setup.workers();
         range = setup.range();
         this.process = process;
-        this.dimension = dimension;
+        dimension = model.dimension();
+        precision = model.precision();
         this.localLoops = localLoops;
         published = process.published();
         process.onRequest(this::request);
+        if (worker == 0 && model.hasFloat64() && precision != Precision.FLOAT64) {
+            published.addNotice(
+                    Report.Script.Kind.WARNING,
+                    "The model's float64 parameters are rounded to float32 in every round. A new run of the script with"
+                            + " --set precision.wire=float64 keeps their precision.");
+        }
+    }
+
+    /** The type in which the loop exchanges its parameters. */
+    public Precision precision() {
+        return precision;
     }
 
     /** Connects the loop to its node, through which it reaches other machines. Not called in a run of release 467f363. */
@@ -186,28 +199,24 @@ public final class TrainingLoop implements RoundSettings.Worker {
 
     /** Fetches a vector of the model's length by ranges; null if one does not arrive. {@code call} takes "from count" for each range. */
     public CompletableFuture<StoredVector> fetch(Function<String, CompletableFuture<byte[]>> call) {
-        CompletableFuture<StoredVector> fetched = CompletableFuture.completedFuture(new StoredVector(dimension, range));
+        CompletableFuture<StoredVector> fetched =
+                CompletableFuture.completedFuture(new StoredVector(dimension, range, precision));
         for (long from = 0; from < dimension; from += range) {
             int count = (int) Math.min(range, dimension - from);
             String which = from + " " + count;
             fetched = fetched.thenCompose(vector -> vector == null
                     ? CompletableFuture.completedFuture(null)
                     : call.apply(which)
-                            .thenApply(bytes -> bytes == null || bytes.length != Float.BYTES * count
+                            .thenApply(bytes -> bytes == null || bytes.length != precision.bytes() * count
                                     ? null
-                                    : vector.append(Float32Bytes.of(bytes), count)));
+                                    : vector.append(bytes)));
         }
         return fetched;
     }
 
     private byte[] startRange(int from, int count) {
         StoredVector known = start;
-        if (known == null) {
-            return null;
-        }
-        float[] numbers = new float[count];
-        known.read(from, count, numbers, 0);
-        return Float32Bytes.bytes(numbers, count);
+        return known == null ? null : precision.encode(known.values(), from, count);
     }
 
     void setStart(StoredVector known) {

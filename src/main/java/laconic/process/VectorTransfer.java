@@ -6,6 +6,7 @@ import java.util.Map;
 import laconic.process.channel.JsonChannel;
 import laconic.process.channel.ProcessGoneException;
 import laconic.process.vector.Parameters;
+import laconic.process.vector.Precision;
 import laconic.process.vector.SharedMemory;
 import laconic.process.vector.StoredVector;
 
@@ -53,12 +54,11 @@ sealed interface VectorTransfer {
 
         @Override
         public StoredVector start(ChannelSession session) {
-            StoredVector start = new StoredVector(dimension, range);
-            float[] numbers = new float[Math.min(dimension, range)];
+            Precision precision = Precision.FLOAT32;
+            StoredVector start = new StoredVector(dimension, range, precision);
             for (long from = 0; from < dimension; from += range) {
                 int count = (int) Math.min(range, dimension - from);
-                memory.get(from, numbers, 0, count);
-                start.append(numbers, count);
+                start.append(precision.encode(memory.from(from, precision), 0, count));
             }
             return start;
         }
@@ -73,11 +73,14 @@ sealed interface VectorTransfer {
         private final SharedMemory memory;
         private final int dimension;
         private final int range;
-        private final float[] block = new float[BLOCK];
+        private final Precision precision;
+        private final float[] narrow = new float[BLOCK];
+        private final double[] wide = new double[BLOCK];
         private Parameters x;
         private StoredVector start;
 
-        ByRanges(SharedMemory memory, int dimension, int range) {
+        ByRanges(SharedMemory memory, int dimension, int range, Precision precision) {
+            this.precision = precision;
             this.memory = memory;
             this.dimension = dimension;
             this.range = range;
@@ -90,7 +93,7 @@ sealed interface VectorTransfer {
 
         @Override
         public StoredVector start(ChannelSession session) throws ProcessGoneException {
-            StoredVector taken = new StoredVector(dimension, range);
+            StoredVector taken = new StoredVector(dimension, range, precision);
             start = taken;
             session.ask(Map.of("do", "start"), JsonChannel.NO_BYTES);
             start = null;
@@ -109,16 +112,22 @@ sealed interface VectorTransfer {
             long slot = index % 2 * (long) range;
             if (reads) {
                 for (int done = 0; done < count; done += BLOCK) {
-                    int some = Math.min(BLOCK, count - done);
-                    x.read((int) first + done, some, block, 0);
-                    memory.put(slot + done, block, 0, some);
+                    offer((int) first + done, Math.min(BLOCK, count - done), slot + done);
                 }
             } else {
-                float[] numbers = new float[count];
-                memory.get(slot, numbers, 0, count);
-                start.append(numbers, count);
+                start.append(precision.encode(memory.from(slot, precision), 0, count));
             }
             return JsonChannel.NO_BYTES;
+        }
+
+        private void offer(int from, int count, long position) {
+            if (precision == Precision.FLOAT64) {
+                x.read(from, count, wide, 0);
+                memory.put(position, wide, 0, count);
+            } else {
+                x.read(from, count, narrow, 0);
+                memory.put(position, narrow, 0, count);
+            }
         }
     }
 }

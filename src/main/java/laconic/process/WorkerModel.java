@@ -141,7 +141,7 @@ public abstract sealed class WorkerModel<R> implements Gradients, AsyncEvaluator
     private Answer<R> atCopy(Ranges z) {
         Parameters point = processes.runStart().plus(z);
         return answers.stream()
-                .filter(each -> each.x.equalsPoint(point))
+                .filter(each -> each.x.equalsPoint(point, z.length()))
                 .findFirst()
                 .orElseGet(() -> ask(RequestParameters.copyOf(point, z.length(), spare == null ? null : spare.x), z));
     }

@@ -8,7 +8,7 @@
  * <pre>
  * begin {protocol, seed, workers, split, steps, vectors, alpha}
  *                               → {dimension, layers: [{name, shape}], rows, test, state, digest, software, memory, loop,
- *                                  ends, range, spans}
+ *                                  ends, range, spans, float64}
  * share {threads}               → {}; limits the process's compute threads
  * gradient {worker, round}      → {loss, rows}; the result is the gradient at x
  * steps {worker, round, count}  → {loss, rows, …}; the result is x − x′, where count steps lead from x to x′
@@ -27,9 +27,10 @@
  * {@code ends} is whether its script ends the run. {@code steps} also carries whether the loop is {@code returning}, whether workers are
  * {@code sampled}, and the run's {@code first} round. After its last step the loop replies {@code {left: 1}}. Its errors have an exit
  * {@code code}, and it then stays alive to write the model. A line with the field {@code bytes} is followed by that many bytes: for
- * {@code look}, {@code export} and {@code end}, the mean of the workers' buffers. A loop has four more requests, and more progress lines:
+ * {@code look}, {@code export} and {@code end}, the mean of the workers' buffers. A loop has five more requests, and more progress lines:
  *
  * <pre>
+ * widen {}                      → {}; only after a begin that sets float64: all vectors of the loop are float64
  * keep {}                       → {}; the loop saves its state beside a checkpoint of the run
  * state {bytes}                 → {bytes}; the state that another worker has requested
  * end {}                        → {}; the run is over, and x is its model

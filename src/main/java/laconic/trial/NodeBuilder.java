@@ -216,7 +216,7 @@ final class NodeBuilder {
                 experiment.stop(),
                 trial.durability(),
                 experiment.keep(),
-                remote());
+                experiment.hasFloat64Loop() ? remote().inFloat64() : remote());
     }
 
     private RemoteEvaluation remote() {
@@ -229,7 +229,8 @@ final class NodeBuilder {
                                 && trial.dimension()
                                         <= RangeRules.LARGE, // The report compares it with the peers' distance.
                         OpenFile::temporary,
-                        cancelled);
+                        cancelled,
+                        false);
     }
 
     /** Null for a script, whose nodes evaluate. */

@@ -76,7 +76,8 @@ final class TrialAssembler {
                 LocalConfig.rounds(experiment),
                 scripts,
                 experiment.range() == 0 ? ScriptSetup.RANGE : Math.min(experiment.range(), ScriptSetup.RANGE),
-                experiment.sendsModel());
+                experiment.sendsModel(),
+                experiment.wire());
         Problems.Made made = part.entry().builder().make(part.settings(), given);
         try {
             Trial trial =

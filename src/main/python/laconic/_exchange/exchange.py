@@ -31,18 +31,18 @@ class Exchange:
         self.vector = torch.empty(0)
         self.merges = False  # whether the worker keeps its own model; else each answer replaces the model
         self._rounding_errors: dict[int, torch.Tensor] = {}
-        """The rounding errors of 16-bit parameters. Without them, rounding would count as this worker's progress."""
+        """The rounding errors of parameters that are narrower than the vector. Without them, rounding would count as this worker's progress."""
         self._has_residual = False
 
-    def open(self, path: str, merges: bool) -> None:
+    def open(self, path: str, merges: bool, dtype: torch.dtype = torch.float32) -> None:
         flags = mmap.MAP_SHARED | getattr(mmap, "MAP_POPULATE", 0)  # Else page faults would slow down the first turn.
         with open(path, "r+b") as file:
-            self.vector = torch.from_numpy(np.frombuffer(mmap.mmap(file.fileno(), 0, flags), np.float32))
+            self.vector = torch.from_numpy(np.frombuffer(mmap.mmap(file.fileno(), 0, flags), np.float32)).view(dtype)
         self.merges = merges
 
     def _exact(self, piece: Piece) -> torch.Tensor:
         values, errors = self._trained.values(piece), self._rounding_errors.get(piece.parameter)
-        return values if errors is None else values.float() + errors[piece.inside]
+        return values if errors is None else values.to(self.vector.dtype) + errors[piece.inside]
 
     def _set(self, piece: Piece, exact: torch.Tensor) -> None:
         with self._trained.writing(piece) as values:
@@ -73,7 +73,7 @@ class Exchange:
             if self.merges:
                 self.vector[piece.place].copy_(value)
             else:
-                self.vector[piece.place].sub_(value.to("cpu", torch.float32))
+                self.vector[piece.place].sub_(value.to("cpu", self.vector.dtype))
 
     def merge(self, spans: Spans) -> None:
         """Adds these spans of the vector to the model, without waiting for a GPU."""
@@ -139,7 +139,7 @@ class Exchange:
         for piece, common in self._common():
             if not differs:
                 values = self._trained.values(piece).cpu()
-                differs = not torch.equal(common.to(values.dtype).float(), values.float())
+                differs = not torch.equal(common.to(values.dtype).to(common.dtype), values.to(common.dtype))
         return differs
 
     @group.runs_on_leader

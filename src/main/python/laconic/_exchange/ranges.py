@@ -30,8 +30,15 @@ class Ranges:
         self.length = min(trained.size, max(int(os.environ.get("LACONIC_RANGE", RANGE)), trained.size // RANGES_MAX))
         self._trained, self._send_line, self._receive = trained, send, receive
         self._count = -(-trained.size // self.length)
-        self._slots = [] if group.current.process else [torch.from_numpy(slot) for slot in mapped(path, [self.length, self.length])]
+        self.dtype = torch.float32
+        """The type of all vectors that the loop shares with the JVM."""
+        room = 2 * self.length * (2 if trained.has_float64 else 1)
+        self._memory = torch.empty(0) if group.current.process else torch.from_numpy(mapped(path, [room])[0])
         self._pending = 0
+
+    def widen(self) -> None:
+        """Makes the vectors float64. The JVM requests this before the first copy, and only of a model with a float64 parameter."""
+        self.dtype = torch.float64
 
     def _copy(self, what: str, index: int) -> None:
         self._send_line({"progress": True, "copy": what, "range": index})
@@ -45,9 +52,9 @@ class Ranges:
 
     def _pieces(self, index: int) -> Iterator[tuple[Piece, torch.Tensor]]:
         """The pieces of a range, each with its place in the shared memory."""
-        start = index * self.length
+        start, slot = index * self.length, self._memory.view(self.dtype)[index % 2 * self.length :]
         for piece in self._trained.pieces([(start, min(self._trained.size, start + self.length))]):
-            yield piece, self._slots[index % 2][piece.place.start - start : piece.place.stop - start]
+            yield piece, slot[piece.place.start - start : piece.place.stop - start]
 
     def common(self) -> Iterator[tuple[Piece, torch.Tensor]]:
         """Yields the request's model piece by piece. A piece's values are valid until the next one. The caller must take all."""

@@ -37,6 +37,7 @@ class TrainedParameters:
         self._bounds = [0, *accumulate(shape.numel() for shape in self.layers.values())]
         self.size = self._bounds[-1]
         self.whole: Spans = [(0, self.size)]
+        self.has_float64 = any(tensor.dtype == torch.float64 for tensor in self.tensors())
 
     def parts(self, vector: np.ndarray) -> list[torch.Tensor]:
         """Each parameter's view of a vector."""

@@ -130,6 +130,7 @@ class Loop:
                 "ends": ends,
                 "range": self.ranges.length,
                 "spans": True,
+                "float64": trained.has_float64,
             }
         )
         request = self.next_round()
@@ -209,6 +210,8 @@ class Loop:
         with self.reporting_errors():
             if do == "start":
                 self.ranges.send()
+            elif do == "widen":
+                self.ranges.widen()
             elif do == "look":
                 reply = self.common.evaluation(data)
             elif do == "export":

@@ -52,7 +52,7 @@ class Rounds:
     def begin(self, request: dict[str, Any]) -> None:
         """Opens this process's first round."""
         loop = self._loop
-        loop.exchange.open(request["vector"], merges=request["residual"] or request["delay"] != 0)
+        loop.exchange.open(request["vector"], merges=request["residual"] or request["delay"] != 0, dtype=loop.ranges.dtype)
         if request["residual"] and loop.round == loop.first_round:
             self.residual_check = group.current.on_leader(lambda: ResidualCheck(loop.trained.size, loop.ranges.common))
         self.fragments = request["fragments"]

@@ -67,6 +67,11 @@ class Module:
         self._optimizer, self._scheduler = optimizer, scheduler
         self._trained = TrainedParameters(model)
         self._parameters, self.layers = self._trained.parameters, self._trained.layers
+        if self._trained.has_float64:
+            warnings.warn(
+                "laconic.serve rounds float64 parameters and gradients to float32; laconic.sync with precision.wire = float64 does not",
+                stacklevel=2,
+            )
         self._frozen = _frozen(model)
         self.software = f"torch {torch.__version__}"
 

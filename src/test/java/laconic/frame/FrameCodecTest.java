@@ -84,6 +84,7 @@ class FrameCodecTest {
                             4, 0, 1L << 33
                         }),
                 new Message.EvaluationRequest(1L << 40, new float[] {1.5f, -0.0f, Float.MIN_VALUE}),
+                new Message.EvaluationRequest(3, new float[0], new double[] {0.1, Double.MIN_VALUE}),
                 new Message.EvaluationResult(
                         50,
                         new Evaluator.Evaluation(0.5, Double.NaN, 0.75, new TreeMap<>(Map.of("test_loss", 0.6))),

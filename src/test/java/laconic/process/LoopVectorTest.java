@@ -31,6 +31,7 @@ import laconic.node.slice.SliceSetup;
 import laconic.node.slice.SlicedNode;
 import laconic.node.slice.Slices;
 import laconic.process.vector.Parameters;
+import laconic.process.vector.Precision;
 import laconic.process.vector.SharedMemory;
 import laconic.sim.Simulator;
 import laconic.trial.Trial;
@@ -69,7 +70,7 @@ class LoopVectorTest {
         private boolean reported;
 
         Loop(LocalStepPlan plan, long seed, double[] meanOfMoves) {
-            vector = new LoopVector(DIMENSION, plan, plan.fragments(DIMENSION, null), directory);
+            vector = new LoopVector(DIMENSION, Precision.FLOAT32, plan, plan.fragments(DIMENSION, null), directory);
             random = new Random(seed);
             this.meanOfMoves = meanOfMoves;
         }
@@ -108,7 +109,8 @@ class LoopVectorTest {
         }
 
         private void serve(Map<String, Object> request, Parameters model) {
-            try (SharedMemory memory = new SharedMemory(Path.of((String) request.get("vector")), DIMENSION)) {
+            try (SharedMemory memory =
+                    new SharedMemory(Path.of((String) request.get("vector")), DIMENSION, Precision.FLOAT32)) {
                 float[] shared = new float[DIMENSION];
                 memory.get(0, shared, 0, DIMENSION);
                 if (!(boolean) request.get("merge")) {

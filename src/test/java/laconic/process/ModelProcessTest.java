@@ -67,7 +67,7 @@ class ModelProcessTest {
 
     private static float[] start(ModelDescription model) {
         float[] start = new float[model.dimension()];
-        model.start().read(0, start.length, start, 0);
+        model.start().values().read(0, start.length, start, 0);
         return start;
     }
 
@@ -87,7 +87,7 @@ class ModelProcessTest {
             assertThat(model.test()).isZero();
             Map<String, Double> evaluation = process.ask(
                             new ScriptRequest.Evaluate(ScriptRequest.Evaluate.Part.TRAIN, OptionalInt.of(1), 10),
-                            model.start(),
+                            model.start().values(),
                             NONE,
                             NONE)
                     .join();

@@ -99,7 +99,7 @@ class HeldModelTest {
         Trial withTimeout = Simulation.of(trial).withRetryTimeout(trial);
         Experiment experiment = trial.experiment();
         RemoteEvaluation remote =
-                new RemoteEvaluation(false, RemoteEvaluation.Files.KEPT, false, InMemory::new, () -> false);
+                new RemoteEvaluation(false, RemoteEvaluation.Files.KEPT, false, InMemory::new, () -> false, false);
         Schedule schedule = new Schedule(
                 null,
                 experiment.evaluateEvery(),

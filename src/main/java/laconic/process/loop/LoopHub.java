@@ -22,7 +22,8 @@ import laconic.node.Timer;
 import laconic.process.RemoteCalls;
 import laconic.process.channel.JsonChannel;
 import laconic.process.channel.ScriptExit;
-import laconic.process.vector.Float32Bytes;
+import laconic.process.vector.Parameters;
+import laconic.process.vector.Precision;
 import laconic.store.OpenFile;
 
 /**
@@ -31,7 +32,7 @@ import laconic.store.OpenFile;
  */
 public final class LoopHub implements Node {
 
-    /** Call to the hub: returns a range of the final model as float32. Arguments: first coordinate and length. */
+    /** Call to the hub: returns a range of the final model. Arguments: first coordinate, length, and a {@link Precision} or none for float32. */
     static final String MODEL = "model";
 
     /** Call to the hub: fails the run, because the script cannot be trained. The argument is the reason. */
@@ -95,7 +96,8 @@ public final class LoopHub implements Node {
         }
         int from = Integer.parseInt(words[1]);
         int count = Integer.parseInt(words[2]);
-        return CompletableFuture.completedFuture(Float32Bytes.bytes(end.ranges().floats(from, from + count), count));
+        Precision precision = words.length > 3 ? Precision.valueOf(words[3]) : Precision.FLOAT32;
+        return CompletableFuture.completedFuture(precision.encode(Parameters.of(end.ranges()), from, count));
     }
 
     @Override
@@ -285,7 +287,7 @@ public final class LoopHub implements Node {
         @Override
         public void send(int to, Message message) {
             if (message instanceof Message.EvaluationRequest request) {
-                evaluatedReplica = request.x().length == 0;
+                evaluatedReplica = !request.hasModel();
                 meter.poll(); // The replies arrive while the worker evaluates, in time for the row.
             }
             link.note(to, message, true, host.nanos());

@@ -107,9 +107,12 @@ public final class LoopNode implements Node {
                 .thenCombine(processes.start(worker), (replica, started) -> replica)
                 .thenCompose(replica -> replica != null
                         ? CompletableFuture.completedFuture(processes.runStart().plus(replica))
-                        : loop.fetch(which -> calls.call(plan.hub(), LoopHub.MODEL + " " + which, JsonChannel.NO_BYTES))
+                        : loop.fetch(which -> calls.call(
+                                        plan.hub(),
+                                        LoopHub.MODEL + " " + which + " " + loop.precision(),
+                                        JsonChannel.NO_BYTES))
                                 .thenApply(z ->
-                                        z == null ? null : processes.runStart().plus(z)))
+                                        z == null ? null : processes.runStart().plus(z.values())))
                 .exceptionally(e -> null);
     }
 

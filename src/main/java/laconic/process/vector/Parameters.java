@@ -1,5 +1,8 @@
 package laconic.process.vector;
 
+import java.util.Arrays;
+import laconic.math.Ranges;
+
 /** A read-only view of the model parameters x for a request to a script. Ranges are computed when they are read. */
 @FunctionalInterface
 public interface Parameters {
@@ -7,14 +10,66 @@ public interface Parameters {
     /** Writes the coordinates {@code from} … {@code from + count} − 1 to {@code into}, from {@code at} on. */
     void read(int from, int count, float[] into, int at);
 
+    /** The same without rounding. */
+    default void read(int from, int count, double[] into, int at) {
+        float[] narrow = new float[count];
+        read(from, count, narrow, 0);
+        for (int j = 0; j < count; j++) {
+            into[at + j] = narrow[j];
+        }
+    }
+
+    default Precision precision() {
+        return Precision.FLOAT32;
+    }
+
     /** An immutable copy; null if the parameters were overwritten meanwhile. */
     default Parameters copy(int dimension) {
+        if (precision() == Precision.FLOAT64) {
+            double[] x = new double[dimension];
+            read(0, dimension, x, 0);
+            return of(Ranges.of(x));
+        }
         float[] x = new float[dimension];
         read(0, dimension, x, 0);
         return of(x);
     }
 
+    /** Whether the coordinates {@code from} … {@code from + count} − 1 have the bits of the other's, which has the same precision. */
+    default boolean agrees(Parameters other, int from, int count) {
+        return Arrays.equals(precision().encode(this, from, count), precision().encode(other, from, count));
+    }
+
     static Parameters of(float[] x) {
         return (from, count, into, at) -> System.arraycopy(x, from, into, at, count);
+    }
+
+    static Parameters of(Ranges x) {
+        return (Wide) (from, count, into, at) -> x.each(
+                from,
+                from + count,
+                (array, first, some, coordinate) -> System.arraycopy(array, first, into, at + coordinate - from, some));
+    }
+
+    /** Parameters in float64. */
+    @FunctionalInterface
+    interface Wide extends Parameters {
+
+        @Override
+        void read(int from, int count, double[] into, int at);
+
+        @Override
+        default void read(int from, int count, float[] into, int at) {
+            double[] wide = new double[count];
+            read(from, count, wide, 0);
+            for (int j = 0; j < count; j++) {
+                into[at + j] = (float) wide[j];
+            }
+        }
+
+        @Override
+        default Precision precision() {
+            return Precision.FLOAT64;
+        }
     }
 }

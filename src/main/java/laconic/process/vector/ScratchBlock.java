@@ -1,6 +1,5 @@
 package laconic.process.vector;
 
-import java.util.Arrays;
 import laconic.math.Kernels;
 import laconic.math.ParallelPasses;
 
@@ -21,13 +20,14 @@ public final class ScratchBlock {
     }
 
     public final double[] wide = new double[LENGTH];
-    public final float[] narrow = new float[LENGTH];
-    public final float[] other = new float[LENGTH];
+    final double[] otherWide = new double[LENGTH];
+    final float[] narrow = new float[LENGTH];
+    final float[] other = new float[LENGTH];
 
     private ScratchBlock() {}
 
     /** Runs a pass over the coordinates from {@code from} to {@code to} − 1 in this thread. */
-    static void each(int from, int to, Pass pass) {
+    public static void each(int from, int to, Pass pass) {
         ScratchBlock block = OWN.get();
         for (int at = from; at < to; at += LENGTH) {
             pass.over(block, at, Math.min(LENGTH, to - at));
@@ -42,18 +42,5 @@ public final class ScratchBlock {
     /** narrow := narrow + wide, rounded to float32. */
     void addWide(Kernels kernels, int count) {
         kernels.narrow(narrow, wide, narrow, 0, count);
-    }
-
-    /** narrow := wide, rounded to float32. */
-    public void round(Kernels kernels, int count) {
-        Arrays.fill(narrow, 0, count, 0);
-        addWide(kernels, count);
-    }
-
-    /** narrow := narrow − other. */
-    public void subtractOther(int count) {
-        for (int j = 0; j < count; j++) {
-            narrow[j] -= other[j];
-        }
     }
 }

@@ -9,40 +9,45 @@ import laconic.math.Vectors;
 import laconic.store.OpenFile;
 
 /**
- * An append-only float32 vector, such as the initial model x⁰, stored in a temporary file if it is longer than one range. The operating
- * system caches the file as far as memory allows.
+ * An append-only vector, such as the initial model x⁰, stored in a temporary file if it is longer than one range. The operating system
+ * caches the file as far as memory allows.
  */
-public final class StoredVector implements Parameters {
+public final class StoredVector {
 
-    /** Coordinates that are read at a time. They fit in the L2 cache. */
-    private static final int BLOCK = 1 << 15;
+    /** Bytes that are read at a time. They fit in the L2 cache. */
+    private static final int BLOCK = 1 << 17;
 
-    private static final ThreadLocal<ByteBuffer> BUFFER = ThreadLocal.withInitial(
-            () -> ByteBuffer.allocateDirect(Float.BYTES * BLOCK).order(ByteOrder.LITTLE_ENDIAN));
+    private static final ThreadLocal<ByteBuffer> BUFFER =
+            ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(BLOCK).order(ByteOrder.LITTLE_ENDIAN));
+
+    private final Precision precision;
 
     /** Null if the vector is in the file. */
-    private final float[] small;
+    private final ByteBuffer small;
 
     private final OpenFile file;
     private int length;
     private long digest;
 
     /** Creates an empty vector, to which {@link #append} adds the ranges. */
-    public StoredVector(int dimension, int range) {
-        small = dimension <= range ? new float[dimension] : null;
+    public StoredVector(int dimension, int range, Precision precision) {
+        this.precision = precision;
+        small = dimension <= range ? ByteBuffer.allocate(precision.bytes() * dimension) : null;
         file = small == null ? OpenFile.temporary() : null;
     }
 
-    public StoredVector append(float[] range, int count) {
-        for (int j = 0; j < count; j++) {
-            digest += Vectors.digest(range[j], length + j);
+    /** @param range as {@link Precision#encode} gives it */
+    public StoredVector append(byte[] range) {
+        ByteBuffer numbers = ByteBuffer.wrap(range).order(ByteOrder.LITTLE_ENDIAN);
+        while (numbers.hasRemaining()) {
+            digest +=
+                    Vectors.digest(precision == Precision.FLOAT64 ? numbers.getDouble() : numbers.getFloat(), length++);
         }
         if (small == null) {
-            file.append(Float32Bytes.bytes(range, count));
+            file.append(range);
         } else {
-            System.arraycopy(range, 0, small, length, count);
+            small.put(range);
         }
-        length += count;
         return this;
     }
 
@@ -51,24 +56,43 @@ public final class StoredVector implements Parameters {
         return digest;
     }
 
-    @Override
-    public void read(int from, int count, float[] into, int at) {
+    /** A view of this vector. */
+    public Parameters values() {
+        return precision == Precision.FLOAT64 ? (Parameters.Wide) this::readDoubles : this::readFloats;
+    }
+
+    private void readFloats(int from, int count, float[] into, int at) {
+        for (int done = 0; done < count; done += BLOCK / Float.BYTES) {
+            int some = Math.min(BLOCK / Float.BYTES, count - done);
+            block(from + done, some).asFloatBuffer().get(into, at + done, some);
+        }
+    }
+
+    private void readDoubles(int from, int count, double[] into, int at) {
+        for (int done = 0; done < count; done += BLOCK / Double.BYTES) {
+            int some = Math.min(BLOCK / Double.BYTES, count - done);
+            block(from + done, some).asDoubleBuffer().get(into, at + done, some);
+        }
+    }
+
+    /** Valid until this thread's next call. */
+    private ByteBuffer block(int from, int count) {
+        int size = precision.bytes();
         if (small != null) {
-            System.arraycopy(small, from, into, at, count);
-            return;
+            return ByteBuffer.wrap(small.array(), size * from, size * count).order(ByteOrder.LITTLE_ENDIAN);
         }
         ByteBuffer bytes = BUFFER.get();
-        for (int done = 0; done < count; done += BLOCK) {
-            int some = Math.min(BLOCK, count - done);
-            file.read((long) Float.BYTES * (from + done), bytes.clear().limit(Float.BYTES * some));
-            bytes.flip().asFloatBuffer().get(into, at + done, some);
-        }
+        file.read((long) size * from, bytes.clear().limit(size * count));
+        return bytes.flip();
     }
 
     /** A lazy view of this vector plus z. */
     public Parameters plus(Ranges z) {
+        if (precision == Precision.FLOAT64) {
+            return plus(Parameters.of(z));
+        }
         return (from, count, into, at) -> ParallelPasses.each(count, (start, end) -> {
-            read(from + start, end - start, into, at + start);
+            readFloats(from + start, end - start, into, at + start);
             z.each(
                     from + start,
                     from + end,
@@ -86,12 +110,22 @@ public final class StoredVector implements Parameters {
         });
     }
 
-    /** A lazy view of this vector plus a float32 z. */
+    /** A lazy view of this vector plus z, which is first rounded to this vector's precision. */
     public Parameters plus(Parameters z) {
+        if (precision == Precision.FLOAT64) {
+            return (Parameters.Wide) (from, count, into, at) -> {
+                double[] displacement = new double[count];
+                z.read(from, count, displacement, 0);
+                readDoubles(from, count, into, at);
+                for (int j = 0; j < count; j++) {
+                    into[at + j] += displacement[j];
+                }
+            };
+        }
         return (from, count, into, at) -> {
             float[] displacement = new float[count];
             z.read(from, count, displacement, 0);
-            read(from, count, into, at);
+            readFloats(from, count, into, at);
             for (int j = 0; j < count; j++) {
                 into[at + j] += displacement[j];
             }

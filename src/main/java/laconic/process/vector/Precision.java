@@ -1,0 +1,135 @@
+package laconic.process.vector;
+
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+import laconic.math.Float32Summary;
+import laconic.math.Kernels;
+
+/**
+ * The type in which a script's process and this JVM exchange parameters, with the arithmetic of that type. The methods with a
+ * {@link ScratchBlock} work on its first {@code count} <b>values</b>: those of {@code narrow} for float32, and of {@code wide} for float64.
+ */
+public enum Precision {
+    FLOAT32(Float.BYTES) {
+        @Override
+        public void read(Parameters x, int from, ScratchBlock block, int count) {
+            x.read(from, count, block.other, 0); // Reading may itself use narrow and wide.
+            System.arraycopy(block.other, 0, block.narrow, 0, count);
+        }
+
+        @Override
+        public void get(Numbers source, long position, ScratchBlock block, int count) {
+            source.get(position, block.narrow, 0, count);
+        }
+
+        @Override
+        public void subtract(Numbers source, long position, ScratchBlock block, int count) {
+            source.get(position, block.other, 0, count);
+            for (int j = 0; j < count; j++) {
+                block.narrow[j] -= block.other[j];
+            }
+        }
+
+        @Override
+        public void put(Numbers target, long position, ScratchBlock block, int count) {
+            target.put(position, block.narrow, 0, count);
+        }
+
+        @Override
+        public void round(Kernels kernels, ScratchBlock block, int count) {
+            Arrays.fill(block.narrow, 0, count, 0);
+            block.addWide(kernels, count);
+        }
+
+        @Override
+        public boolean widen(Kernels kernels, ScratchBlock block, int count) {
+            return new Float32Summary(kernels.widen(block.narrow, block.wide, 0, count)).finite();
+        }
+
+        @Override
+        public byte[] encode(Parameters x, int from, int count) {
+            float[] numbers = new float[count];
+            x.read(from, count, numbers, 0);
+            ByteBuffer encoded = ByteBuffer.allocate(bytes() * count).order(ByteOrder.LITTLE_ENDIAN);
+            encoded.asFloatBuffer().put(numbers);
+            return encoded.array();
+        }
+    },
+
+    FLOAT64(Double.BYTES) {
+        @Override
+        public void read(Parameters x, int from, ScratchBlock block, int count) {
+            x.read(from, count, block.wide, 0);
+        }
+
+        @Override
+        public void get(Numbers source, long position, ScratchBlock block, int count) {
+            source.get(position, block.wide, 0, count);
+        }
+
+        @Override
+        public void subtract(Numbers source, long position, ScratchBlock block, int count) {
+            source.get(position, block.otherWide, 0, count);
+            for (int j = 0; j < count; j++) {
+                block.wide[j] -= block.otherWide[j];
+            }
+        }
+
+        @Override
+        public void put(Numbers target, long position, ScratchBlock block, int count) {
+            target.put(position, block.wide, 0, count);
+        }
+
+        @Override
+        public void round(Kernels kernels, ScratchBlock block, int count) {
+            // The values are those of wide.
+        }
+
+        @Override
+        public boolean widen(Kernels kernels, ScratchBlock block, int count) {
+            return Arrays.stream(block.wide, 0, count).allMatch(Double::isFinite);
+        }
+
+        @Override
+        public byte[] encode(Parameters x, int from, int count) {
+            double[] numbers = new double[count];
+            x.read(from, count, numbers, 0);
+            ByteBuffer encoded = ByteBuffer.allocate(bytes() * count).order(ByteOrder.LITTLE_ENDIAN);
+            encoded.asDoubleBuffer().put(numbers);
+            return encoded.array();
+        }
+    };
+
+    private final int bytes;
+
+    Precision(int bytes) {
+        this.bytes = bytes;
+    }
+
+    /** The size of a number. */
+    public int bytes() {
+        return bytes;
+    }
+
+    /** values := the coordinates of x from {@code from} on. */
+    public abstract void read(Parameters x, int from, ScratchBlock block, int count);
+
+    /** values := the source's numbers from {@code position} on. */
+    public abstract void get(Numbers source, long position, ScratchBlock block, int count);
+
+    /** values := values − the source's numbers from {@code position} on. */
+    public abstract void subtract(Numbers source, long position, ScratchBlock block, int count);
+
+    /** Writes the values to the target from {@code position} on. */
+    public abstract void put(Numbers target, long position, ScratchBlock block, int count);
+
+    /** values := {@code wide}, rounded. */
+    public abstract void round(Kernels kernels, ScratchBlock block, int count);
+
+    /** {@code wide} := values. Returns whether all are finite. */
+    public abstract boolean widen(Kernels kernels, ScratchBlock block, int count);
+
+    /** The coordinates {@code from} … {@code from + count} − 1 of x as little-endian numbers. */
+    public abstract byte[] encode(Parameters x, int from, int count);
+}
