@@ -77,7 +77,8 @@ final class TrialAssembler {
                 scripts,
                 experiment.range() == 0 ? ScriptSetup.RANGE : Math.min(experiment.range(), ScriptSetup.RANGE),
                 experiment.sendsModel(),
-                experiment.evaluateEvery());
+                experiment.evaluateEvery(),
+                experiment.wire());
         Problems.Made made = part.entry().builder().make(part.settings(), given);
         try {
             Trial trial =
