@@ -156,8 +156,8 @@ class TrainerLoop:
     def report_validation(self, loss: Any) -> None:
         """Sends the loss of the trainer's evaluation to the run, also after the last round. The first loss of each step counts."""
         loop = self._loop
-        if loop and loop.started and loss is not None and self._validated_at != loop.recovery.position.step:
-            self._validated_at, loop.status.validation_loss = loop.recovery.position.step, float(loss)
+        if loop and loop.started and loss is not None and self._validated_at != loop.position.step:
+            self._validated_at, loop.status.validation_loss = loop.position.step, float(loss)
             loop.channel.send({"progress": True, "validated": self._validated_at, "loss": float(loss)})
 
     def _report_early_stop(self) -> None:
