@@ -179,6 +179,7 @@ class Recovery:
             for name in saved.get("without_moments", ()):
                 saved["states"][name]["state"] = own[name]["state"] if own and name in own else {}
             self._restore(saved)
+            self._meetings.restored_step = self._position.step
             moments = "its own" if "without_moments" in saved else "that worker's"
             connection.warn(
                 f"Worker {worker} has missed steps. It continues in round {saved['round']} at step {self._position.step}, as"
