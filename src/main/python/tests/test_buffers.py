@@ -83,3 +83,103 @@ COUNTER = """
 def test_a_counter_is_that_of_the_first_worker(finished):
     run = finished(script(COUNTER))
     assert [final["count"] for (final,) in run.values("final")] == [run.model["count"]] * 2 == [2**40 + 24] * 2
+
+
+def finals(run, name):
+    """A tensor of the final model: in the file, and in each worker."""
+    return [run.model[name].tolist(), *(final[name] for (final,) in run.values("final"))]
+
+
+def hooked(setup, update):
+    """Lines that give the model a buffer, and change it in each forward pass."""
+    return f"{setup}\ndef update(*_):\n    {update}\nmodel.register_forward_hook(update)"
+
+
+def test_a_codebook_is_the_first_workers_also_during_the_training(finished):
+    codes = hooked("model.register_buffer('codes', torch.zeros(1))", "toy.record(codes=model.codes.item()); model.codes += 1 + 9 * toy.rank()")
+    run = finished(script(codes))
+    assert run.values("codes") == [[0, 1, 2, 3, 4, 5, 6, 7], [0, 10, 2, 12, 4, 14, 6, 16]]
+    assert finals(run, "codes") == [[8]] * 3
+
+
+@pytest.mark.parametrize(
+    ("setup", "update", "expected"),
+    [
+        ("model.register_buffer('b', None)", "if not toy.rank(): model.b = torch.ones(2)", [1, 1]),
+        ("model.register_buffer('b', torch.empty(0))", "model.b.resize_(3 - toy.rank()).fill_(7)", [7, 7, 7]),
+        ("", "model.register_buffer('b', torch.tensor([True, toy.rank() == 1]))", [True, False]),
+        ("model.register_buffer('b', torch.zeros(1).double())", "model.b.fill_(1 + 2**-40 + toy.rank())", [1 + 2**-40]),
+        ("model.register_buffer('b', torch.zeros(1))", "model.b.fill_(5 if toy.rank() else float('nan'))", [5]),
+        ("model.register_buffer('b', torch.zeros(1))", "model.b.data.fill_(float('inf') if not toy.rank() else 5)", [float("inf")]),
+    ],
+    ids=["was None", "grows", "appears", "float64", "NaN", "infinite"],
+)
+def test_other_buffers_are_copied_whole_from_the_first_worker_that_has_numbers(finished, setup, update, expected):
+    assert finals(finished(script(hooked(setup, update))), "b") == [expected] * 3
+
+
+def test_a_mask_with_equally_many_ones_in_other_places_has_changed(finished):
+    mask = hooked("model.register_buffer('mask', torch.zeros(20001))\nmodel.mask[1] = 1", "model.mask.zero_()[2 + toy.rank()] = 1")
+    assert [each.index(1) for each in finals(finished(script(mask)), "mask")] == [2] * 3
+
+
+def test_float64_statistics_are_averaged_without_rounding(finished):
+    mean = hooked("model.register_buffer('running_mean', torch.zeros(1).double())", "model.running_mean.fill_(1 + 2**-40 * toy.rank())")
+    assert finals(finished(script(mean)), "running_mean") == [[1 + 2**-41]] * 3
+
+
+def test_statistics_that_are_not_finite_are_left_out_of_the_mean(finished):
+    spoil = "if toy.rank() == 0: model[0][2].running_var.fill_(float('inf'))\ntoy.record(own=model[0][2].running_var)"
+    run = finished(script(epoch=spoil))
+    assert finals(run, "0.2.running_var") == [run.values("own")[1][-1]] * 3
+
+
+def test_a_buffer_that_is_set_after_the_last_exchange_reaches_the_file(finished):
+    run = finished(script("model.register_buffer('b', torch.zeros(1))", "run.average()\nmodel.b.fill_(epoch + 1 + toy.rank())"))
+    assert finals(run, "b") == [[2]] * 3
+
+
+def test_a_frozen_layer_that_is_overwritten_with_its_own_values_never_travels(finished):
+    run = finished(script(hooked("model[1].requires_grad_(False)", "model[1].bias.copy_(model[1].bias.clone())")))
+    assert "1.bias" not in run.model and not run.warnings
+
+
+EMA = """
+    import copy
+    ema = copy.deepcopy(model)
+    shadow = type("Shadow", (), {"state_dict": lambda self: {}, "load_state_dict": lambda *_: None})()
+    shadow.weights = [p.detach().clone() for p in model.parameters()]
+"""
+
+
+@pytest.mark.parametrize(
+    ("tensor", "models", "given", "at_meetings"),
+    [
+        ("ema[1].bias", "[model, ema]", "", True),
+        ("ema[1].bias", "model", "state={'ema': ema}", True),
+        ("shadow.weights[-1]", "model", "state={'ema': shadow}", True),
+        ("ema[1].bias", "model", "", False),
+    ],
+    ids=["in the list", "in state", "a list in state", "not named"],
+)
+def test_an_ema_is_averaged_and_not_in_the_vector(finished, tensor, models, given, at_meetings):
+    epoch = f"{tensor}.data.fill_(epoch + toy.rank())\nrun.average()\ntoy.record(met={tensor}[0])"
+    run = finished(script(EMA, epoch, f"toy.record(ema={tensor}[0])", models=models, given=given))
+    assert run.description[0]["dimension"] == 55 and not run.warnings
+    assert run.values("met") == ([[0.5, 1.5]] * 2 if at_meetings else [[0, 1], [1, 2]])
+    assert run.values("ema") == [[1.5]] * 2
+
+
+def test_a_run_that_began_with_an_ema_in_its_vector_keeps_it_there(finished):
+    run = finished(script(EMA + "    os.environ['LACONIC_DIMENSION'] = '110'", models="[model, ema]"))
+    assert run.description[0]["dimension"] == 110
+
+
+def test_a_large_buffer_stays_in_the_script_until_the_file_needs_it(new_run):
+    queue = hooked("model.register_buffer('queue', torch.zeros(300_000))", "model.queue += 1 + toy.rank()")
+    run = new_run(script(queue)).start()
+    sizes, record = [], run.on_progress
+    run.on_progress = lambda rank, fields, data: (sizes.append(len(data)), record(rank, fields, data))
+    run.train(3).finish()
+    assert max(sizes) < 1000
+    assert [set(each) for each in finals(run, "queue")] == [{6}] * 3

@@ -12,6 +12,7 @@ from typing import Any, Callable
 import numpy as np
 import torch
 
+from laconic import _device
 from laconic._data.generators import RandomStream
 from laconic._data.rows import generator
 from laconic._data.shard import Block, FixedRows, Sampled, Shard, Stream, Whole, length
@@ -173,7 +174,7 @@ def _summary(field: Any) -> Any:
     if isinstance(field, torch.Tensor):
         if field.layout != torch.strided or field.is_nested or field.is_quantized:
             return None
-        field = field.detach().cpu()
+        field = _device.to_host(field)
         field = field.double() if field.is_floating_point() else field
     elif not isinstance(field, (list, int, float, np.generic)) and not hasattr(field, "__array_interface__"):
         return None

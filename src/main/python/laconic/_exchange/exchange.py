@@ -67,6 +67,7 @@ class Exchange:
         downloads: what else comes from a GPU now. The call waits once for all.
         """
         self.restore_residual()
+        self.copies.take_masters()
         downloads = downloads or _device.Downloads()
         for piece in self.trained.pieces(spans) if not group.current.process else ():
             downloads.add(self._exact(piece), partial(self._write, self.vector[piece.place]))

@@ -50,6 +50,11 @@ class WeightCopies:
         for optimizer in optimizers:
             self.after_step(optimizer)
 
+    def take_masters(self) -> None:
+        """Copies the master weights into the model. A round may end inside the optimizer's step, before the script does that."""
+        for index, master in self.masters.items():
+            self._trained.tensor(index).copy_(master.detach())
+
     def before_step(self, optimizer: Optimizer) -> None:
         if not is_of_torch(optimizer) and optimizer not in self._before:
             held = [p for group in optimizer.param_groups for p in group["params"] if id(p) in self._index]

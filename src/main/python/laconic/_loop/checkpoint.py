@@ -91,7 +91,7 @@ def _load_optimizer(optimizer: Optimizer, saved: dict[str, Any]) -> None:
     # A ZeroRedundancyOptimizer removes the other processes' entries from what it loads.
     optimizer.load_state_dict({**saved, "state": dict(saved["state"])} if "state" in saved else saved)
     for index, p in enumerate(p for each in optimizer.param_groups for p in each["params"]):
-        for key, loaded in optimizer.state.get(p, {}).items():
+        for key, loaded in (optimizer.state.get(p) or {}).items():
             value = saved.get("state", {}).get(index, {}).get(key)
             if isinstance(value, torch.Tensor) and isinstance(loaded, torch.Tensor) and value.dtype != loaded.dtype:
                 optimizer.state[p][key] = value.to(loaded.device)

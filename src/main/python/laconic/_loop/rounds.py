@@ -127,8 +127,8 @@ class Rounds:
             self._exchange.load()
 
     def is_changed(self) -> bool:
-        """Whether the script has changed the common parameters since it got them."""
-        return (self._has_common or not self._exchange.merges) and self._exchange.differs()
+        """Whether the script has changed the common parameters since it got them. Copying master weights is no change."""
+        return (self._has_common or not self._exchange.merges) and not self._exchange.copies.masters and self._exchange.differs()
 
     def withdraw(self, reports: bool) -> None:
         """Takes no further part, and returns when the run is over. reports: whether the steps of the open round count."""

@@ -31,7 +31,7 @@ class StepState:
         self._model, self._optimizer = model, optimizer
         places = self._places()
         self._start = [{key: copied(value) for key, value in place.items()} for place in places]
-        self._untouched = {key: (buffer, buffer._version) for key, buffer in places[0].items()}
+        self._untouched = {key: (buffer, _device.version(buffer)) for key, buffer in places[0].items()}
 
     def _places(self) -> list[dict[str, Any]]:
         """The dicts that hold the state: the model's buffers, the optimiser's settings, and its state of each parameter."""
@@ -82,7 +82,7 @@ class StepState:
 
     def _is_untouched(self, key: str, buffer: torch.Tensor) -> bool:
         before, version = self._untouched.get(key, (None, 0))
-        return buffer is before and buffer._version == version
+        return buffer is before and _device.version(buffer) == version
 
     @torch.no_grad()
     def load(self, s: torch.Tensor) -> None:

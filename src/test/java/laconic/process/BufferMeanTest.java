@@ -47,6 +47,27 @@ class BufferMeanTest {
     }
 
     @Test
+    void float64IsAveragedWithAllItsBits() {
+        String wide = "03000000" + "3d7e78" + "04000000";
+        String zero = "00000000";
+        String topOfOne = "00c07f46"; // 0x3ff0, the highest 16 bits of 1.0
+
+        byte[] mean = BufferMean.of(Arrays.asList(
+                after(5, wide + ONE + zero + zero + topOfOne), after(5, wide + "0000a040" + zero + zero + topOfOne)));
+
+        assertThat(mean).isEqualTo(bytes(wide + THREE + zero + zero + topOfOne));
+    }
+
+    @Test
+    void aMarkOfOneWorkerIsInTheMean() {
+        String look = "05000000" + "3f6c6f6f6b" + "00000000";
+        byte[] mean = BufferMean.of(Arrays.asList(after(5, B + ONE), after(5, B + ONE + look)));
+
+        assertThat(BufferMean.lacksTensorsFor("look", mean)).isTrue();
+        assertThat(BufferMean.lacksTensorsFor("export", mean)).isFalse();
+    }
+
+    @Test
     void withoutBuffersThereIsNone() {
         assertThat(BufferMean.of(Arrays.asList(null, null))).isEmpty();
     }

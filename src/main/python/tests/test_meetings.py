@@ -1,0 +1,81 @@
+"""Tests that workers meet by their place in the script, and that steps which Laconic cannot count are refused."""
+
+from __future__ import annotations
+
+import pytest
+
+SCRIPT = """
+    model = nn.Linear(4, 3)
+    optimizer = torch.optim.SGD(model.parameters(), 0.1)
+    with laconic.sync(model, optimizer) as run:
+        for epoch in run.epochs(3):
+            for index in {batches}:
+                toy.loss(model, torch.randint(64, (4,))).backward()
+                {step}
+            run.average()
+            toy.record(common=model.bias)
+"""
+
+SKIPPING = "toy.step(*[optimizer] * ((run.rank, epoch) != (1, 0) or index % {count} >= {skipped}))"
+
+
+def script(count, step, loader=True):
+    return SCRIPT.format(batches=f"run.shard(range({2 * count}))" if loader else f"range({count})", step=step)
+
+
+@pytest.mark.parametrize("loader", [True, False])
+@pytest.mark.parametrize(("count", "skipped"), [(5, 1), (4, 1), (4, 2), (5, 5)])
+def test_a_skipped_step_puts_no_worker_out_of_step(finished, count, skipped, loader):
+    run = finished(script(count, SKIPPING.format(count=count, skipped=skipped), loader))
+    first, second = run.values("common")
+    assert first == second and len(first) == 3 and first[-1] == run.model["bias"].tolist()
+
+
+@pytest.mark.parametrize("loader", [True, False])
+@pytest.mark.parametrize(("count", "rounds"), [(4, 6), (5, 9)])
+def test_workers_that_are_level_meet_without_a_further_round(finished, count, rounds, loader):
+    assert len(finished(script(count, "toy.step(optimizer)", loader)).rounds) == rounds
+
+
+BY_HAND = "model.bias.data.sub_(0.01)"
+
+
+def test_many_batches_that_change_the_weights_without_a_step_are_refused(finished):
+    run = finished(script(200, f"toy.step(optimizer) if index % 200 < 3 else {BY_HAND}"))
+    assert run.errors[0]["code"] == 2 and run.errors[0]["error"].startswith("the weights have changed for 128 batches without a step")
+
+
+def test_a_short_training_without_any_counted_step_is_refused(finished):
+    run = finished(script(4, BY_HAND).replace("run.average()", ""))
+    assert run.errors[0]["error"].startswith("the weights have changed, but the SGD that laconic.sync got has taken no step")
+
+
+def test_a_long_accumulation_is_not_refused(finished):
+    assert not finished(script(200, "toy.step(*[optimizer] * (index % 200 == 199))")).errors
+
+
+FOLDS = """
+    for fold in range(2):
+        model = nn.Linear(4, 3)
+        for epoch in range(1):
+            toy.train(model, torch.optim.SGD(model.parameters(), 0.1), laconic.steps(model, range(0, 16, 4)))
+"""
+
+
+def test_a_second_model_is_refused(finished):
+    run = finished(FOLDS)
+    assert run.errors[0]["code"] == 2 and run.errors[0]["error"].startswith("laconic.steps has got another model")
+
+
+LOGGING = """
+    model, shown = nn.Linear(4, 3), torch.zeros(())
+    optimizer = torch.optim.SGD(model.parameters(), 0.1)
+    with laconic.sync(model, optimizer) as run:
+        for step in run.steps(2):
+            laconic.log(loss=shown.fill_(step + 1))
+            toy.step(optimizer)
+"""
+
+
+def test_a_logged_tensor_may_be_overwritten(finished):
+    assert finished(LOGGING).answers[0][0]["loss"] == 1.5
