@@ -244,3 +244,8 @@ def test_the_error_names_a_bad_row(tmp_path, do):
         for step in range(5):
             client.request("gradient", worker=0, round=step)
     assert describe_error(raised.value) == "row 13 of train: IndexError: Target 7 is out of bounds."
+
+
+def test_a_float64_module_is_told_of_the_rounding():
+    with pytest.warns(UserWarning, match="rounds float64 parameters and gradients to float32"):
+        module(net().double())

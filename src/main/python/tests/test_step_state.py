@@ -94,6 +94,7 @@ class Spectral(nn.Module):
 
 @pytest.mark.parametrize("dtype", [torch.cfloat, torch.cdouble])
 @pytest.mark.parametrize("steps", [False, True])
+@pytest.mark.filterwarnings("ignore:laconic.serve rounds")
 def test_both_parts_of_complex_parameters_are_trained(tmp_path, steps, dtype):
     plain, model = Spectral(dtype), Spectral(dtype)
     optimizer, served = (
@@ -121,6 +122,7 @@ def test_both_parts_of_complex_parameters_are_trained(tmp_path, steps, dtype):
 
 
 @pytest.mark.parametrize("dtype", [torch.float32, torch.float64])
+@pytest.mark.filterwarnings("ignore:laconic.serve rounds")
 def test_sparse_gradients_are_those_of_plain_pytorch(tmp_path, dtype):
     def words() -> nn.Sequential:
         torch.manual_seed(5)
