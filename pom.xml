@@ -32,6 +32,7 @@
     <excludedGroups>long</excludedGroups>
 
     <!-- 2.8.5 is the newest Akka whose Change Date (2026-09-20) has passed; see NOTICE before raising it. -->
+    <bouncycastle.version>1.87</bouncycastle.version>
     <akka.version>2.8.5</akka.version>
     <scala.binary.version>2.13</scala.binary.version>
     <scala.version>2.13.18</scala.version>
@@ -253,6 +254,12 @@
       <groupId>ch.randelshofer</groupId>
       <artifactId>fastdoubleparser</artifactId>
       <version>${fastdoubleparser.version}</version>
+    </dependency>
+    <dependency>
+      <!-- Only writes the certificates of runs with a token. Keys, signatures and TLS are the JDK's. -->
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
+      <version>${bouncycastle.version}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.pdfbox</groupId>

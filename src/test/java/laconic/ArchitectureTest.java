@@ -179,6 +179,7 @@ class ArchitectureTest {
                 "cluster.protocol",
                 "cluster.rules",
                 "cluster.tls",
+                "cluster.site",
                 "cluster.wire",
                 "cluster.host",
                 "cluster.client",

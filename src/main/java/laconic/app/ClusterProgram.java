@@ -15,6 +15,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import laconic.cluster.host.InjectedFaults;
 import laconic.cluster.host.Program;
+import laconic.cluster.site.FirstSite;
+import laconic.cluster.site.Site;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import laconic.method.GossipMethod;
@@ -59,6 +61,8 @@ final class ClusterProgram implements Program.Assembler {
     private Optional<Report.ModelFile> interrupted;
     private volatile boolean besideServer;
     private volatile String firstMember = "";
+    /** Null without a token. */
+    private volatile Site site;
 
     /**
      * @param hosts whether this member hosts workers or peers
@@ -74,6 +78,20 @@ final class ClusterProgram implements Program.Assembler {
     /** Declares that the server runs in this JVM, too, and shares its memory. */
     void besideServer() {
         besideServer = true;
+    }
+
+    /** In a run with a token, a server announces its experiments, and a member runs no others. */
+    ClusterProgram in(Site of) {
+        site = of;
+        return this;
+    }
+
+    private void checkAnnounced(String text) {
+        if (site instanceof FirstSite first && !hosts) {
+            first.announce(text);
+        } else if (site != null && !site.isAnnounced(text)) {
+            throw new BadInputException("this is not the experiment of the token's run");
+        }
     }
 
     /** Assigns worker 0 to {@code member}, which runs in the server's JVM. */
@@ -117,6 +135,7 @@ final class ClusterProgram implements Program.Assembler {
 
     @Override
     public String resolve(String text) {
+        checkAnnounced(text);
         Matcher early = FOR_WORKER.matcher(text);
         if (!early.matches()) {
             return resolve(text, List.of());
@@ -204,6 +223,7 @@ final class ClusterProgram implements Program.Assembler {
 
     @Override
     public Program assemble(String text, List<Integer> nodes, Supplier<Path> folder) {
+        checkAnnounced(text);
         Trial stateless = trialFor(text, nodes).storing(WorkerStorage.in(folder));
         try {
             stateless.planMemory(nodes.isEmpty() || besideServer, nodes.size());

@@ -73,6 +73,11 @@ final class ExperimentOptions {
         return all;
     }
 
+    /** The file as the user has named it; null for none. */
+    String typed() {
+        return file;
+    }
+
     boolean named() {
         return file != null;
     }

@@ -10,12 +10,17 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import laconic.app.terminal.ProgressLine;
 import laconic.cluster.client.ClusterSubmission;
 import laconic.cluster.member.ClusterMember;
 import laconic.cluster.member.MemberConfig;
 import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.protocol.Control;
+import laconic.cluster.site.FirstSite;
+import laconic.cluster.site.Invitation;
+import laconic.cluster.site.JoinedSite;
+import laconic.cluster.site.Token;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import laconic.process.Scripts;
@@ -48,31 +53,15 @@ final class JoinCommand extends Subcommand {
     @Parameters(index = "1..*", paramLabel = "ARGUMENT", description = "Arguments of the script.")
     private List<String> arguments = new ArrayList<>();
 
-    @Option(
-            names = "--server",
-            required = true,
-            paramLabel = "HOST:PORT",
-            description = "The machine that is also the server, and a free port there.")
-    private String server;
+    @Mixin
+    private JoinPlace place;
 
     @Option(
             names = "--members",
-            required = true,
             paramLabel = "N",
-            description = "Processes on all machines; the run waits for all.")
-    private int members;
-
-    @Option(
-            names = "--tls",
-            paramLabel = "DIR",
             description =
-                    "Directory of tls.key, tls.crt and ca.crt. The certificate must name this machine's address in the cluster.")
-    private Path tls;
-
-    @Option(
-            names = "--plaintext",
-            description = "Allows connections without TLS: everyone who can reach these machines is trusted.")
-    private boolean plaintext;
+                    "Processes on all machines; the run waits for all. A machine with a token learns it from the first.")
+    private Integer members;
 
     @Option(
             names = "--out",
@@ -94,21 +83,34 @@ final class JoinCommand extends Subcommand {
 
     private ClusterProgram workers;
 
+    /** Null unless this is the first machine of a run with a token. */
+    private FirstSite site;
+
     @Override
     public Integer call() throws Exception {
-        if (members < 1) {
-            throw new BadInputException("--members " + members + " is not allowed; it must be at least 1");
+        place.check();
+        Token token = place.token();
+        if (members == null ? token == null : members < 1) {
+            throw new BadInputException(
+                    members == null
+                            ? "--members N is missing: the number of machines that the run waits for"
+                            : "--members " + members + " is not allowed; it must be at least 1");
         }
-        Experiment checked = experiment(); // Each machine validates its own input.
         notices = ProgressLine.notices(false, err());
-        settings = new JoinMembers(server, tls, plaintext, notices);
+        return token != null ? joinWith(token) : place.invite() != null ? invite() : joinByAddress();
+    }
+
+    private int joinByAddress() throws Exception {
+        Experiment checked = experiment(List.of()); // Each machine validates its own input.
+        settings = new JoinMembers(place.server(), place.tls(), place.plaintext(), notices);
         workers = new ClusterProgram(true, false, scripts(checked));
         // Several processes on one machine may have the server's address. Binding the UDP port elects one of them.
         try (DatagramSocket elected = new DatagramSocket(null)) {
             try {
                 elected.bind(settings.address());
             } catch (BindException e) {
-                return hostWorkers(ClusterMember.start(settings.worker(), Version.text(), workers));
+                return hostWorkers(
+                        ClusterMember.start(settings.worker(), Version.text(), workers), new CompletableFuture<>());
             }
             try (JoinState state = JoinState.open(checked, members, out, anew)) {
                 return serve(checked, state);
@@ -116,7 +118,56 @@ final class JoinCommand extends Subcommand {
         }
     }
 
-    private Experiment experiment() {
+    private int invite() throws Exception {
+        Experiment given = experiment(List.of());
+        JoinMembers.ofEnvironment(); // Bad input is refused before the port opens.
+        try (JoinState state = JoinState.open(given, members, out, anew)) {
+            Invitation invitation = state.invitation();
+            try (FirstSite first = new FirstSite(invitation, place.invitePort(), Integer.toString(members))) {
+                site = first;
+                settings = JoinMembers.in(first);
+                workers = new ClusterProgram(true, false, scripts(given)).in(first);
+                if (members > 1) {
+                    out().println("On each other machine, run:");
+                    out().println("  " + commandOfOthers(invitation.token(place.invite())));
+                    out().flush();
+                }
+                return serve(given, state);
+            }
+        }
+    }
+
+    private String commandOfOthers(Token token) {
+        List<String> words = new ArrayList<>(List.of("laconic", "join", "--token", token.text()));
+        experiment.overrides().forEach(each -> words.addAll(List.of("--set", each)));
+        if (experiment.named()) {
+            words.add(experiment.typed());
+        }
+        words.addAll(arguments);
+        return words.stream()
+                .map(word -> word.matches("[\\w./:=,@%+-]+") ? word : "'" + word.replace("'", "'\\''") + "'")
+                .collect(Collectors.joining(" "));
+    }
+
+    private int joinWith(Token token) throws Exception {
+        Integer typed = members;
+        members = typed == null ? 2 : typed;
+        experiment(List.of()); // Bad input is refused before any wait. The number of members may still change it.
+        try (JoinedSite joined = JoinedSite.open(
+                token, place.listen(), JoinMembers.ofEnvironment().joinTimeout(), notices)) {
+            members = Integer.valueOf(joined.terms());
+            if (typed != null && !typed.equals(members)) {
+                throw new BadInputException(
+                        "--members " + typed + " differs from the first machine's " + members + "; leave it out");
+            }
+            settings = JoinMembers.in(joined);
+            workers = new ClusterProgram(true, false, scripts(experiment(List.of()))).in(joined);
+            return hostWorkers(ClusterMember.start(settings.worker(), Version.text(), workers), joined.refusal());
+        }
+    }
+
+    /** @param more overrides that follow the user's */
+    private Experiment experiment(List<String> more) {
         List<String> overrides = new ArrayList<>();
         if (experiment.named() && ExperimentOptions.isScript(experiment.file())) {
             overrides.add("workers=" + members);
@@ -125,6 +176,7 @@ final class JoinCommand extends Subcommand {
             overrides.add(ExperimentOptions.scriptArguments(arguments));
         }
         overrides.addAll(experiment.overrides());
+        overrides.addAll(more);
         return ExperimentOptions.of(experiment.file(), overrides).readForCluster();
     }
 
@@ -145,7 +197,7 @@ final class JoinCommand extends Subcommand {
         // The script starts while the cluster forms.
         CompletableFuture<Experiment> complete = CompletableFuture.supplyAsync(
                 () -> completed(checked, state), task -> new Thread(task, "laconic-script").start());
-        ClusterProgram hubs = new ClusterProgram(false, settings.isPersistent(), null);
+        ClusterProgram hubs = new ClusterProgram(false, settings.isPersistent(), null).in(site);
         ClusterMember hub = ClusterMember.start(settings.server(state.server()), Version.text(), hubs);
         long listens = System.nanoTime();
         Thread interruption = new Thread(() -> interrupted(hub), "laconic-leave");
@@ -187,7 +239,7 @@ final class JoinCommand extends Subcommand {
     private void startOtherScripts(ClusterMember hub, String first, String text, CompletableFuture<?> own)
             throws InterruptedException {
         while (!own.isDone()
-                && !hub.resolveOnOthers(members, first, worker -> ClusterProgram.forWorker(worker, text))) {
+                && !hub.resolveOnOthers(members, first, worker -> announced(ClusterProgram.forWorker(worker, text)))) {
             Thread.sleep(POLL_MILLIS);
         }
     }
@@ -203,14 +255,20 @@ final class JoinCommand extends Subcommand {
         }
         notices.accept("starting the script and waiting for its first answer");
         return Experiment.parse(
-                workers.resolve(checked.textForScript()), "the script's answer", Path.of(""), List.of());
+                workers.resolve(announced(checked.textForScript())), "the script's answer", Path.of(""), List.of());
+    }
+
+    private String announced(String text) {
+        if (site != null) {
+            site.announce(text);
+        }
+        return text;
     }
 
     private int train(Experiment complete, JoinState state) throws Exception {
         Training training = new Training(complete, state.folder(), ShowOptions.of(strict), this)
                 .withNewestModel(workers::newestModel);
-        ClusterSubmission.Client client =
-                new ClusterSubmission.Client(settings.worker().certificates(), null);
+        ClusterSubmission.Client client = settings.client();
         String cluster = settings.seed();
         if (state.isResumed()) {
             long session = ClusterRun.of(state.folder()).session();
@@ -244,10 +302,11 @@ final class JoinCommand extends Subcommand {
         hub.await();
     }
 
-    /** Hosts workers until the server dismisses this member or is unreachable for too long. */
-    private int hostWorkers(ClusterMember member) throws Exception {
+    /** Hosts workers until the server dismisses this member or is unreachable for too long, or until {@code refusal} gives a sentence. */
+    private int hostWorkers(ClusterMember member, CompletableFuture<String> refusal) throws Exception {
         Runtime.getRuntime().addShutdownHook(new Thread(() -> leave(member), "laconic-leave"));
         CompletableFuture<Control.Dismiss> dismissal = member.dismissal();
+        refusal.thenAccept(sentence -> dismissal.complete(new Control.Dismiss(ExitCodes.UNFINISHED, sentence)));
         CompletableFuture<Integer> end =
                 CompletableFuture.supplyAsync(member::await, task -> new Thread(task, "laconic-member").start());
         Duration timeout = settings.worker().recovery().serverTimeout();

@@ -11,8 +11,10 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import laconic.cluster.client.ClientSystem;
+import laconic.cluster.client.ClusterSubmission;
 import laconic.cluster.member.MemberConfig;
 import laconic.cluster.protocol.ClusterException;
+import laconic.cluster.site.Site;
 import laconic.cluster.wire.AkkaSettings;
 import laconic.cluster.wire.DirectPort;
 import laconic.experiment.BadInputException;
@@ -56,6 +58,30 @@ final class JoinMembers {
     private final String options;
 
     private final String binding;
+    /** Null without a token. */
+    private final Site site;
+
+    private JoinMembers(Site site) {
+        this.site = site;
+        options = binding = "";
+        serverHost = "127.0.0.1";
+        address = new InetSocketAddress(serverHost, Site.SERVER_PORT);
+        MemberConfig given = read("worker", "127.0.0.1:1", "akka.cluster.seed-node-timeout = 500ms");
+        worker = site == null ? given : given.in(site);
+    }
+
+    /** The settings of the environment, before this process has its site. */
+    static MemberConfig ofEnvironment() {
+        return new JoinMembers(null).worker;
+    }
+
+    static JoinMembers in(Site site) {
+        return new JoinMembers(site);
+    }
+
+    ClusterSubmission.Client client() {
+        return new ClusterSubmission.Client(worker.certificates(), null, site);
+    }
 
     /**
      * @param server as the user has named it
@@ -63,6 +89,7 @@ final class JoinMembers {
      */
     JoinMembers(String server, Path tls, boolean plaintext, Consumer<String> notices)
             throws ClusterException, InterruptedException {
+        site = null;
         options = (tls == null ? "" : "tls.directory = " + ConfigUtil.quoteString(tls.toString()) + "\n")
                 + (plaintext ? "plaintext = on\n" : "");
         MemberConfig given = read("worker", "127.0.0.1:1", "");
@@ -136,7 +163,7 @@ final class JoinMembers {
 
     /** The server, as host:port. */
     String seed() {
-        return serverHost + ":" + address.getPort();
+        return site != null ? site.server() : serverHost + ":" + address.getPort();
     }
 
     /** The workers' member on a machine without the server. */
@@ -149,7 +176,7 @@ final class JoinMembers {
         MemberConfig.Metrics metrics = worker.metrics();
         return new MemberConfig(
                 worker.role(),
-                System.getenv().getOrDefault("LACONIC_HOST", serverHost),
+                site != null ? site.name() : System.getenv().getOrDefault("LACONIC_HOST", serverHost),
                 worker.port() == address.getPort() ? worker.port() + 1 : worker.port(),
                 worker.seeds(),
                 worker.joinTimeout(),
@@ -157,7 +184,8 @@ final class JoinMembers {
                 new MemberConfig.Metrics(metrics.host(), next(metrics.port()), metrics.limits()),
                 worker.recovery(),
                 worker.scripts(),
-                worker.akka().withValue(DirectPort.PORT, ConfigValueFactory.fromAnyRef(next(direct))));
+                worker.akka().withValue(DirectPort.PORT, ConfigValueFactory.fromAnyRef(next(direct))),
+                site);
     }
 
     private static int next(int port) {
@@ -171,11 +199,12 @@ final class JoinMembers {
 
     /** @param states the server's state directory, if the run persists its state */
     MemberConfig server(Path states) {
-        MemberConfig server = read(
+        MemberConfig given = read(
                 "server",
-                seed(),
+                serverHost + ":" + address.getPort(),
                 binding + "host = " + ConfigUtil.quoteString(serverHost) + ", port = " + address.getPort()
                         + ", state = " + ConfigUtil.quoteString(isPersistent() ? states.toString() : ""));
+        MemberConfig server = site == null ? given : given.in(site);
         return new MemberConfig(
                 server.role(),
                 server.host(),
@@ -188,6 +217,7 @@ final class JoinMembers {
                 null,
                 server.akka()
                         .withFallback(ConfigFactory.parseMap(
-                                Map.of(AkkaSettings.SHARE_PAGE, false, AkkaSettings.ONE_RUN, true))));
+                                Map.of(AkkaSettings.SHARE_PAGE, false, AkkaSettings.ONE_RUN, true))),
+                site);
     }
 }

@@ -9,6 +9,7 @@ import java.time.Clock;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
+import laconic.cluster.site.Invitation;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import laconic.store.TemporaryFolder;
@@ -25,6 +26,8 @@ final class JoinState implements AutoCloseable {
 
     /** Marks a run that {@code --new} has superseded. Only {@code --out} still finds it. */
     private static final String REPLACED = "replaced";
+
+    private static final String INVITATION = "invitation";
 
     private final RunFolder folder;
     private final boolean isResumed;
@@ -58,9 +61,13 @@ final class JoinState implements AutoCloseable {
                 : experiment;
         String command = "# laconic join --members " + members + "\n" + anywhere.text();
         RunFolder earlier = out == null ? newestOf(command) : RunFolder.existing(out);
+        Invitation unused = null;
         if (earlier != null && isIn(earlier)) {
             JoinState state = new JoinState(earlier, true);
             if (!state.hasBegun()) {
+                unused = !anew && isOf(earlier, command)
+                        ? state.storedInvitation()
+                        : null; // Machines may wait with its token.
                 state.close();
             } else if (!anew && isOf(earlier, command)) {
                 return state;
@@ -74,7 +81,25 @@ final class JoinState implements AutoCloseable {
                 command,
                 StandardOpenOption.CREATE,
                 StandardOpenOption.SYNC);
+        if (unused != null) {
+            unused.write(folder.checkpoint().resolve(INVITATION));
+        }
         return new JoinState(folder, false);
+    }
+
+    /** The run's invitation, which ends with its state. */
+    Invitation invitation() throws IOException {
+        Invitation invitation = storedInvitation();
+        if (invitation == null) {
+            invitation = Invitation.create();
+            invitation.write(folder.checkpoint().resolve(INVITATION));
+        }
+        return invitation;
+    }
+
+    private Invitation storedInvitation() throws IOException {
+        Path file = folder.checkpoint().resolve(INVITATION);
+        return Files.exists(file) ? Invitation.read(file) : null;
     }
 
     /** The stored experiment is read again, so that keys which a later release has added make no difference. */

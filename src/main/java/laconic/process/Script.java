@@ -129,6 +129,7 @@ public record Script(
         variables.putIfAbsent("OMP_WAIT_POLICY", "passive");
         // Otherwise the order of a set of strings, and so a numbering of classes, differs between the processes.
         variables.compute("PYTHONHASHSEED", (name, seed) -> seed != null && seed.matches("[0-9]+") ? seed : "0");
+        variables.remove("LACONIC_TOKEN"); // Libraries such as experiment trackers record a script's environment.
         variables.putAll(environment);
         variables.put("LACONIC_SOCKET", socket.toString());
         variables.put("PYTHONUNBUFFERED", "1"); // or a killed process's last output would be lost

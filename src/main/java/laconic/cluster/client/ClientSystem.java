@@ -56,6 +56,12 @@ public final class ClientSystem implements AutoCloseable {
             Function<List<ActorRef<Commands.Contact>>, Behavior<?>> actor,
             Consumer<Throwable> failed)
             throws ClusterException, InterruptedException {
+        if (client.site() != null) {
+            return started(
+                    ActorSystems.create(
+                            guardian(List.of(hostPort), actor, failed), client.settingsInSite(), client.site()),
+                    failed);
+        }
         InetSocketAddress contact = contact("--cluster", hostPort);
         String here = localHost(contact);
         await(contact, hostPort, notices);
@@ -69,7 +75,10 @@ public final class ClientSystem implements AutoCloseable {
                 .distinct()
                 .map(host -> host + ":" + contact.getPort())
                 .toList();
-        ActorSystem<Void> system = ActorSystems.create(guardian(addresses, actor, failed), client.settings(here));
+        return started(ActorSystems.create(guardian(addresses, actor, failed), client.settings(here)), failed);
+    }
+
+    private static ClientSystem started(ActorSystem<Void> system, Consumer<Throwable> failed) {
         system.getWhenTerminated()
                 .whenComplete((done, e) ->
                         failed.accept(new ClusterException(ClusterException.NOT_FINISHED, "this client was ended")));

@@ -3,6 +3,7 @@ package laconic.cluster.client;
 import akka.actor.typed.ActorRef;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigValueFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -18,6 +19,8 @@ import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.protocol.Commands;
 import laconic.cluster.protocol.ContactActor;
 import laconic.cluster.protocol.Control;
+import laconic.cluster.site.FirstSite;
+import laconic.cluster.site.Site;
 import laconic.cluster.wire.AkkaSettings;
 import laconic.cluster.wire.Reassembler;
 import laconic.cluster.wire.TransportMessage;
@@ -64,8 +67,21 @@ public final class ClusterSubmission implements AutoCloseable {
      * @param tls the client's certificate directory; null without TLS. The certificate names this machine's address on the route to the
      *     cluster, or its name in the domain
      * @param hostDomain if set, this machine is reached as 10-0-0-7.DOMAIN instead of 10.0.0.7; null for none
+     * @param site carries the client's messages in a run with a token; else null
      */
-    public record Client(Path tls, String hostDomain) {
+    public record Client(Path tls, String hostDomain, Site site) {
+
+        public Client(Path tls, String hostDomain) {
+            this(tls, hostDomain, null);
+        }
+
+        Config settingsInSite() {
+            return AkkaSettings.client(
+                    AkkaSettings.inSite()
+                            .withValue(
+                                    "akka.remote.artery.canonical.port", ConfigValueFactory.fromAnyRef(site.newPort())),
+                    site instanceof FirstSite first ? first.client() : site.name());
+        }
 
         Config settings(String address) {
             Config own = tls == null ? AkkaSettings.plaintext() : AkkaSettings.tls(tls);

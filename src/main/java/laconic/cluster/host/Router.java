@@ -5,12 +5,13 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import laconic.cluster.protocol.Addresses;
 import laconic.cluster.protocol.Commands;
-import laconic.cluster.wire.DirectPort;
 import laconic.cluster.wire.FrameSender;
 import laconic.cluster.wire.RemoteNode;
 import laconic.cluster.wire.TrafficMeter;
 import laconic.cluster.wire.TransportMessage;
+import laconic.cluster.wire.Transports;
 import laconic.coding.DecodeException;
 import laconic.frame.CompositeBuffer;
 import laconic.frame.FrameCodec;
@@ -25,7 +26,7 @@ public final class Router {
     private final int hub;
     private final FrameCodec codec;
     private final TrafficMeter meter;
-    private final DirectPort port;
+    private final Transports transports;
     private final StepTimer timer;
     private final List<ActorRef<Commands.Node>> actors;
     private final RemoteNode[] remote;
@@ -34,15 +35,14 @@ public final class Router {
     /**
      * @param hub the largest number of a node
      * @param codec null if all nodes are in one JVM and no faults are injected
-     * @param port null to use only Akka
      * @param timer measures encoding; null for no measurement
      */
-    public Router(int self, int hub, FrameCodec codec, TrafficMeter meter, DirectPort port, StepTimer timer) {
+    public Router(int self, int hub, FrameCodec codec, TrafficMeter meter, Transports transports, StepTimer timer) {
         this.self = self;
         this.hub = hub;
         this.codec = codec;
         this.meter = meter;
-        this.port = port;
+        this.transports = transports;
         this.timer = timer;
         actors = new ArrayList<>(Collections.nCopies(hub + 1, null));
         remote = new RemoteNode[hub + 1];
@@ -50,14 +50,14 @@ public final class Router {
 
     /** For a run in one JVM. */
     static Router local(int self, int hub, FrameCodec codec) {
-        return new Router(self, hub, codec, new TrafficMeter(self, hub, null, 0), null, null);
+        return new Router(self, hub, codec, new TrafficMeter(self, hub, null, 0), Transports.ONLY_AKKA, null);
     }
 
     /** From now on, node {@code number} is this actor. */
     void connect(int number, ActorRef<Commands.Node> actor) {
         if (!actor.equals(actors.set(number, actor))) {
             boolean isRemote = actor.path().address().hasGlobalScope();
-            remote[number] = isRemote ? new RemoteNode(self, number, actor, port, meter) : null;
+            remote[number] = isRemote ? new RemoteNode(self, number, actor, transports, meter) : null;
         }
     }
 
@@ -112,7 +112,10 @@ public final class Router {
         meter.received(message.size());
         CompositeBuffer frame = null;
         if (message instanceof TransportMessage.Direct direct) {
+            direct.taken().run();
             frame = direct.frame();
+        } else if (transports.site() != null) { // Akka does not prove who has sent a message.
+            return null;
         } else if (message instanceof TransportMessage.Frame small) {
             frame = CompositeBuffer.of(small.bytes());
         } else if (message instanceof TransportMessage.Piece piece && isRemote(piece.from())) {
@@ -124,7 +127,17 @@ public final class Router {
         if (envelope != null && message instanceof TransportMessage.Frame && isRemote(envelope.from())) {
             remote[envelope.from()].offerPort();
         }
-        return envelope;
+        return envelope == null
+                        || !(message instanceof TransportMessage.Direct direct)
+                        || isFrom(envelope.from(), direct.site())
+                ? envelope
+                : null;
+    }
+
+    /** Whether a site hosts the node that a frame names as its sender. So no site speaks for another, whatever keys it has. */
+    private boolean isFrom(int node, String site) {
+        return site == null
+                || isRemote(node) && Addresses.hostName(actors.get(node)).equals(site);
     }
 
     private boolean isRemote(int node) {

@@ -21,12 +21,14 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import laconic.cluster.protocol.Addresses;
 import laconic.cluster.protocol.Commands;
 import laconic.cluster.protocol.ContactActor;
 import laconic.cluster.protocol.Control;
 import laconic.cluster.tls.PortProbe;
+import laconic.cluster.wire.SiteTransport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -129,10 +131,13 @@ final class KnownMembers extends AbstractBehavior<Commands.Known> {
             return this;
         }
         List<String> addresses = formerContacts.stream().map(Addresses::name).toList();
+        SiteTransport transport = SiteTransport.of(getContext().getSystem());
+        Predicate<String> listens =
+                transport == null ? each -> PortProbe.isListening(PortProbe.at(each)) : transport.site()::isConnected;
         getContext()
                 .pipeToSelf(
                         CompletableFuture.supplyAsync(
-                                () -> addresses.stream().map(PortProbe::at).anyMatch(PortProbe::isListening),
+                                () -> addresses.stream().anyMatch(listens),
                                 getContext().getSystem().dispatchers().lookup(DispatcherSelector.blocking())),
                         (present, e) -> new Listening(present != null && present));
         return this;

@@ -31,8 +31,8 @@ import laconic.cluster.protocol.Control;
 import laconic.cluster.rules.Hosting;
 import laconic.cluster.web.LivePage;
 import laconic.cluster.wire.AkkaSettings;
-import laconic.cluster.wire.DirectPort;
 import laconic.cluster.wire.TrafficMeter;
+import laconic.cluster.wire.Transports;
 import laconic.frame.FrameCodec;
 import laconic.frame.FrameVersions;
 import laconic.metrics.NodeMetrics;
@@ -282,7 +282,7 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
             int at = host.slots().indexOf(slot);
             return at < 0 ? 0 : host.keys().get(at);
         });
-        DirectPort port = DirectPort.of(getContext().getSystem());
+        Transports transports = Transports.of(getContext().getSystem());
         Map<Integer, ActorRef<Commands.Node>> nodes = new HashMap<>();
         prepared.nodes.forEach((slot, made) -> {
             ActorRef<Commands.Member> self = getContext().getSelf();
@@ -290,7 +290,7 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
                     slot,
                     hub,
                     made.node,
-                    new Router(slot, hub, codec, new TrafficMeter(slot, hub, metrics, 0), port, made.timer),
+                    new Router(slot, hub, codec, new TrafficMeter(slot, hub, metrics, 0), transports, made.timer),
                     NodeActor.StateStore.NONE,
                     report -> {},
                     e -> self.tell(new Failed(host.session(), slot, e)),

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import laconic.cluster.site.Site;
 import laconic.cluster.tls.TlsEngines;
 import laconic.cluster.wire.AkkaSettings;
 import laconic.cluster.wire.DirectPort;
@@ -31,6 +32,7 @@ import laconic.store.WorkerFolders;
  * @param membersTimeout how long a run waits for the members that it needs (server only)
  * @param scripts the scripts that this member may run; null for none
  * @param akka Akka settings that override Laconic's defaults; includes {@code discovery}, {@code tls} and {@code plaintext}
+ * @param site carries all messages in a run with a token; else null
  */
 public record MemberConfig(
         Role role,
@@ -42,7 +44,39 @@ public record MemberConfig(
         Metrics metrics,
         Recovery recovery,
         Scripts scripts,
-        Config akka) {
+        Config akka,
+        Site site) {
+
+    /** For a member that the others reach by its address. */
+    public MemberConfig(
+            Role role,
+            String host,
+            int port,
+            List<String> seeds,
+            Duration joinTimeout,
+            Duration membersTimeout,
+            Metrics metrics,
+            Recovery recovery,
+            Scripts scripts,
+            Config akka) {
+        this(role, host, port, seeds, joinTimeout, membersTimeout, metrics, recovery, scripts, akka, null);
+    }
+
+    /** This member in a run with a token. It has the site's name, and opens no port for the cluster or for runs. */
+    public MemberConfig in(Site of) {
+        return new MemberConfig(
+                role,
+                of.name(),
+                role == Role.SERVER ? Site.SERVER_PORT : 0,
+                List.of(of.server()),
+                joinTimeout,
+                membersTimeout,
+                metrics,
+                new Recovery(recovery.states, -1, recovery.serverTimeout, recovery.workers),
+                scripts,
+                AkkaSettings.inSite().withFallback(akka.withoutPath(TlsEngines.DIRECTORY)),
+                of);
+    }
 
     public enum Role {
         /** Accepts experiments and runs their servers or coordinators. */

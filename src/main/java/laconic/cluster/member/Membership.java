@@ -1,6 +1,7 @@
 package laconic.cluster.member;
 
 import akka.Done;
+import akka.actor.AddressFromURIString;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.Dropped;
 import akka.actor.typed.ActorRef;
@@ -32,6 +33,7 @@ import java.util.stream.StreamSupport;
 import laconic.cluster.client.ClientSystem;
 import laconic.cluster.host.CountedMailbox;
 import laconic.cluster.host.Program;
+import laconic.cluster.protocol.Addresses;
 import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.protocol.Commands;
 import laconic.cluster.protocol.ContactActor;
@@ -96,7 +98,7 @@ final class Membership {
         this.page = page;
         String own = config.host() + ":" + config.port();
         seeds = config.seeds().stream()
-                .map(seed -> HostAliases.isThis(seed, own) ? own : seed)
+                .map(seed -> config.site() == null && HostAliases.isThis(seed, own) ? own : seed)
                 .toList();
         system = ActorSystems.create(
                 guardian(),
@@ -104,9 +106,18 @@ final class Membership {
                         config.akka(),
                         config.role().configName(),
                         config.host(),
-                        config.port(),
-                        remembers() ? List.of() : seeds));
+                        config.site() != null && config.port() == 0
+                                ? config.site().newPort()
+                                : config.port(),
+                        remembers() || config.site() != null ? List.of() : seeds),
+                config.site());
         cluster = Cluster.get(Adapter.toClassic(system));
+        if (config.site() != null && !remembers()) { // Only now does the site carry the system's messages.
+            cluster.joinSeedNodes(seeds.stream()
+                    .map(Addresses::address)
+                    .map(AddressFromURIString::parse)
+                    .toList());
+        }
         end = system.getWhenTerminated().thenAccept(done -> {}).toCompletableFuture();
         CompletableFuture.anyOf(end, dismissal).thenRun(() -> joined.complete(false));
         CoordinatedShutdown.get(Adapter.toClassic(system))
@@ -125,7 +136,7 @@ final class Membership {
     /** Opens the direct port, and looks for contact points if there are no seeds. */
     void open() throws ClusterException {
         try {
-            if (DirectPort.of(system) == null) {
+            if (DirectPort.of(system) == null && config.site() == null) {
                 LOG.info("all messages go through Akka: direct = false");
             }
         } catch (UncheckedIOException e) {
@@ -236,6 +247,12 @@ final class Membership {
     List<String> obstacles() {
         if (remembers() && !isKnown() && seeds.equals(List.of(config.host() + ":" + config.port()))) {
             return List.of("this server looks for its former members before it begins a cluster");
+        }
+        if (config.site() != null && !isKnown()) {
+            return List.of(
+                    config.site().isConnected(seeds.get(0))
+                            ? "the server has not let this member in yet"
+                            : "the first machine does not answer");
         }
         Stream<String> found = isKnown()
                 ? Stream.of(JoinDiagnosis.unreachable(cluster.state()))

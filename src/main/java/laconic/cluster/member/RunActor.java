@@ -24,9 +24,9 @@ import laconic.cluster.protocol.Control;
 import laconic.cluster.rules.MemberReservations;
 import laconic.cluster.web.LivePage;
 import laconic.cluster.wire.AkkaSettings;
-import laconic.cluster.wire.DirectPort;
 import laconic.cluster.wire.TrafficMeter;
 import laconic.cluster.wire.TransportMessage;
+import laconic.cluster.wire.Transports;
 import laconic.frame.FrameCodec;
 import laconic.frame.FrameVersions;
 import laconic.frame.NodeKeys;
@@ -281,7 +281,7 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
                         hub,
                         codec,
                         new TrafficMeter(hub, hub, host.metrics(), run.wireBytes()),
-                        DirectPort.of(getContext().getSystem()),
+                        Transports.of(getContext().getSystem()),
                         null),
                 run,
                 reports(self),

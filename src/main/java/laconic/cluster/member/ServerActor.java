@@ -23,12 +23,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import laconic.cluster.protocol.Addresses;
 import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.protocol.Commands;
 import laconic.cluster.protocol.Control;
 import laconic.cluster.protocol.Run;
 import laconic.cluster.protocol.Services;
+import laconic.cluster.site.FirstSite;
 import laconic.cluster.tls.RateLimiter;
+import laconic.cluster.wire.SiteTransport;
 import laconic.metrics.LiveRun;
 import laconic.metrics.Traffic;
 import laconic.store.RunLogs;
@@ -100,6 +103,10 @@ final class ServerActor extends AbstractBehavior<Commands.Server> {
     @Override
     public Receive<Commands.Server> createReceive() {
         return newReceiveBuilder()
+                .onMessage(Control.Submit.class, it -> isForeign(it.client()), it -> refuse(it.client()))
+                .onMessage(Control.Resume.class, it -> isForeign(it.client()), it -> refuse(it.client()))
+                .onMessage(Control.ListRuns.class, it -> isForeign(it.client()), it -> this)
+                .onMessage(Control.Cancel.class, it -> isForeign(it.client()), it -> this)
                 .onMessage(Control.Submit.class, this::submit)
                 .onMessage(Control.Resume.class, this::resume)
                 .onMessage(Control.ListRuns.class, it -> tell(it.client()))
@@ -112,6 +119,20 @@ final class ServerActor extends AbstractBehavior<Commands.Server> {
                 })
                 .onSignal(Terminated.class, stopped -> ended(stopped.getRef()))
                 .build();
+    }
+
+    /** In a run with a token, only the first machine's own client commands the server. */
+    private boolean isForeign(ActorRef<?> client) {
+        SiteTransport transport = SiteTransport.of(getContext().getSystem());
+        return transport != null
+                && !(transport.site() instanceof FirstSite first
+                        && first.client().equals(Addresses.hostName(client)));
+    }
+
+    private Behavior<Commands.Server> refuse(ActorRef<Commands.Submit> client) {
+        client.tell(new Control.Rejected(
+                ClusterException.BAD_INPUT, "a token admits a worker to one run, and allows no submission", true));
+        return this;
     }
 
     /** A client retries until it gets a reply, so a repeated submission starts no second run. */

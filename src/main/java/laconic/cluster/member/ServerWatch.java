@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import laconic.cluster.protocol.Addresses;
 import laconic.cluster.tls.PortProbe;
+import laconic.cluster.wire.SiteTransport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -144,10 +145,13 @@ final class ServerWatch extends AbstractBehavior<ServerWatch.Command> {
         } else {
             List<String> addresses = List.copyOf(servers);
             List<String> members = present.stream().map(Addresses::hostPort).toList();
+            SiteTransport transport = SiteTransport.of(getContext().getSystem());
             getContext()
                     .pipeToSelf(
                             CompletableFuture.supplyAsync(
-                                    () -> hasForeignListener(addresses, members),
+                                    () -> transport == null
+                                            ? hasForeignListener(addresses, members)
+                                            : addresses.stream().anyMatch(transport.site()::isConnected),
                                     getContext().getSystem().dispatchers().lookup(DispatcherSelector.blocking())),
                             (open, e) -> new Probed(open != null && open));
         }

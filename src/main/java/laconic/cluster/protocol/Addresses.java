@@ -1,5 +1,6 @@
 package laconic.cluster.protocol;
 
+import akka.actor.Address;
 import akka.actor.typed.ActorRef;
 import akka.cluster.Member;
 
@@ -31,7 +32,10 @@ public final class Addresses {
 
     /** host:port of a member. */
     public static String hostPort(Member member) {
-        return member.address().getHost().orElse("") + ":"
-                + member.address().getPort().orElse(0);
+        return hostPort(member.address());
+    }
+
+    public static String hostPort(Address address) {
+        return address.getHost().orElse("") + ":" + address.getPort().orElse(0);
     }
 }

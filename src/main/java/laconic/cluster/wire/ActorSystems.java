@@ -3,13 +3,16 @@ package laconic.cluster.wire;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Adapter;
+import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import laconic.cluster.protocol.Addresses;
 import laconic.cluster.protocol.ClusterException;
+import laconic.cluster.site.Site;
 import laconic.cluster.tls.TlsCredentials;
 import laconic.cluster.tls.TlsEngines;
 
@@ -20,6 +23,12 @@ public final class ActorSystems {
 
     /** Creates an actor system with remoting. A failure's message is one sentence for the user. */
     public static ActorSystem<Void> create(Behavior<Void> guardian, Config settings) throws ClusterException {
+        return create(guardian, settings, null);
+    }
+
+    /** @param site carries the system's messages; null for TCP. The guardian must be the first to send any */
+    public static ActorSystem<Void> create(Behavior<Void> guardian, Config settings, Site site)
+            throws ClusterException {
         if (settings.getBoolean("akka.actor.allow-java-serialization")) {
             throw new ClusterException(
                     ClusterException.BAD_INPUT,
@@ -40,8 +49,22 @@ public final class ActorSystems {
         }
         checkTransport(settings, host, bindHost);
         AkkaSettings.versions(settings);
-        ActorSystem<Void> created = ActorSystem.create(guardian, Addresses.SYSTEM, settings);
+        CompletableFuture<Void> attached = new CompletableFuture<>();
+        Behavior<Void> first = Behaviors.setup(context -> {
+            attached.join();
+            return guardian;
+        });
+        ActorSystem<Void> created = ActorSystem.create(site == null ? guardian : first, Addresses.SYSTEM, settings);
         Remoting.patch(Adapter.toClassic(created));
+        try {
+            if (site != null) {
+                SiteTransport.attach(created, site);
+            }
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("this is not the Akka that Laconic is built with", e);
+        } finally {
+            attached.complete(null);
+        }
         return created;
     }
 

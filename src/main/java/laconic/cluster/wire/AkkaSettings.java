@@ -114,6 +114,19 @@ public final class AkkaSettings {
         return ConfigFactory.parseMap(Map.of(PLAINTEXT, true));
     }
 
+    /** Additional settings for a system whose messages a site carries. Akka still binds a port, which {@link SiteTransport} closes. */
+    public static Config inSite() {
+        return ConfigFactory.parseMap(Map.of(
+                "akka.remote.artery.transport",
+                "tcp",
+                "akka.remote.artery.bind.hostname",
+                "127.0.0.1",
+                "akka.remote.artery.bind.port",
+                0,
+                DirectPort.ENABLED,
+                false));
+    }
+
     /** A machine's name in a domain that derives names from addresses, as Kubernetes does for pods. */
     public static String inDomain(String address, String domain) {
         return address.replaceAll("[.:]", "-") + "." + domain;

@@ -27,7 +27,7 @@ final class FrameCheck extends GraphStage<FlowShape<ByteString, ByteString>> {
 
     private static final int TLS_MASK = 0xFF;
     private static final Logger LOG = LoggerFactory.getLogger("laconic.cluster");
-    private static final int STREAMS = 3;
+    static final int STREAMS = 3;
     private static final int VERSION = 0;
     /** The length of a frame without sender, recipient and payload. */
     private static final int FRAME_MIN = 28;

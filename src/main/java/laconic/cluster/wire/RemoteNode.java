@@ -1,6 +1,8 @@
 package laconic.cluster.wire;
 
 import akka.actor.typed.ActorRef;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import laconic.cluster.protocol.Commands;
 import laconic.frame.CompositeBuffer;
 import laconic.metrics.Traffic;
@@ -15,6 +17,9 @@ public final class RemoteNode implements FrameSender.Transports, DirectConnectio
     private final int number;
     private final ActorRef<Commands.Node> actor;
     private final DirectPort port;
+    /** Null without a token. */
+    private final BiConsumer<CompositeBuffer, Consumer<Boolean>> site;
+
     private final TrafficMeter meter;
     private final FrameSender sender;
     private final Reassembler reassembler = new Reassembler();
@@ -24,12 +29,12 @@ public final class RemoteNode implements FrameSender.Transports, DirectConnectio
     private String name;
     private long offeredAt = System.nanoTime() - OFFER_NANOS;
 
-    /** @param port this member's; null to use only Akka */
-    public RemoteNode(int self, int number, ActorRef<Commands.Node> actor, DirectPort port, TrafficMeter meter) {
+    public RemoteNode(int self, int number, ActorRef<Commands.Node> actor, Transports transports, TrafficMeter meter) {
         this.self = self;
         this.number = number;
         this.actor = actor;
-        this.port = port;
+        port = transports.port();
+        site = transports.site() == null ? null : transports.site().to(actor);
         this.meter = meter;
         sender = new FrameSender(self, false, QUEUE_MAX, this);
     }
@@ -87,13 +92,23 @@ public final class RemoteNode implements FrameSender.Transports, DirectConnectio
 
     @Override
     public boolean isDirectOpen() {
-        return connection != null && connection.isOpen();
+        return site != null || connection != null && connection.isOpen();
     }
 
     @Override
     public void sendDirectly(CompositeBuffer frame) {
         meter.count(number, frame.length());
-        connection.send(name, frame, this);
+        if (site == null) {
+            connection.send(name, frame, this);
+        } else {
+            site.accept(frame, written -> {
+                if (written) {
+                    onWritten(frame);
+                } else {
+                    onLost();
+                }
+            });
+        }
     }
 
     @Override

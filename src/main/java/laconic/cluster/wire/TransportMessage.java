@@ -46,8 +46,17 @@ public sealed interface TransportMessage extends Commands.Node, Commands.Run, Co
         }
     }
 
-    /** A frame that has arrived over a direct connection. Akka never serializes it. */
-    record Direct(CompositeBuffer frame) implements TransportMessage {
+    /**
+     * A frame that has arrived over a direct connection or a site's link. Akka never serializes it.
+     *
+     * @param site that has sent it; null for a direct connection
+     * @param taken to be run by the receiver, so that further frames may wait for it
+     */
+    record Direct(CompositeBuffer frame, String site, Runnable taken) implements TransportMessage {
+
+        public Direct(CompositeBuffer frame) {
+            this(frame, null, () -> {});
+        }
 
         @Override
         public int size() {

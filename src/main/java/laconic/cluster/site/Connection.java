@@ -1,0 +1,215 @@
+package laconic.cluster.site;
+
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.Closeable;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import laconic.cluster.tls.TlsEngines;
+import org.slf4j.LoggerFactory;
+
+/** One TLS connection between two sites, and its handshake: the dialling end sends a {@link Hello}, and gets a {@link Welcome}. */
+final class Connection implements AutoCloseable {
+
+    /** The most bytes of one TLS record. */
+    static final int RECORD = 1 << 14;
+
+    /** The time for a handshake. */
+    static final int HANDSHAKE_MILLIS = 15_000;
+
+    /** The last byte is the version. */
+    private static final int GREETING = 'L' << 24 | 's' << 16 | 't' << 8 | 1;
+
+    private static final int CONNECT_MILLIS = 5000;
+    private static final int TEXT_MAX = 4 << 20;
+
+    /** What a connection is for. */
+    enum Purpose {
+        /** The first connection of a link. */
+        CONTROL,
+        /** A further connection of a link. */
+        BULK,
+        /** Checks that the other site can be dialled, and closes. */
+        PROBE
+    }
+
+    /**
+     * @param name of the dialling site; empty until the first site has named it
+     * @param link a random number, equal in all connections of a link
+     * @param port on which the dialling site listens; 0 for none
+     */
+    record Hello(byte[] secret, String name, Purpose purpose, long link, int port) {}
+
+    /**
+     * @param name of the dialling site
+     * @param terms what the first site says of its run; empty in all but its control connections
+     */
+    record Welcome(String name, String terms) {}
+
+    /** The other end will never accept this site. The message is a sentence for the user. */
+    static final class Refused extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        Refused(String sentence) {
+            super(sentence);
+        }
+    }
+
+    private enum Verdict {
+        WELCOME,
+        WRONG_SECRET,
+        OTHER_RELEASE
+    }
+
+    private final Socket plain;
+    private final SSLSocket secured;
+    private final DataInputStream in;
+    private final DataOutputStream out;
+
+    /** Takes over the socket, and runs the TLS handshake. */
+    Connection(Socket plain, SSLContext context, boolean dials) throws IOException {
+        this.plain = plain;
+        plain.setTcpNoDelay(true);
+        plain.setSoTimeout(HANDSHAKE_MILLIS);
+        secured = (SSLSocket) context.getSocketFactory().createSocket(plain, host(), plain.getPort(), true);
+        SSLParameters parameters = TlsEngines.parameters();
+        parameters.setProtocols(new String[] {"TLSv1.3"});
+        secured.setUseClientMode(dials);
+        secured.setSSLParameters(parameters);
+        secured.startHandshake();
+        in = new DataInputStream(new BufferedInputStream(secured.getInputStream(), RECORD));
+        out = new DataOutputStream(new BufferedOutputStream(secured.getOutputStream(), RECORD));
+    }
+
+    /** Nothing is sent before the other end has shown the certificate that {@code context} expects. */
+    static Connection dial(InetSocketAddress address, SSLContext context) throws IOException {
+        Socket socket = new Socket();
+        try {
+            socket.connect(address, CONNECT_MILLIS);
+            return new Connection(socket, context, true);
+        } catch (IOException e) {
+            close(socket);
+            throw e.getCause() instanceof Identity.Unexpected
+                    ? new Refused(
+                            "has another certificate than the token names: the token's run has ended, or this is another machine")
+                    : e;
+        }
+    }
+
+    /** Closes the connection unless the other end welcomes it. */
+    Welcome greet(Hello hello) throws IOException {
+        try {
+            out.writeInt(GREETING);
+            out.write(hello.secret);
+            out.writeUTF(hello.name);
+            out.write(hello.purpose.ordinal());
+            out.writeLong(hello.link);
+            out.writeShort(hello.port);
+            out.flush();
+            int verdict = in.readUnsignedByte();
+            if (verdict != Verdict.WELCOME.ordinal()) {
+                throw new Refused(
+                        verdict == Verdict.WRONG_SECRET.ordinal()
+                                ? "does not accept the token: copy it again from the line that laconic join --invite has printed"
+                                : "runs another release of Laconic: install the same one on all machines");
+            }
+            return new Welcome(in.readUTF(), new String(readBytes(TEXT_MAX), StandardCharsets.UTF_8));
+        } catch (IOException e) {
+            close();
+            throw e;
+        }
+    }
+
+    /** The dialling end's greeting; null if it is of another release, which it is told. */
+    Hello readHello() throws IOException {
+        if (in.readInt() != GREETING) {
+            answer(Verdict.OTHER_RELEASE);
+            return null;
+        }
+        byte[] secret = in.readNBytes(Token.SECRET_BYTES);
+        return new Hello(secret, in.readUTF(), readKind(in, Purpose.values()), in.readLong(), in.readUnsignedShort());
+    }
+
+    void refuseSecret() throws IOException {
+        answer(Verdict.WRONG_SECRET);
+    }
+
+    private void answer(Verdict verdict) throws IOException {
+        out.write(verdict.ordinal());
+        out.flush();
+    }
+
+    void welcome(Welcome welcome) throws IOException {
+        out.write(Verdict.WELCOME.ordinal());
+        out.writeUTF(welcome.name);
+        writeBytes(welcome.terms.getBytes(StandardCharsets.UTF_8));
+        out.flush();
+    }
+
+    static <T> T readKind(DataInputStream in, T[] kinds) throws IOException {
+        int kind = in.readUnsignedByte();
+        if (kind >= kinds.length) {
+            throw new IOException("an unknown kind of message, " + kind);
+        }
+        return kinds[kind];
+    }
+
+    /** Reads a length, and that many bytes. */
+    byte[] readBytes(int most) throws IOException {
+        int length = in.readInt();
+        if (length < 0 || length > most) {
+            throw new IOException("a message of " + length + " bytes");
+        }
+        byte[] bytes = new byte[length];
+        in.readFully(bytes);
+        return bytes;
+    }
+
+    void writeBytes(byte[] bytes) throws IOException {
+        out.writeInt(bytes.length);
+        out.write(bytes);
+    }
+
+    DataInputStream in() {
+        return in;
+    }
+
+    DataOutputStream out() {
+        return out;
+    }
+
+    /** Makes a read fail after so long a silence. */
+    void expectHeartbeats(int millis) throws IOException {
+        plain.setSoTimeout(millis);
+    }
+
+    byte[] peerFingerprint() throws IOException {
+        return Identity.fingerprint(secured.getSession().getPeerCertificates()[0]);
+    }
+
+    /** The other end's address, as this machine sees it. */
+    String host() {
+        return plain.getInetAddress().getHostAddress();
+    }
+
+    /** Closes the plain socket: closing TLS would wait for a blocked writer. */
+    @Override
+    public void close() {
+        close(plain);
+    }
+
+    static void close(Closeable socket) {
+        try {
+            socket.close();
+        } catch (IOException e) {
+            LoggerFactory.getLogger("laconic.cluster").debug("a socket did not close", e);
+        }
+    }
+}

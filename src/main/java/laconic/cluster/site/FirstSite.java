@@ -1,0 +1,149 @@
+package laconic.cluster.site;
+
+import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import laconic.cluster.protocol.ClusterException;
+import laconic.cluster.site.Connection.Hello;
+import laconic.cluster.site.Connection.Welcome;
+
+/** The site of {@code laconic join --invite}. It has the server, admits the other sites, and relays between them. */
+public final class FirstSite extends Site {
+
+    /** How long the reports of a measurement may take. */
+    private static final long REPORTS_MILLIS = 700;
+
+    /** How long the other sites get to leave the cluster, for which they need the relay. */
+    private static final long LINGER_SECONDS = 5;
+
+    private final String terms;
+    private final int port;
+    private final String client = "client-" + HexFormat.of().formatHex(Token.newSecret());
+    /** By site: its host:port, or empty, when the probe has ended. */
+    private final Map<String, CompletableFuture<String>> addresses = new TreeMap<>();
+
+    private final Set<String> experiments = new HashSet<>();
+    private volatile Directory directory = Directory.EMPTY;
+
+    /**
+     * Opens the port.
+     *
+     * @param port 0 for any
+     * @param terms what every site learns of the run when it connects
+     */
+    public FirstSite(Invitation invitation, int port, String terms) throws ClusterException {
+        super(invitation.identity(), invitation.token(""));
+        this.terms = terms;
+        Listener listener = listener(port);
+        this.port = listener.port();
+        listener.start(threads());
+    }
+
+    public int port() {
+        return port;
+    }
+
+    @Override
+    public String name() {
+        return firstName();
+    }
+
+    /** The host of this process's client. No other site learns it, so the server knows its own client by it. */
+    public String client() {
+        return client;
+    }
+
+    @Override
+    Directory directory() {
+        return directory;
+    }
+
+    /** Allows the members to run an experiment. The sites learn it before any later message of Akka. */
+    public synchronized void announce(String experiment) {
+        if (experiments.add(hash(experiment))) {
+            publish();
+        }
+    }
+
+    private synchronized void publish() {
+        addresses.keySet().retainAll(links().keySet());
+        Map<String, String> sites = new TreeMap<>();
+        addresses.forEach((site, address) -> sites.put(site, address.getNow("")));
+        directory = new Directory(sites, Set.copyOf(experiments));
+        sendAll(Packet.Kind.DIRECTORY, directory.bytes());
+    }
+
+    private void sendAll(Packet.Kind kind, byte[] bytes) {
+        links().values().forEach(link -> link.send(new Packet(kind, name(), link.peer(), bytes), sent -> {}));
+    }
+
+    @Override
+    synchronized Welcome onLinkAccepted(Link link, Connection control, Hello hello) {
+        CompletableFuture<String> address = new CompletableFuture<>();
+        addresses.put(link.peer(), address);
+        publish();
+        link.threads().ended().thenAcceptAsync(reason -> {
+            LOG.debug("the link to {} has ended: {}", link.peer(), reason);
+            links().remove(link.peer(), link);
+            publish();
+        });
+        threads().start(() -> {
+            address.complete(hello.port() == 0 ? "" : probed(link, control.host() + ":" + hello.port()));
+            publish();
+        });
+        return new Welcome(link.peer(), terms);
+    }
+
+    private String probed(Link link, String address) {
+        if (dialer(link.peer()).probe(address, name())) {
+            return address;
+        }
+        String text = "the first machine cannot connect to this one at " + address + ", so --listen has no effect";
+        link.send(
+                new Packet(Packet.Kind.NOTICE, name(), link.peer(), text.getBytes(StandardCharsets.UTF_8)), sent -> {});
+        return "";
+    }
+
+    @Override
+    void onOwnPacket(Packet packet) {
+        if (packet.kind() == Packet.Kind.RATE) {
+            rates().onReport(packet.from(), packet.content().toBytes());
+        }
+    }
+
+    /**
+     * The sites that the others can dial, this one included, each with its link's bits a second. The links are measured only if there are
+     * several such sites, which takes a few seconds.
+     */
+    public SortedMap<String, Double> reachable() throws InterruptedException {
+        Map<String, CompletableFuture<String>> known;
+        synchronized (this) {
+            known = Map.copyOf(addresses);
+        }
+        SortedMap<String, Double> reachable = new TreeMap<>(Map.of(name(), 0.0));
+        known.forEach((site, address) -> reachable.putAll(address.join().isEmpty() ? Map.of() : Map.of(site, 0.0)));
+        if (reachable.size() > 1) {
+            sendAll(Packet.Kind.MEASURE, new byte[0]);
+            measure(report -> rates().onReport(name(), report)).join();
+            Thread.sleep(REPORTS_MILLIS);
+            reachable.replaceAll((site, none) -> rates().rate(site));
+        }
+        return reachable;
+    }
+
+    @Override
+    public void close() {
+        CompletableFuture.allOf(links().values().stream()
+                        .map(link -> link.threads().ended())
+                        .toArray(CompletableFuture[]::new))
+                .completeOnTimeout(null, LINGER_SECONDS, TimeUnit.SECONDS)
+                .join();
+        super.close();
+    }
+}

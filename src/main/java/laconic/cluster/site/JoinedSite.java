@@ -1,0 +1,177 @@
+package laconic.cluster.site;
+
+import java.io.IOException;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import laconic.cluster.protocol.ClusterException;
+import laconic.cluster.site.Connection.Hello;
+import laconic.cluster.site.Connection.Welcome;
+
+/** The site of {@code laconic join --token}. It dials the first site and the sites that listen, again whenever a link breaks. */
+public final class JoinedSite extends Site {
+
+    private static final long RETRY_MILLIS = 500;
+
+    /** Frames pass the first site meanwhile. */
+    private static final long PEER_RETRY_MILLIS = 5000;
+
+    private final Consumer<String> notices;
+    private final CompletableFuture<Welcome> welcome = new CompletableFuture<>();
+    private final CompletableFuture<String> refusal = new CompletableFuture<>();
+    private final Set<String> dialled = ConcurrentHashMap.newKeySet();
+    private volatile Directory directory = Directory.EMPTY;
+    private volatile String obstacle = "";
+
+    private JoinedSite(Token token, Consumer<String> notices) {
+        super(Identity.create(), token);
+        this.notices = notices;
+    }
+
+    /**
+     * Returns when the first site has admitted this one.
+     *
+     * @param port on which to listen; null for none, 0 for any
+     * @throws ClusterException if the first site refuses the token, or does not answer in time
+     */
+    public static JoinedSite open(Token token, Integer port, Duration timeout, Consumer<String> notices)
+            throws ClusterException, InterruptedException {
+        JoinedSite site = new JoinedSite(token, notices);
+        Listener listener = port == null ? null : site.listener(port);
+        site.threads().start(() -> site.stayConnected(listener == null ? 0 : listener.port()));
+        if (listener != null) {
+            listener.start(site.threads());
+        }
+        try {
+            CompletableFuture.anyOf(site.welcome, site.refusal).get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            if (site.welcome.isDone()) {
+                return site;
+            }
+            throw new ClusterException(ClusterException.BAD_INPUT, site.refusal.join());
+        } catch (TimeoutException | ExecutionException e) {
+            throw new ClusterException(
+                    ClusterException.NOT_FINISHED,
+                    site.silence() + " within " + timeout.toSeconds() + " s" + site.causes());
+        } finally {
+            if (!site.welcome.isDone()) {
+                site.close();
+            }
+        }
+    }
+
+    private String silence() {
+        return "no run has answered at " + token().address();
+    }
+
+    private String causes() {
+        return " (" + obstacle + "): the token's run has ended or is not started, or a firewall blocks that port";
+    }
+
+    private void stayConnected(int port) throws InterruptedException {
+        Dialer dialer = dialer(firstName());
+        while (true) {
+            try {
+                String reason = use(dialer.open(
+                        token().address(), welcome.isDone() ? name() : "", port, this::onPacket, welcome::complete));
+                LOG.debug("the link to the first machine has ended: {}", reason);
+            } catch (Connection.Refused e) {
+                refusal.complete("the machine at " + token().address() + " " + e.getMessage());
+                return;
+            } catch (IOException e) {
+                boolean isFirst = obstacle.isEmpty() && !welcome.isDone();
+                obstacle = e instanceof UnknownHostException ? "there is no such host" : String.valueOf(e.getMessage());
+                if (isFirst) {
+                    notices.accept(silence() + " yet" + causes() + "; retrying");
+                }
+            }
+            Thread.sleep(RETRY_MILLIS);
+        }
+    }
+
+    /** Returns the reason when the link has ended. */
+    private String use(Link link) {
+        add(link);
+        link.start();
+        return link.threads().ended().join();
+    }
+
+    private void stayConnected(String peer) throws InterruptedException {
+        Dialer dialer = dialer(peer);
+        while (true) {
+            Directory now = directory;
+            long pause = RETRY_MILLIS;
+            synchronized (dialled) {
+                if (!directory.dials(name(), peer)) {
+                    dialled.remove(peer);
+                    return;
+                }
+            }
+            try {
+                if (now.listens(peer)) {
+                    use(dialer.open(now.sites().get(peer), name(), 0, this::onPacket, answer -> {}));
+                }
+            } catch (IOException e) {
+                LOG.debug("frames to {} pass the first machine", peer, e);
+                pause = PEER_RETRY_MILLIS;
+            }
+            Thread.sleep(pause);
+        }
+    }
+
+    @Override
+    public String name() {
+        return welcome.join().name();
+    }
+
+    /** What the first site has said of its run. */
+    public String terms() {
+        return welcome.join().terms();
+    }
+
+    /** Completes with a sentence if another run has taken the first machine's place. */
+    public CompletableFuture<String> refusal() {
+        return refusal.copy();
+    }
+
+    @Override
+    Directory directory() {
+        return directory;
+    }
+
+    @Override
+    Welcome onLinkAccepted(Link link, Connection control, Hello hello) {
+        return new Welcome(link.peer(), "");
+    }
+
+    @Override
+    void onOwnPacket(Packet packet) {
+        if (!packet.from().equals(firstName())) {
+            return;
+        }
+        switch (packet.kind()) {
+            case DIRECTORY -> onDirectory(Directory.of(packet.content().toBytes()));
+            case NOTICE -> notices.accept(new String(packet.content().toBytes(), StandardCharsets.UTF_8));
+            case MEASURE ->
+                measure(report -> route(new Packet(Packet.Kind.RATE, name(), firstName(), report), sent -> {}));
+            default -> {} // a heartbeat
+        }
+    }
+
+    private void onDirectory(Directory next) {
+        synchronized (dialled) {
+            directory = next;
+            for (String peer : next.sites().keySet()) {
+                if (next.dials(name(), peer) && dialled.add(peer)) {
+                    threads().start(() -> stayConnected(peer));
+                }
+            }
+        }
+    }
+}

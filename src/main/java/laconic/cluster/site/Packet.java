@@ -1,0 +1,42 @@
+package laconic.cluster.site;
+
+import laconic.frame.CompositeBuffer;
+
+/**
+ * A message between two sites. A link that breaks loses packets, and their senders retry.
+ *
+ * @param from the site that has made it. A receiver believes this only if the packet comes from the first site, which relays
+ * @param to the site; for Akka's bytes followed by {@code :port}, and for a frame also by a space and the actor
+ */
+record Packet(Kind kind, String from, String to, CompositeBuffer content) {
+
+    /** The order is the format on a link. */
+    enum Kind {
+        HEARTBEAT,
+        /** Akka's stream number, and whole frames of Akka. */
+        AKKA,
+        /** A frame for a node. */
+        FRAME,
+        /** From the first site: a {@link Directory}. */
+        DIRECTORY,
+        /** From the first site: a sentence for the user. */
+        NOTICE,
+        /** From the first site: begin to measure the links. See {@link LinkRates}. */
+        MEASURE,
+        FILLER,
+        RATE
+    }
+
+    Packet(Kind kind, String from, String to, byte[] bytes) {
+        this(kind, from, to, CompositeBuffer.of(bytes));
+    }
+
+    String site() {
+        int colon = to.indexOf(':');
+        return colon < 0 ? to : to.substring(0, colon);
+    }
+
+    Packet withFrom(String site) {
+        return new Packet(kind, site, to, content);
+    }
+}

@@ -1,0 +1,246 @@
+package laconic.cluster.site;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import laconic.cluster.protocol.ClusterException;
+import laconic.cluster.site.Connection.Hello;
+import laconic.cluster.site.Connection.Welcome;
+import laconic.frame.CompositeBuffer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One process's end of the network of a run with a token. Akka's members have a site's name as their host, so no member needs an address.
+ *
+ * <p>Every site has a {@link Link} to the {@link FirstSite}. A site that opens a port also gets links from the others. A packet takes the
+ * link to its site if there is one, and else the first site relays it. Akka's packets always pass the first site.
+ */
+public abstract sealed class Site implements AutoCloseable permits FirstSite, JoinedSite {
+
+    /** A member or client in this process. It is called on any thread, and must not wait. */
+    public interface Endpoint {
+
+        void onAkka(String from, byte[] bytes);
+
+        /** @param taken to be run when the node has the frame */
+        void onFrame(String from, String actor, CompositeBuffer frame, Runnable taken);
+    }
+
+    static final Logger LOG = LoggerFactory.getLogger("laconic.cluster");
+
+    /** The server's port in its name. Such ports only tell apart the members of a site. */
+    public static final int SERVER_PORT = 1;
+
+    private static final int PORTS_FROM = 1000;
+    private static final int PORTS = 60_000;
+
+    private final Identity identity;
+    private final Token token;
+    private final Threads threads = new Threads("site");
+    private final Map<String, Link> links = new ConcurrentHashMap<>();
+    private final Map<String, Endpoint> endpoints = new ConcurrentHashMap<>();
+    private final AtomicInteger ports = new AtomicInteger(new SecureRandom().nextInt(PORTS));
+    private final LinkRates rates = new LinkRates();
+
+    Site(Identity identity, Token token) {
+        this.identity = identity;
+        this.token = token;
+    }
+
+    /** The host of this process's members. */
+    public abstract String name();
+
+    abstract Directory directory();
+
+    /** Handles a packet that is about the sites themselves. */
+    abstract void onOwnPacket(Packet packet);
+
+    /** Handles a new control connection. {@code link} is not started yet. */
+    abstract Welcome onLinkAccepted(Link link, Connection control, Hello hello);
+
+    final Token token() {
+        return token;
+    }
+
+    final Threads threads() {
+        return threads;
+    }
+
+    final Map<String, Link> links() {
+        return links;
+    }
+
+    final LinkRates rates() {
+        return rates;
+    }
+
+    final String firstName() {
+        return Identity.name("server", token.fingerprint());
+    }
+
+    /** The server, as host:port. */
+    public final String server() {
+        return firstName() + ":" + SERVER_PORT;
+    }
+
+    /** A port for a member. A restarted first site has its old name, so the ports begin at random. */
+    public final int newPort() {
+        return PORTS_FROM + ports.getAndIncrement() % PORTS;
+    }
+
+    /** Whether the site of a member, host:port, is connected. */
+    public final boolean isConnected(String member) {
+        String site = member.substring(0, member.lastIndexOf(':'));
+        if (site.equals(name())) {
+            return endpoints.containsKey(member);
+        }
+        return links.containsKey(site)
+                || links.containsKey(firstName()) && directory().sites().containsKey(site);
+    }
+
+    /** Whether the first site has {@linkplain FirstSite#announce announced} this experiment. Any member can send a request, in any name. */
+    public final boolean isAnnounced(String experiment) {
+        return directory().experiments().contains(hash(experiment));
+    }
+
+    static String hash(String experiment) {
+        return HexFormat.of().formatHex(Identity.sha256(experiment.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /** @param member as host:port. The result detaches it. */
+    public final Runnable attach(String member, Endpoint endpoint) {
+        endpoints.put(member, endpoint);
+        return () -> endpoints.remove(member, endpoint);
+    }
+
+    /** @param member as host:port */
+    public final void sendAkka(String member, byte[] bytes) {
+        route(new Packet(Packet.Kind.AKKA, name(), member, bytes), sent -> {});
+    }
+
+    /** Never waits. {@code done} learns, on any thread, whether the frame has left. */
+    public final void sendFrame(String member, String actor, CompositeBuffer frame, Consumer<Boolean> done) {
+        CompositeBuffer sealed = endpoints.containsKey(member) ? CompositeBuffer.of(frame.toBytes()) : frame;
+        route(new Packet(Packet.Kind.FRAME, name(), member + " " + actor, sealed), done);
+    }
+
+    final void route(Packet packet, Consumer<Boolean> done) {
+        String[] to = packet.to().split(" ", 2);
+        Endpoint endpoint = endpoints.get(to[0]);
+        boolean direct =
+                packet.kind() != Packet.Kind.AKKA && links.containsKey(packet.site()) || name().equals(firstName());
+        Link link = packet.site().equals(name()) ? null : links.get(direct ? packet.site() : firstName());
+        if (endpoint != null && packet.kind() == Packet.Kind.AKKA) {
+            endpoint.onAkka(packet.from(), packet.content().toBytes());
+            done.accept(true);
+        } else if (endpoint != null && to.length == 2) {
+            endpoint.onFrame(packet.from(), to[1], packet.content(), () -> done.accept(true));
+        } else if (link != null) {
+            link.send(packet, done);
+        } else {
+            done.accept(false);
+        }
+    }
+
+    /** Only the first site relays, and only it may name another sender. */
+    final void onPacket(Link link, Packet sent, Runnable taken) {
+        Packet packet = link.peer().equals(firstName()) ? sent : sent.withFrom(link.peer());
+        boolean isMembers = packet.kind() == Packet.Kind.AKKA || packet.kind() == Packet.Kind.FRAME;
+        if (isMembers && (name().equals(firstName()) || packet.site().equals(name()))) {
+            route(packet, done -> taken.run());
+            return;
+        }
+        if (packet.kind() == Packet.Kind.FILLER) {
+            rates.onFiller(packet);
+        } else if (!isMembers) {
+            onOwnPacket(packet);
+        }
+        taken.run();
+    }
+
+    /** Fills all links, and then reports what has arrived. */
+    final CompletableFuture<Void> measure(Consumer<byte[]> reports) {
+        rates.begin();
+        links.values().forEach(link -> rates.fill(link, name()));
+        return CompletableFuture.runAsync(
+                () -> rates.report(reports), CompletableFuture.delayedExecutor(LinkRates.NANOS, TimeUnit.NANOSECONDS));
+    }
+
+    /** Makes a link the one to its site, in place of an earlier one. */
+    final void add(Link link) {
+        Link earlier = links.put(link.peer(), link);
+        if (earlier != null) {
+            earlier.threads().end("the site has connected again");
+        }
+        link.threads().ended().thenRun(() -> links.remove(link.peer(), link));
+        if (threads.ended().isDone()) {
+            link.threads().end("this site has ended");
+        }
+    }
+
+    final Dialer dialer(String peer) {
+        boolean isFirst = peer.equals(firstName());
+        return new Dialer(
+                peer,
+                identity.context(
+                        shown -> isFirst ? Arrays.equals(shown, token.fingerprint()) : Identity.proves(shown, peer)),
+                token);
+    }
+
+    /** Binds a port on all of this machine's addresses; 0 for any. */
+    final Listener listener(int port) throws ClusterException {
+        try {
+            return new Listener(new InetSocketAddress(port), identity, token, this::accept);
+        } catch (IOException e) {
+            throw new ClusterException(
+                    ClusterException.BAD_INPUT, "cannot listen on port " + port + ": " + e.getMessage(), e);
+        }
+    }
+
+    private void accept(Connection connection, Hello hello) throws IOException {
+        byte[] fingerprint = connection.peerFingerprint();
+        // Members take their workers in the order of their names. With the address in front, that order survives a
+        // restart.
+        String label = "at-" + connection.host().replaceAll("%.*", "").replaceAll("[.:]", "-");
+        String peer = hello.name().isEmpty() ? Identity.name(label, fingerprint) : hello.name();
+        if (!Identity.proves(fingerprint, peer) || peer.equals(name())) {
+            throw new IOException("the certificate is not that of " + peer);
+        }
+        if (hello.purpose() == Connection.Purpose.CONTROL) {
+            Link link = new Link(peer, hello.link(), connection, this::onPacket);
+            add(link);
+            try {
+                connection.welcome(onLinkAccepted(link, connection, hello));
+            } finally {
+                link.start(); // It ends at once if the connection has failed.
+            }
+            return;
+        }
+        Link link = links.get(peer);
+        if (hello.purpose() == Connection.Purpose.BULK && (link == null || link.number() != hello.link())) {
+            throw new IOException("the link has ended");
+        }
+        connection.welcome(new Welcome(peer, ""));
+        if (hello.purpose() == Connection.Purpose.BULK) {
+            link.addBulk(connection);
+        } else {
+            connection.close();
+        }
+    }
+
+    @Override
+    public void close() {
+        threads.end("this site has ended");
+        links.values().forEach(link -> link.threads().end("this site has ended"));
+    }
+}

@@ -1,0 +1,61 @@
+package laconic.cluster.site;
+
+import java.io.IOException;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Threads and connections that end together: when one thread fails, or on request. */
+final class Threads {
+
+    @FunctionalInterface
+    interface Work {
+        void run() throws IOException, InterruptedException;
+    }
+
+    private final String name;
+    private final Set<Runnable> closers = ConcurrentHashMap.newKeySet();
+    private final CompletableFuture<String> ended = new CompletableFuture<>();
+
+    Threads(String name) {
+        this.name = name;
+    }
+
+    /** An exception of the work ends all threads. */
+    void start(Work work) {
+        Thread thread = new Thread(
+                () -> {
+                    Runnable interrupt = Thread.currentThread()::interrupt;
+                    try {
+                        onEnd(interrupt);
+                        work.run();
+                    } catch (IOException | InterruptedException | RuntimeException | OutOfMemoryError e) {
+                        end(e.getMessage() == null ? "the connection was closed" : e.getMessage());
+                    } finally {
+                        closers.remove(interrupt);
+                    }
+                },
+                name);
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    /** Runs {@code close} at the end; now if that has passed. It may run twice. */
+    void onEnd(Runnable close) {
+        closers.add(close);
+        if (ended.isDone()) {
+            close.run();
+        }
+    }
+
+    void end(String reason) {
+        if (ended.complete(reason)) {
+            closers.forEach(Runnable::run);
+        }
+    }
+
+    /** Completes with the reason. */
+    CompletableFuture<String> ended() {
+        return ended;
+    }
+}

@@ -1,0 +1,224 @@
+package laconic.cluster.wire;
+
+import akka.NotUsed;
+import akka.actor.AbstractActor;
+import akka.actor.ExtendedActorSystem;
+import akka.actor.Props;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorRefResolver;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Extension;
+import akka.actor.typed.ExtensionId;
+import akka.actor.typed.javadsl.Adapter;
+import akka.io.Tcp;
+import akka.io.TcpExt;
+import akka.remote.RemoteActorRefProvider;
+import akka.remote.artery.tcp.ArteryTcpTransport;
+import akka.stream.BoundedSourceQueue;
+import akka.stream.QueueOfferResult;
+import akka.stream.javadsl.Keep;
+import akka.stream.javadsl.Sink;
+import akka.stream.javadsl.Source;
+import akka.stream.scaladsl.Flow;
+import akka.util.ByteString;
+import java.lang.reflect.Field;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import laconic.cluster.protocol.Addresses;
+import laconic.cluster.site.Site;
+import laconic.frame.CompositeBuffer;
+import scala.Option;
+import scala.concurrent.Future;
+
+/**
+ * Carries an actor system's remote messages through a {@link Site} instead of TCP, so that the system has no open port.
+ *
+ * <p>Akka 2.8.5 has no interface for a transport. So this class replaces the actor that opens its TCP connections, and feeds the flow that
+ * serves its accepted ones. Akka writes whole frames and expects that some are lost, so the site needs no state for a connection.
+ */
+public final class SiteTransport implements Extension, Site.Endpoint {
+
+    private static final ExtensionId<SiteTransport> ID = new ExtensionId<>() {
+        @Override
+        public SiteTransport createExtension(ActorSystem<?> system) {
+            return new SiteTransport(system);
+        }
+    };
+
+    /** A connection begins with these bytes and its stream number. */
+    private static final ByteString MAGIC = ByteString.fromString("AKKA");
+
+    private static final int QUEUE = 1024;
+
+    /** A site that has gone sends nothing more. */
+    private static final Duration IDLE = Duration.ofMinutes(10);
+
+    private record Stream(String from, byte number) {}
+
+    private final ActorSystem<?> system;
+    private final Object artery;
+    private final Map<Stream, BoundedSourceQueue<ByteString>> streams = new ConcurrentHashMap<>();
+    private volatile Site site;
+
+    private SiteTransport(ActorSystem<?> system) {
+        this.system = system;
+        artery = ((RemoteActorRefProvider) ((ExtendedActorSystem) Adapter.toClassic(system)).provider()).transport();
+    }
+
+    /** Null unless the system is attached to a site. */
+    public static SiteTransport of(ActorSystem<?> system) {
+        return system.hasExtension(ID) ? system.extension(ID) : null;
+    }
+
+    /** Call it before the system sends its first message. */
+    static void attach(ActorSystem<?> system, Site site) throws ReflectiveOperationException {
+        SiteTransport transport = system.registerExtension(ID);
+        transport.site = site;
+        ExtendedActorSystem classic = (ExtendedActorSystem) Adapter.toClassic(system);
+        Option<?> binding =
+                (Option<?>) field(ArteryTcpTransport.class, "serverBinding").get(transport.artery);
+        ((akka.stream.scaladsl.Tcp.ServerBinding) binding.get()).unbind();
+        field(TcpExt.class, "manager")
+                .set(
+                        Tcp.get(classic),
+                        classic.systemActorOf(
+                                Props.create(Connector.class, () -> new Connector(site)), "site-connector"));
+        classic.registerOnTermination(site.attach(Addresses.hostPort(system.address()), transport));
+    }
+
+    private static Field field(Class<?> owner, String name) throws NoSuchFieldException {
+        Field field = owner.getDeclaredField(name);
+        field.setAccessible(true);
+        return field;
+    }
+
+    public Site site() {
+        return site;
+    }
+
+    /** The function that sends frames to a node. Its second argument learns whether the frame has left. */
+    BiConsumer<CompositeBuffer, Consumer<Boolean>> to(ActorRef<?> node) {
+        String actor = ActorRefResolver.get(system).toSerializationFormat(node);
+        return (frame, done) -> site.sendFrame(Addresses.name(node), actor, frame, done);
+    }
+
+    @Override
+    public void onFrame(String from, String actor, CompositeBuffer frame, Runnable taken) {
+        ActorRef<TransportMessage> node = ActorRefResolver.get(system).resolveActorRef(actor);
+        if (node.path().address().hasLocalScope()) {
+            node.tell(new TransportMessage.Direct(frame, from, taken));
+        } else {
+            taken.run();
+        }
+    }
+
+    /** Each site has its own streams, so malformed bytes end only their sender's. */
+    @Override
+    public void onAkka(String from, byte[] bytes) {
+        if (bytes.length > 1 && bytes[0] >= 1 && bytes[0] <= FrameCheck.STREAMS) {
+            Stream stream = new Stream(from, bytes[0]);
+            ByteString frames = ByteString.fromArrayUnsafe(bytes, 1, bytes.length - 1);
+            BoundedSourceQueue<ByteString> queue = streams.computeIfAbsent(stream, this::open);
+            QueueOfferResult result = queue == null ? null : queue.offer(frames);
+            if (result != null && !result.isEnqueued() && result != QueueOfferResult.dropped()) {
+                streams.remove(stream, queue);
+            }
+        }
+    }
+
+    /** Null while Akka restarts its inbound streams, or has ended. */
+    @SuppressWarnings("unchecked")
+    private BoundedSourceQueue<ByteString> open(Stream stream) {
+        try {
+            Future<?> flow = (Future<?>)
+                    field(ArteryTcpTransport.class, "inboundConnectionFlow").get(artery);
+            if (!flow.isCompleted()) {
+                return null;
+            }
+            var started = Source.<ByteString>queue(QUEUE)
+                    .idleTimeout(IDLE)
+                    .prepend(Source.single(MAGIC.concat(ByteString.fromArray(new byte[] {stream.number}))))
+                    .via((Flow<ByteString, ByteString, NotUsed>)
+                            flow.value().get().get())
+                    .toMat(Sink.ignore(), Keep.both())
+                    .run(system);
+            started.second().whenCompleteAsync((done, e) -> streams.remove(stream, started.first()));
+            return started.first();
+        } catch (IllegalStateException e) {
+            return null;
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("this is not the Akka that Laconic is built with", e);
+        }
+    }
+
+    /** Stands in for Akka's TCP manager. */
+    private static final class Connector extends AbstractActor {
+
+        private final Site site;
+
+        Connector(Site site) {
+            this.site = site;
+        }
+
+        @Override
+        public Receive createReceive() {
+            return receiveBuilder()
+                    .match(Tcp.Connect.class, connect -> {
+                        InetSocketAddress to = connect.remoteAddress();
+                        String member = to.getHostString() + ":" + to.getPort();
+                        akka.actor.ActorRef connection =
+                                getContext().actorOf(Props.create(Outbound.class, () -> new Outbound(site, member)));
+                        getSender().tell(new Tcp.Connected(to, to), connection);
+                    })
+                    .build();
+        }
+    }
+
+    /** Stands in for one of Akka's outbound connections. */
+    private static final class Outbound extends AbstractActor {
+
+        private final Site site;
+        private final String member;
+        /** 0 until the connection's header is written. */
+        private byte stream;
+
+        Outbound(Site site, String member) {
+            this.site = site;
+            this.member = member;
+        }
+
+        @Override
+        public Receive createReceive() {
+            return receiveBuilder()
+                    .match(Tcp.Register.class, register -> getContext().watch(register.handler()))
+                    .match(Tcp.Write.class, write -> {
+                        send(write.data());
+                        getSender().tell(write.ack(), getSelf());
+                    })
+                    .match(Tcp.CloseCommand.class, close -> {
+                        getSender().tell(close.event(), getSelf());
+                        getContext().stop(getSelf());
+                    })
+                    .match(akka.actor.Terminated.class, ended -> getContext().stop(getSelf()))
+                    .matchAny(reading -> {})
+                    .build();
+        }
+
+        private void send(ByteString written) {
+            ByteString frames = written;
+            if (stream == 0 && written.nonEmpty()) {
+                stream = written.apply(MAGIC.length());
+                frames = written.drop(MAGIC.length() + 1);
+            }
+            if (frames.nonEmpty()) {
+                site.sendAkka(
+                        member,
+                        ByteString.fromArray(new byte[] {stream}).concat(frames).toArray());
+            }
+        }
+    }
+}
