@@ -109,6 +109,8 @@ class HuggingFaceLoop(TrainerLoop):
             vars(callback).update(saved.get(type(callback).__name__, {}))
         self._epoch = state.global_step // self._steps_per_epoch if self._steps_per_epoch else 0
         self.loop.status.steps = state.max_steps
+        if hasattr(self.trainer, "_buffered_inputs"):  # TRL's GRPO and RLOO count the batches, to know when to generate.
+            self.trainer._step = (self.first_batch() or (0, 0))[1]
 
     def _on_epoch_end(self) -> None:
         self._epoch += 1
