@@ -52,6 +52,26 @@ def test_a_loader_that_shares_the_rows_itself_is_not_shared_again(finished, load
     assert [each.partition(", so")[0] for each in set(run.warnings)] == [f"The workers' {kind} begin with different batches"]
 
 
+def test_workers_agree_on_the_repeats_of_a_sampler(finished):
+    run = finished(script(loader="DataLoader(toy.numbered(20), batch_sampler=[range(at // 3 * 4, at // 3 * 4 + 4) for at in range(15)])"))
+    assert [[rows[0] for rows in own] for own in run.values("rows")] == [[0, 0, 0, 8, 8, 8] * 2, [4, 4, 4, 12, 12, 12] * 2]
+    assert not run.warnings and "6 batches in each epoch" in run.understood[0]
+
+
+def test_a_split_is_refused_if_the_script_draws_its_own_batches(finished):
+    run = finished(
+        """
+        model = toy.network()
+        optimizer = torch.optim.SGD(model.parameters(), 0.1)
+        with laconic.sync(model, optimizer):
+            toy.loss(model, torch.randint(64, (4,))).backward()
+            toy.step(optimizer)
+        """,
+        split="contiguous",
+    )
+    assert [(each["code"], "split = contiguous needs a loader" in each["error"]) for each in run.errors.values()] == [(2, True)] * 2
+
+
 def test_a_shorter_loader_of_own_data_starts_again(finished):
     run = finished(script(loader="[40, 44] if toy.rank() else range(0, 20, 4)", epochs=1), split="own")
     assert [[rows[0] for rows in own] for own in run.values("rows")] == [[0, 4, 8, 12, 16], [40, 44, 40, 44, 40]]

@@ -91,7 +91,8 @@ def batches_per_pass(case):
     if shares(case):
         most = len(shares(case)[0])
         return most // 4 if case.loader == "drop_last" else -(-most // 4)
-    return -(-len(alone(case)) // (1 if case.split == "own" else case.workers))
+    sharers = 1 if case.split == "own" else case.workers
+    return case.rows // (4 * sharers) if case.loader == "drop_last" else -(-len(alone(case)) // sharers)
 
 
 def check_rows(case, run):
@@ -115,7 +116,8 @@ def check_rows(case, run):
                 assert rows <= share and len(rows) == min(len(share), 4 * count) and {*map(len, own[:-1])} == {4}
             continue
         for together in workers if case.split == "own" else [list(dict.fromkeys(map(tuple, chain(*workers))))]:
-            assert Counter(map(len, together)) == Counter(map(len, batches))
+            kept = batches[: count * case.workers] if case.loader == "drop_last" else batches
+            assert Counter(map(len, together)) == Counter(map(len, kept))
             rows = sorted(chain(*together))
             assert len(set(rows)) == len(rows) and (case.loader == "drop_last" or rows == sorted(chain(*batches)))
     assert len(passes) < 2 or (passes[0] == passes[1]) == (case.loader in matrix.UNSHUFFLED)

@@ -2,12 +2,20 @@
 
 from __future__ import annotations
 
-from itertools import chain
+from itertools import chain, islice, repeat
 
 import pytest
 from nets import torch
-from torch.utils.data import DataLoader, DistributedSampler, TensorDataset, WeightedRandomSampler
+from torch.utils.data import (
+    BatchSampler,
+    DataLoader,
+    DistributedSampler,
+    RandomSampler,
+    TensorDataset,
+    WeightedRandomSampler,
+)
 
+from laconic._data.comparison import DataComparison
 from laconic._data.shard import Sharing, shard_of
 from laconic.errors import UsageError
 
@@ -71,8 +79,161 @@ def test_a_distributed_sampler_must_be_this_workers():
         batches(loader, 0)
 
 
-def test_classes_need_rows_with_numbers():
-    with pytest.raises(UsageError, match="split = by-label needs rows with numbers"):
-        seen(iter([]), "by-label")
-    with pytest.raises(UsageError, match="split = dirichlet contradicts the DataLoader's own sampler"):
-        seen(DataLoader(ROWS, 4, sampler=range(100)), "dirichlet")
+class Twice:
+    """A wrapper that does not pass batches on one by one."""
+
+    def __init__(self, loader):
+        self.loader = loader
+
+    def __iter__(self):
+        return chain(self.loader, self.loader)
+
+    def __len__(self):
+        return 2 * len(self.loader)
+
+
+@pytest.mark.parametrize("split", ["contiguous", "by-label", "dirichlet"])
+def test_a_split_that_cannot_be_applied_is_refused(split):
+    for loader in iter([]), Twice(DataLoader(ROWS, 4)):
+        with pytest.raises(UsageError, match=f"split = {split} needs rows with numbers"):
+            seen(loader, split)
+    for sampler in range(100), RandomSampler(ROWS, replacement=True), Augmenting(3, 0), DistributedSampler(range(50), 1, 0):
+        with pytest.raises(UsageError, match=f"split = {split} contradicts the DataLoader's own sampler"):
+            seen(DataLoader(ROWS, 4, sampler=sampler), split)
+
+
+class SeedableRandomSampler(RandomSampler):
+    """Like Accelerate's class of this name, it seeds itself with its own count of the epochs."""
+
+    initial_seed = epoch = 0
+
+    def __iter__(self):
+        self.generator = torch.Generator().manual_seed(self.initial_seed + self.epoch)
+        yield from super().__iter__()
+        self.epoch += 1
+
+
+class BatchSamplerShard:
+    """Like Accelerate's class of this name, it gives one of two processes every second batch."""
+
+    num_processes, batch_size, drop_last = 2, 5, False
+
+    def __init__(self, sampler, process):
+        self.batch_sampler, self.process = BatchSampler(sampler, 5, False), process
+
+    def __iter__(self):
+        return islice(self.batch_sampler, self.process, None, 2)
+
+    def __len__(self):
+        return len(self.batch_sampler) // 2
+
+
+@pytest.mark.parametrize(
+    "processes, order",
+    [
+        (1, lambda rank: {"batch_size": 5, "sampler": SeedableRandomSampler(ROWS)}),
+        (1, lambda rank: {"batch_size": 5, "sampler": DistributedSampler(ROWS, 1, 0)}),
+        (1, lambda rank: {"batch_size": 5, "sampler": DistributedSampler(ROWS, 4, rank)}),
+        (2, lambda rank: {"batch_size": 5, "sampler": DistributedSampler(ROWS, 2, rank % 2)}),
+        (2, lambda rank: {"batch_sampler": BatchSamplerShard(SeedableRandomSampler(ROWS), rank % 2)}),
+    ],
+)
+def test_the_shuffles_of_trainers_and_groups_follow_the_split(processes, order):
+    for rank in range(4):
+        sharing = Sharing(rank // processes, 4 // processes, "contiguous", None, 1, rank % processes, processes)
+        shard = shard_of(DataLoader(range(100), **order(rank)), sharing)
+        rows = torch.cat(list(shard.batches((1, 0)))).tolist()
+        assert shard.count() == 5 and rows != sorted(rows) == list(range(25 * rank, 25 * rank + 25))
+
+
+def test_a_restarted_worker_has_the_others_order_with_accelerates_shuffle():
+    loaders = [DataLoader(range(96), 4, sampler=SeedableRandomSampler(range(96))) for _ in range(3)]
+    first = [torch.cat(batches(loader, k)).tolist() for k, loader in enumerate(loaders[:2])]
+    second = [torch.cat(batches(loader, k, epoch=1)).tolist() for k, loader in enumerate(loaders)]
+    assert sorted(chain(*second)) == list(range(96)) and second[:2] != first
+
+
+class Augmenting:
+    """Repeated augmentation. With three ranks, each has the same rows."""
+
+    def __init__(self, num_replicas, rank):
+        self.num_replicas, self.rank = num_replicas, rank
+
+    def __iter__(self):
+        return iter([row // 3 for row in range(self.rank, 36, self.num_replicas)])
+
+    def __len__(self):
+        return 36 // self.num_replicas
+
+
+def test_repeated_augmentation_has_the_rows_and_steps_of_torchrun():
+    assert [agreed(DataLoader(range(36), 4, sampler=Augmenting(3, k)), k) for k in range(3)] == [
+        [[0, 1, 2, 3], [4, 5, 6, 7], [8, 9, 10, 11]]
+    ] * 3
+    steps = zip(*[agreed(DataLoader(range(36), 4, sampler=Augmenting(1, 0)), k) for k in range(3)])
+    assert [sorted(chain(*step)) for step in steps] == [sorted([*range(at, at + 4)] * 3) for at in (0, 4, 8)]
+
+
+def agreed(loader, worker, verdicts=None, others=(), skip=0):
+    """A worker's batches after the comparison. others: what further workers tell."""
+    comparison = DataComparison(lambda _, mine: [mine, *[other(mine) for other in others]], pytest.fail, lambda call: call())
+    shard = comparison.agreed_shard(shard_of(loader, Sharing(worker, 3, "shuffled", None, 1)), [] if verdicts is None else verdicts)
+    count, found = shard.count(), [each.tolist() if torch.is_tensor(each) else each for each in shard.batches((1, 0), skip)]
+    assert count in (None, len(found) + skip)
+    return found
+
+
+def prompts(count, repeats):
+    """As GRPO's sampler: two generations for each prompt, and each batch several times."""
+    return [prompt for prompt in range(count) for _ in range(2 * repeats)]
+
+
+@pytest.mark.parametrize("count", [6, 8])
+@pytest.mark.parametrize("stream", [False, True])
+def test_the_repeats_of_a_batch_go_to_one_worker(count, stream):
+    loader = DataLoader(range(count), 2, sampler=prompts(count, 4))
+    for worker in range(3):
+        expected = [[worker] * 2] * 4 + [[worker + 3] * 2] * 4
+        assert agreed(chain(loader) if stream else loader, worker) == expected
+        assert agreed(chain(loader) if stream else loader, worker, skip=3) == expected[3:]
+
+
+def test_a_repeating_stream_with_a_length_keeps_it():
+    stream = iter(DataLoader(range(8), 2, sampler=prompts(8, 4)))
+    assert [batch[0] for batch in agreed(stream, 1)] == [1] * 4 + [4] * 4 + [7] * 3
+
+
+def test_a_stream_of_prompts_repeats_batches_with_any_fields():
+    rows = [[{"prompt": f"/{number // 2}", "answer": None}] for number in range(12)]
+    assert agreed(iter(rows), 1) == [rows[2], rows[2], rows[8], rows[8]]
+
+
+def test_equal_batches_by_chance_are_no_repeats():
+    assert agreed(iter([0, 0, 1, 1, 2, 3, 3, 4, 4]), 1) == [0, 2, 4]
+    assert agreed(repeat(7, 6), 1) == [7, 7]
+    assert len(agreed((object() for _ in range(6)), 1)) == 2
+
+
+def test_an_ordinary_stream_is_not_read_ahead():
+    stream = iter(range(100))
+    shard = shard_of(stream, Sharing(0, 3, "shuffled", None, 1))
+    DataComparison(lambda _, mine: [mine], pytest.fail, lambda call: call()).agreed_shard(shard, [])
+    assert (next(shard.batches((1, 0))), next(stream)) == (0, 3)
+
+
+def test_the_last_batches_are_dropped_where_torchrun_drops_them():
+    under_torchrun = DataLoader(range(68), 4, sampler=DistributedSampler(range(68), 3, 0), drop_last=True)
+    assert len(agreed(DataLoader(range(68), 4, drop_last=True), 0)) == len(under_torchrun) == 5
+    sampler = type("RepeatSampler", (list,), {"repeat_count": 1})(prompts(5, 1))
+    assert agreed(DataLoader(range(5), 2, sampler=sampler), 1) == [[1, 1]]
+    assert agreed(DataLoader(range(4), 2, drop_last=True), 2) == [[0, 1]]  # Too few batches are still padded.
+
+
+def test_the_workers_of_an_earlier_release_decide_how_batches_are_shared():
+    def earlier(facts):
+        return {key: value for key, value in facts.items() if key != "repeats"}
+
+    loader, verdicts = DataLoader(range(4), 2, sampler=prompts(4, 2), drop_last=True), []
+    single = [[1, 1], [2, 2], [0, 0]]
+    assert agreed(loader, 2, verdicts, [earlier]) == single
+    assert agreed(loader, 2, [earlier(verdicts[0])]) == single

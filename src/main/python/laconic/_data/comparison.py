@@ -5,8 +5,8 @@ from __future__ import annotations
 import hashlib
 import math
 import os
-from collections.abc import Iterator, Mapping
-from itertools import islice
+from collections.abc import Hashable, Iterator, Mapping
+from itertools import chain, islice
 from typing import Any, Callable
 
 import numpy as np
@@ -23,13 +23,22 @@ FIELDS = 8
 LOADERS = 8
 """At most so many loaders of different lengths are compared. A script may make a new one for each epoch."""
 
+RUNS, BATCHES, BYTES = 16, 4096, 2**28
+"""The search for repeated batches ends after so many runs of equal batches, batches, or bytes."""
+
 TOLERANCE = 1e-4
 """Relative. Other CPUs may round differently."""
 
 OWN = "set problem.split = own if each worker has data of its own"
 
 Verdict = dict[str, Any]
-"""`signatures` of all workers' loaders, whether each has its `own` batches, the `longest` of these, and sample `rows`."""
+"""`signatures` of all workers' loaders, whether each has its `own` batches, the `longest` of these, and sample `rows`.
+
+`repeats` is that of `Shard`. Earlier releases do not write it.
+"""
+
+Opening = tuple[Any, int]
+"""A summary of a loader's first batches, and how often in a row the loader gives each batch."""
 
 
 class DataComparison:
@@ -47,17 +56,22 @@ class DataComparison:
         """The shard to use. verdicts: of the run so far. They are in the checkpoint, so a restarted worker follows them too."""
         if shard.sharing.workers == 1:
             return shard
-        if isinstance(shard, Stream):  # Reading may consume a stream, so the pass itself supplies the first batch.
-            shard.differs = lambda batch: bool(self._verdict(shard, verdicts, lambda: _summaries(batch))["own"])
+        if isinstance(shard, Stream):  # Reading may consume a stream, so the pass itself supplies the first batches.
+            shard.differs = lambda batches: bool(self._followed(shard, verdicts, lambda: _stream_opening(batches))["own"])
             return shard
-        verdict = self._verdict(shard, verdicts, lambda: _first_indexes(shard))
+        verdict = self._followed(shard, verdicts, lambda: _sampler_opening(shard))
         if not verdict["own"]:
             return shard
         whole = Whole(shard.loader, shard.inner, shard.sharing)
         whole.longest = verdict["longest"]
         return whole
 
-    def _verdict(self, shard: Shard, verdicts: list[Verdict], first: Callable[[], Any]) -> Verdict:
+    def _followed(self, shard: Shard, verdicts: list[Verdict], opening: Callable[[], Opening]) -> Verdict:
+        verdict = self._verdict(shard, verdicts, opening)
+        shard.repeats = verdict.get("repeats")
+        return verdict
+
+    def _verdict(self, shard: Shard, verdicts: list[Verdict], opening: Callable[[], Opening]) -> Verdict:
         signature = f"{type(shard).__name__} {length(shard.loader)} {length(_rows_of(shard))}"
         new = signature not in self._seen
         self._seen.add(signature)
@@ -67,13 +81,17 @@ class DataComparison:
                 self._warn(f"Worker {shard.sharing.worker} has other rows than the run began with.")
             return known
         if len(verdicts) == LOADERS:
-            return {"own": isinstance(shard, Whole) or verdicts[-1]["own"], "longest": None}
+            own = isinstance(shard, Whole) or verdicts[-1]["own"] and not isinstance(shard, FixedRows)
+            return {"own": own, "longest": None, "repeats": verdicts[-1].get("repeats")}
+        found = opening()  # in all processes, because a sampler may count its passes
+        first, repeats = self._from_leader(lambda: found) if shard.sharing.processes > 1 else found
         mine = {
             "signature": signature,
             "batches": length(shard.loader),
             "count": length(_rows_of(shard)),
             "rows": _sample(shard),
-            "first": self._from_leader(first) if shard.sharing.processes > 1 else first(),
+            "first": first,
+            "repeats": repeats,
         }
         facts = {k: each for k, each in enumerate(self._gather(f"data {len(verdicts)}", mine)) if each}
         verdicts.append(self._decide(shard, mine, facts or {shard.sharing.worker: mine}))
@@ -101,7 +119,9 @@ class DataComparison:
                 " each pass, so the shorter loaders start again."
             )
         signatures = sorted({each["signature"] for each in [mine, *facts.values()]})
-        return {"signatures": signatures, "own": own, "longest": max(lengths, default=None), "rows": reference["rows"]}
+        repeats = reference["repeats"] if all("repeats" in each for each in facts.values()) else None
+        longest = max(lengths, default=None)
+        return {"signatures": signatures, "own": own, "longest": longest, "rows": reference["rows"], "repeats": repeats}
 
 
 def _check_rows(worker: int, facts: dict[str, Any], other: int, others: dict[str, Any]) -> None:
@@ -145,11 +165,35 @@ def _sample(shard: Shard) -> dict[str, Any]:
     }
 
 
-def _first_indexes(shard: Shard) -> Any:
-    """A summary of the sampler's first batches under a common seed; None if there is nothing to compare."""
+def _sampler_opening(shard: Shard) -> Opening:
+    """Of the sampler under a common seed. The summary is None if there is nothing to compare."""
     if not isinstance(shard, Sampled) or isinstance(shard, FixedRows) or isinstance(shard.sampler(), Iterator):
-        return None
-    return _summaries(list(islice(shard.common(shard.sampler(), ("order",)), shard.sharing.workers)))
+        return None, 1
+    batches = shard.common(shard.sampler(), ("order",))
+    first = list(islice(batches, shard.sharing.workers))
+    return _summaries(first), _repeats(chain(first, batches))
+
+
+def _stream_opening(batches: Iterator[Any]) -> Opening:
+    first = next(batches)
+    return _summaries(first), _repeats(chain([first], batches))
+
+
+def _repeats(batches: Iterator[Any]) -> int:
+    """How often in a row each batch comes: 3 for a a a b b b. It is 1 if all batches are equal.
+
+    Two different batches at the start end the search, so an ordinary loader is not read ahead.
+    """
+    starts, previous, size = [], None, 0
+    for at, batch in enumerate(islice(batches, BATCHES)):
+        fields = list(_fields(batch))
+        content = [_summary(each) or (each if isinstance(each, Hashable) and not torch.is_tensor(each) else object()) for each in fields]
+        if content != previous:
+            starts.append(at)
+        previous, size = content, size + sum(getattr(each, "nbytes", 0) for each in fields)
+        if math.gcd(*starts) == 1 or len(starts) > RUNS or size > BYTES:
+            break
+    return math.gcd(*starts) or 1
 
 
 def _summaries(row: Any) -> list[Any]:

@@ -1,14 +1,14 @@
 """Splits the batches of a script's loader among the workers, with one strategy for each kind of loader.
 
 The script's own loader loads them. All workers draw one order from a common seed, and each takes every n-th batch of it.
-The first batches of the order pad its end, so all workers get the same number.
+All workers get the same number: the first batches of the order pad its end, or the last ones are dropped.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import contextmanager
-from itertools import chain, count, islice
+from itertools import chain, count, cycle, islice
 from typing import Any, Callable, NamedTuple
 from weakref import WeakKeyDictionary
 
@@ -31,6 +31,9 @@ Address = tuple[object, ...]
 """Identifies a pass, and seeds its order. It is the same in all workers."""
 
 BY_CLASS = ("by-label", "dirichlet")
+FIXED = ("contiguous", *BY_CLASS)
+"""The splits that give a worker the same rows in every pass."""
+
 WRAPPERS_DEEP = 3
 
 
@@ -71,28 +74,34 @@ def shard_of(loader: Any, sharing: Sharing) -> Shard:
     if sharing.split == "own" or sharing.workers == 1:
         return Whole(loader, inner, sharing)
     if inner is not None and not isinstance(inner.dataset, IterableDataset):
-        sampler = _row_sampler(inner)
-        if isinstance(sampler, DistributedSampler) and sampler.num_replicas == sharing.processes:
-            if sampler.rank != sharing.process:
-                raise UsageError("the DistributedSampler is not that of the worker's process group: make it without rank=")
-        elif isinstance(sampler, DistributedSampler) and sampler.num_replicas > 1:
-            if (sampler.num_replicas, sampler.rank) != (sharing.workers, sharing.worker):
-                raise UsageError(
-                    f"the DistributedSampler is that of rank {sampler.rank} of {sampler.num_replicas}, this is worker"
-                    f" {sharing.worker} of {sharing.workers}: leave it out, because Laconic shares the rows"
-                )
+        if _is_shared_among_workers(_row_sampler(inner), sharing) and sharing.split not in FIXED:
             return Whole(loader, inner, sharing)
         if length(loader) in (None, length(inner)):  # A wrapper of another length does not pass batches on one by one.
-            if sharing.split != "shuffled" and _is_plain(inner):
-                return FixedRows(loader, inner, sharing)
-            if sharing.split in BY_CLASS:
-                raise UsageError(f"split = {sharing.split} contradicts the DataLoader's own sampler: give it shuffle=True instead")
-            return Sampled(loader, inner, sharing)
-    if sharing.split in BY_CLASS:
-        raise UsageError(f"split = {sharing.split} needs rows with numbers: a DataLoader whose data set has __getitem__")
-    if inner is None and hasattr(loader, "__getitem__") and length(loader) is not None and not isinstance(loader, Mapping):
-        return Block(loader, inner, sharing)
-    return Stream(loader, inner, sharing)
+            if sharing.split not in FIXED:
+                return Sampled(loader, inner, sharing)
+            if not _is_plain(inner):
+                raise UsageError(
+                    f"split = {sharing.split} contradicts the DataLoader's own sampler: give it shuffle=True instead, or leave"
+                    " problem.split out"
+                )
+            return FixedRows(loader, inner, sharing.among_processes())
+    sequence = inner is None and hasattr(loader, "__getitem__") and length(loader) is not None and not isinstance(loader, Mapping)
+    if sharing.split in (BY_CLASS if sequence else FIXED):
+        raise _needs_numbers(sharing)
+    return (Block if sequence else Stream)(loader, inner, sharing)
+
+
+def check_unshared(sharing: Sharing) -> None:
+    """Refuses a split that a script cannot follow, because the script draws its batches itself."""
+    if sharing.split in FIXED and sharing.workers * sharing.processes > 1:
+        raise UsageError(f"split = {sharing.split} needs a loader in run.shard(…), and the script has none: leave problem.split out")
+
+
+def _needs_numbers(sharing: Sharing) -> UsageError:
+    return UsageError(
+        f"split = {sharing.split} needs rows with numbers: a DataLoader whose data set has __getitem__, and whose batches reach the"
+        " loop one by one; or leave problem.split out"
+    )
 
 
 class Shard:
@@ -103,11 +112,22 @@ class Shard:
         self.loader, self.inner, self.sharing = loader, inner, sharing
         owners = [inner, inner.batch_sampler, _row_sampler(inner)] if inner is not None else []
         self._generators = generators_of(*owners)
+        self.repeats: int | None = 1
+        """How often in a row the loader gives each batch. These batches go to one worker.
+
+        None in a run that an earlier release began or takes part in. Such a release takes single batches, and always pads.
+        """
 
     def count(self) -> int | None:
         """The number of batches of each worker; None if the loader has no length."""
-        total = length(self.loader)
+        total, repeats = length(self.loader), self.repeats or 1
+        if total and self._drops():
+            return max(1, total // (repeats * self.sharing.workers)) * repeats
         return None if total is None else -(-total // self.sharing.workers)
+
+    def _drops(self) -> bool:
+        """Whether the last batches are left out where they do not suffice for all workers. A pass keeps its first turn."""
+        return (self.repeats or 1) > 1
 
     def batch_size(self) -> int | None:
         """None if unknown."""
@@ -147,12 +167,13 @@ class Shard:
             yield from drawn
 
     def _turns(self, items: Iterator[Any]) -> Iterator[Any]:
-        """Every n-th item, padded with the first items so that all workers get the same number."""
-        worker, workers = self.sharing.worker, self.sharing.workers
-        first = turn = list(islice(items, workers))
-        while turn:
-            yield turn[worker] if worker < len(turn) else first[(worker - len(turn)) % len(first)]
-            turn = list(islice(items, workers))
+        """Every n-th item with its repeats. All workers get the same number."""
+        repeats = self.repeats or 1
+        start, size = self.sharing.worker * repeats, self.sharing.workers * repeats
+        first = turn = list(islice(items, size))
+        while turn and (turn is first or len(turn) == size or not self._drops()):
+            yield from islice(chain(turn, cycle(first)), start, start + repeats)
+            turn = list(islice(items, size))
 
 
 class Whole(Shard):
@@ -186,14 +207,26 @@ class Block(Shard):
 class Stream(Shard):
     """Every n-th batch of an iterable without row numbers. Each worker reads all batches."""
 
-    differs: Callable[[Any], bool] | None = None
-    """Takes the first batch, and returns whether each worker has a stream of its own."""
+    differs: Callable[[Iterator[Any]], bool] | None = None
+    """Reads the first batches, sets `repeats`, and returns whether each worker has a stream of its own."""
+
+    def _drops(self) -> bool:
+        """A stream with a length keeps its count, which the script may have read before the repeats were known."""
+        return super()._drops() and length(self.loader) is None
 
     def _batches(self, address: Address, unloaded: int) -> Iterator[Any]:
         items = self.common(self.loader, address)
-        first = list(islice(items, 1))
-        items = chain(first, items)
-        return items if first and self.differs and self.differs(first[0]) else self._turns(items)
+        read = list(islice(items, 1))
+
+        def ahead() -> Iterator[Any]:
+            yield read[0]
+            for item in items:
+                read.append(item)
+                yield item
+
+        if read and self.differs and self.differs(ahead()):
+            return chain(read, items)
+        return islice(self._turns(chain(read, items)), self.count() if (self.repeats or 1) > 1 else None)
 
 
 class Sampled(Shard):
@@ -205,7 +238,15 @@ class Sampled(Shard):
         """The sampler that gives the loader the row numbers of each batch."""
         return getattr(self.inner, _sampler_name(self.inner))
 
+    def _drops(self) -> bool:
+        """As under torchrun. TRL's `RepeatSampler` drops the prompts that do not fill a batch in every process."""
+        by_sampler = getattr(self.sampler(), "drop_last", False) or hasattr(_row_sampler(self.inner), "repeat_count")
+        return super()._drops() or bool(self.repeats and by_sampler)
+
     def _order(self, address: Address, sampler: Any) -> Iterator[Any]:
+        rows = _row_sampler(self.inner)
+        if self.repeats and _is_seedable(rows):  # Its own count of the epochs starts again in a restarted worker.
+            rows.initial_seed = seed_of(*address) - rows.epoch
         return self._turns(self.common(sampler, address))
 
     def _skips_unloaded(self, exactly: bool) -> bool:
@@ -222,6 +263,8 @@ class Sampled(Shard):
             iterator = iter(self.loader)
             batch = list(islice(iterator, 1))
         if not proxy.used:  # The loader took its sampler earlier, as one with persistent workers does.
+            if self.sharing.split in FIXED:
+                raise _needs_numbers(self.sharing)
             yield from self._turns(self.common(self.loader, address))
             return
         while batch:
@@ -257,7 +300,8 @@ class FixedRows(Sampled):
 
     def _order(self, address: Address, sampler: Any) -> Iterator[Any]:
         rows, size = self._rows()
-        if isinstance(sampler.sampler, RandomSampler):
+        row_sampler = _row_sampler(self.inner)
+        if isinstance(row_sampler, RandomSampler) or getattr(row_sampler, "shuffle", False):
             rows = generator(seed_of(*address, self.sharing.worker)).permutation(rows)
         rows = np.resize(rows, size)
         for at in range(0, size, sampler.batch_size):
@@ -312,7 +356,36 @@ def _sampler_name(loader: DataLoader[Any]) -> str:
 
 def _row_sampler(loader: DataLoader[Any]) -> Any:
     """With a batch sampler of the script's, `loader.sampler` is not used."""
-    return loader.sampler if loader.batch_sampler is None else getattr(loader.batch_sampler, "sampler", None)
+    return loader.sampler if loader.batch_sampler is None else getattr(_batch_sampler(loader), "sampler", None)
+
+
+def _batch_sampler(loader: DataLoader[Any]) -> Any:
+    """The batch sampler without the wrappers of Laconic, and of Accelerate in a group of processes."""
+    sampler: Any = loader.batch_sampler
+    sampler = sampler.original if isinstance(sampler, _SamplerProxy) else sampler
+    return sampler.batch_sampler if type(sampler).__name__ == "BatchSamplerShard" else sampler
+
+
+def _is_seedable(sampler: Any) -> bool:
+    """Whether this is Accelerate's shuffle, which Hugging Face's trainers use."""
+    return type(sampler).__name__ == "SeedableRandomSampler"
+
+
+def _is_shared_among_workers(sampler: Any, sharing: Sharing) -> bool:
+    """Whether a DistributedSampler or its like, such as timm's `RepeatAugSampler`, gives only this worker's rows."""
+    name, rank, ranks = type(sampler).__name__, getattr(sampler, "rank", None), getattr(sampler, "num_replicas", None)
+    if rank is None or ranks is None:
+        return False
+    if ranks == sharing.processes:
+        if rank != sharing.process:
+            raise UsageError(f"the {name} is not that of the worker's process group: make it without rank=")
+        return False
+    if ranks > 1 and (rank, ranks) != (sharing.worker, sharing.workers):
+        raise UsageError(
+            f"the {name} is that of rank {rank} of {ranks}, this is worker {sharing.worker} of {sharing.workers}: leave it out,"
+            " because Laconic shares the rows"
+        )
+    return bool(ranks > 1)
 
 
 def _is_shared_in_group(loader: Any, inner: DataLoader[Any] | None, processes: int) -> bool:
@@ -324,13 +397,15 @@ def _is_shared_in_group(loader: Any, inner: DataLoader[Any] | None, processes: i
 
 
 def _is_plain(loader: DataLoader[Any]) -> bool:
-    """Whether a pass has every row once, in batches of one size."""
+    """Whether a pass has every row once, in batches of one size. The pass may be shared among processes."""
     sampler = _row_sampler(loader)
+    rows = sampler.dataset if type(sampler) is DistributedSampler else sampler
     return (
-        type(loader.batch_sampler) is BatchSampler
-        and type(sampler) in (SequentialSampler, RandomSampler)
+        type(_batch_sampler(loader)) is BatchSampler
+        and not getattr(loader.batch_sampler, "split_batches", False)
+        and (type(sampler) in (SequentialSampler, RandomSampler, DistributedSampler) or _is_seedable(sampler))
         and not getattr(sampler, "replacement", False)
-        and len(sampler) == length(loader.dataset)
+        and length(rows) == length(loader.dataset)
     )
 
 

@@ -13,7 +13,7 @@ from typing import Any
 from laconic._channel import group
 from laconic._data import generators
 from laconic._data.comparison import DataComparison
-from laconic._data.shard import Block, Shard, Whole, shard_of
+from laconic._data.shard import Block, Shard, Whole, check_unshared, shard_of
 from laconic._loop.loop import Loop
 from laconic.errors import UsageError
 
@@ -145,6 +145,9 @@ class Passes:
             return
         self._described = True
         loop, shard = self._loop, self._newest
+        if not shard and not self.has_common_seed:  # With a common seed the script has a run.shard that is still to come.
+            with loop.reporting_errors():
+                check_unshared(loop.sharing)
         exchanged, total = len(loop.trained.parameters), len(list(loop.model.parameters()))
         buffers = sum(buffer.is_floating_point() for buffer in loop.model.buffers())
         parts = [
