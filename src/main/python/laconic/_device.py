@@ -115,13 +115,25 @@ def seed_generators(seed: int) -> None:
 
 
 def generator_states() -> tuple[torch.Tensor, ...]:
-    """The state of the current GPU's generator; empty if the script uses no GPU."""
-    return (torch.cuda.get_rng_state(),) if torch.cuda.is_initialized() else ()  # type: ignore[no-untyped-call]
+    """The states of all generators that `seed_generators` seeds, the current GPU's first."""
+    if torch.cuda.is_initialized():  # type: ignore[no-untyped-call]
+        return tuple(map(torch.cuda.get_rng_state, _gpus()))
+    return (torch.mps.get_rng_state(),) if torch.backends.mps.is_available() else ()
 
 
 def restore_generators(states: Sequence[torch.Tensor]) -> None:
+    """The states may come from another machine. Those of another kind of accelerator have another size, and are left out."""
     if states and torch.cuda.is_available():
-        torch.cuda.set_rng_state(states[0])
+        if len(states[0]) == len(torch.cuda.get_rng_state()):
+            for state, gpu in zip(states, _gpus()):
+                torch.cuda.set_rng_state(state, gpu)
+    elif states and torch.backends.mps.is_available() and len(states[0]) == len(torch.mps.get_rng_state()):
+        torch.mps.set_rng_state(states[0])
+
+
+def _gpus() -> list[int]:
+    current = torch.cuda.current_device()
+    return sorted(range(torch.cuda.device_count()), key=lambda gpu: gpu != current)
 
 
 def version(tensor: torch.Tensor) -> int:
