@@ -153,7 +153,7 @@ def _sample(shard: Shard) -> dict[str, Any]:
     numbers = sorted(set(generator(0).randint(len(data), size=ROWS).tolist()))
     readings = []
     for _ in range(2):
-        with RandomStream(("rows",)):
+        with RandomStream(("rows",), accelerators=False):  # GPUs of two types draw different numbers from one seed.
             try:
                 readings.append([_summaries(data[number]) for number in numbers])
             except (LookupError, TypeError, NotImplementedError):  # Its sampler gives it other keys than row numbers.

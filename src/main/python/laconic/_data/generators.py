@@ -39,10 +39,10 @@ def _seed_cpu(seed: int) -> None:
         sys.modules["torch"].default_generator.manual_seed(seed)
 
 
-def states(cuda: bool = True) -> tuple[Any, ...]:
+def states(accelerators: bool = True) -> tuple[Any, ...]:
     torch = sys.modules["torch"]
     found = random.getstate(), np.random.get_state(), torch.get_rng_state()
-    return (*found, *_accelerators().generator_states()) if cuda else found
+    return (*found, *_accelerators().generator_states()) if accelerators else found
 
 
 def restore(saved: tuple[Any, ...]) -> None:
@@ -98,16 +98,19 @@ def _set_state(generator: Any, state: Any) -> None:
 class RandomStream:
     """A separate sequence of random numbers. Each `with` block continues it, and leaves the script's generators as they were."""
 
-    def __init__(self, address: tuple[object, ...], generators: Sequence[Any] = ()) -> None:
-        """generators: further ones that belong to the sequence, besides the global ones."""
-        self._generators = generators
+    def __init__(self, address: tuple[object, ...], generators: Sequence[Any] = (), accelerators: bool = True) -> None:
+        """generators: further ones that belong to the sequence, besides the global ones. accelerators: whether theirs do."""
+        self._generators, self._accelerators = generators, accelerators
         self._inactive = self._states()
-        _seed_cpu(seed_of(*address))
+        if accelerators:
+            seed_all(*address)
+        else:
+            _seed_cpu(seed_of(*address))
         seed_each(generators, *address)
         self._swap()
 
     def _states(self) -> tuple[tuple[Any, ...], list[Any]]:
-        return states(cuda=False), [_state(generator) for generator in self._generators]
+        return states(self._accelerators), [_state(generator) for generator in self._generators]
 
     def _swap(self) -> None:
         (shared, further), self._inactive = self._inactive, self._states()
