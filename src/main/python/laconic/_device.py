@@ -36,7 +36,7 @@ def synchronize(devices: Iterable[torch.device]) -> None:
 
 def to_host(tensor: torch.Tensor, copy: bool = False) -> torch.Tensor:
     """Waits for the device. Without `copy`, a tensor on the host is returned as it is."""
-    return tensor.detach().to("cpu", copy=copy)
+    return tensor.detach().clone() if copy and is_on_host(tensor) else tensor.detach().cpu()
 
 
 def upload(values: torch.Tensor, device: torch.device, pin: bool = False) -> torch.Tensor:
