@@ -2,5 +2,7 @@
 FROM python:3.12-slim
 COPY laconic_training-*.whl /wheels/
 RUN pip install --no-cache-dir "$(ls /wheels/*.whl)[java,torch]"
+# GKE mounts the GPU's driver here. Without it PyTorch finds no GPU, and a script may train on the CPU.
+ENV LD_LIBRARY_PATH=/usr/local/nvidia/lib64
 WORKDIR /srv
 COPY train.py .

@@ -130,6 +130,12 @@ class KubernetesFilesTest {
     }
 
     @Test
+    void theTrainingImageFindsTheDriverThatGkeMounts() throws IOException {
+        assertThat(Files.readAllLines(FILES.resolve("train/Dockerfile")))
+                .contains("ENV LD_LIBRARY_PATH=/usr/local/nvidia/lib64");
+    }
+
+    @Test
     void unknownFieldsAndWrongTypesAreFound() throws IOException {
         JsonObject deployment = objects().stream()
                 .filter(it -> kind(it).equals("apps/v1 Deployment"))
