@@ -374,4 +374,21 @@ class ModelProcessTest {
                     .join();
         }
     }
+
+    @ParameterizedTest
+    @ValueSource(longs = {(1L << 31) - 1, 1L << 31, 1L << 32})
+    void aMessageOfTwoGibibytesIsRefused(long length) throws IOException {
+        String script = """
+                import os, socket
+                channel = socket.socket(socket.AF_UNIX)
+                channel.connect(os.environ["LACONIC_SOCKET"])
+                channel.makefile().readline()
+                channel.sendall(b'{"progress": true, "publish": "buffers", "round": 0, "bytes": %d}\\n')
+                """.formatted(length);
+        try (ModelProcess process = start(script, ModelProcess.TIMEOUT)) {
+            assertThat(sentence(process.begun()))
+                    .isEqualTo("train.py sends " + length
+                            + " bytes of buffers or state in one message: less than 2 GiB are possible");
+        }
+    }
 }

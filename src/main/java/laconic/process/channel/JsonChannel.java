@@ -34,6 +34,9 @@ public final class JsonChannel implements Closeable {
 
     public static final byte[] NO_BYTES = {};
 
+    /** The length of the longest Java array. */
+    private static final int BYTES_MAX = Integer.MAX_VALUE - 8;
+
     private static final int WRITE_BYTES = 1 << 18;
     private static final ObjectMapper JSON = JsonMapper.builder()
             .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS) // a loss may be NaN
@@ -129,14 +132,29 @@ public final class JsonChannel implements Closeable {
         }
         timeout.recordReplyTime(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
         JsonNode fields = JSON.readTree(line.toByteArray());
-        byte[] bytes =
-                new byte[fields.path("bytes").isInt() ? fields.get("bytes").intValue() : 0];
+        byte[] bytes = new byte[announcedBytes(fields.path("bytes"))];
         for (int at = 0; at < bytes.length; ) {
             int count = Math.min(fillBuffer().remaining(), bytes.length - at);
             receiveBuffer.get(bytes, at, count);
             at += count;
         }
         return new Line(fields, bytes);
+    }
+
+    /** Refuses more bytes than an array holds. The process ends, because the rest of its message stays unread. */
+    private int announcedBytes(JsonNode length) throws IOException {
+        if (!length.isIntegralNumber()) {
+            return 0;
+        }
+        if (length.isInt() && length.intValue() <= BYTES_MAX) {
+            return length.intValue();
+        }
+        channel.close();
+        source.end(true);
+        throw new ProcessException(
+                source + " sends " + length + " bytes of buffers or state in one message: less than 2 GiB are possible",
+                source.output(),
+                ScriptExit.REFUSED);
     }
 
     /** Blocks until the receive buffer has at least one byte, and returns it. */
