@@ -32,6 +32,7 @@ final class RunText {
     private final PrintWriter out;
     private final PrintWriter err;
     private final Set<String> shown = new HashSet<>();
+    private final Set<String> devices = new HashSet<>();
     private boolean understood;
 
     /** @param experiment as requested, before assembly */
@@ -65,6 +66,10 @@ final class RunText {
         PrintWriter lines = options.json() ? err : out;
         if (script.kind() == Report.Script.Kind.OUTPUT && script.worker() == 0) {
             lines.print(script.text());
+        } else if (script.namesDevices()) {
+            if (devices.add(script.text())) { // A worker that returns names them again.
+                lines.println("  " + script.text());
+            }
         } else if (script.kind() == Report.Script.Kind.UNDERSTOOD && !understood) {
             understood = true;
             lines.println("  " + script.text());

@@ -156,6 +156,13 @@ public sealed interface Report {
         /** Begins the text of a {@link Kind#CHOICE}. */
         public static final String CHOSEN = "# Laconic has chosen ";
 
+        /** Begins the {@link Kind#UNDERSTOOD} text that names the workers' devices. Earlier releases could not decode a new kind. */
+        public static final String DEVICES = "devices = ";
+
+        public boolean namesDevices() {
+            return kind == Kind.UNDERSTOOD && text.startsWith(DEVICES);
+        }
+
         /** The sentence of the choice in a report's text or an experiment file; empty if there is none. */
         public static String choiceIn(String text) {
             return text.lines()

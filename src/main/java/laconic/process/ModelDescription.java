@@ -22,6 +22,7 @@ import laconic.process.vector.StoredVector;
  * @param memory the process's memory use in bytes; 0 if not reported
  * @param hasFloat64 whether a training loop has a float64 parameter
  * @param precision in which the process exchanges its parameters
+ * @param device where the process computes
  */
 public record ModelDescription(
         List<Layer> layers,
@@ -35,7 +36,8 @@ public record ModelDescription(
         boolean ends,
         long memory,
         boolean hasFloat64,
-        Precision precision) {
+        Precision precision,
+        Device device) {
 
     /** Limited by the length of a Java array. */
     static final int DIMENSION_MAX = Integer.MAX_VALUE - VectorTransfer.BLOCK * 2;
@@ -99,6 +101,8 @@ public record ModelDescription(
                 begun.path("ends").asBoolean(),
                 begun.path("memory").asLong(),
                 begun.path("float64").asBoolean(),
-                precision);
+                precision,
+                new Device(
+                        begun.path("device").asText(""), begun.path("device_id").asText("")));
     }
 }

@@ -253,7 +253,10 @@ public final class ModelProcesses implements AutoCloseable {
                         : count == 1 ? "" : " at most")
                 + ", with " + new ProcessRank(0, count).threads() + " of "
                 + Runtime.getRuntime().availableProcessors()
-                + " processors each";
+                + " processors each"
+                + (model.loop() || model.device().name().isEmpty()
+                        ? ""
+                        : ", on " + model.device().name());
     }
 
     /** Stops stateless processes until the next request, to free their resources. */

@@ -55,8 +55,8 @@ record ProcessLauncher(Script script, ScriptSetup setup, Duration timeout, List<
 
     /** Starts a worker's training loop, with its own output and state files. It must have {@code model}; null for the first process. */
     ModelProcess loop(int worker, ProcessRank rank, ModelDescription model) throws IOException {
-        Map<String, String> variables =
-                new HashMap<>(new ProcessRank(rank.number(), rank.processes(), script.groupSize()).loopEnvironment());
+        Map<String, String> variables = new HashMap<>(
+                new ProcessRank(rank.number(), rank.processes(), script.groupSize()).loopEnvironment(setup.workers()));
         variables.put(Script.RANK, Integer.toString(worker));
         variables.put("LACONIC_WORKERS", Integer.toString(setup.workers()));
         variables.put("LACONIC_RANGE", Integer.toString(setup.range()));

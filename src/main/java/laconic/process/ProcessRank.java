@@ -36,32 +36,49 @@ record ProcessRank(int number, int processes, int group) {
     /** {@code given} is this JVM's environment, and {@code devices} the directory of device files. */
     Map<String, String> environment(Map<String, String> given, Path devices) {
         Map<String, String> variables = new HashMap<>();
-        if (processes * group == 1) {
-            return variables;
+        if (processes * group > 1) {
+            variables.put(THREADS, Integer.toString(Math.min(threads(), threadsAllowed(given))));
+            variables.putAll(accelerators(given, devices));
         }
-        variables.put(THREADS, Integer.toString(Math.min(threads(), threadsAllowed(given))));
+        return variables;
+    }
+
+    /** The variable that shows each process of the group one accelerator; empty if the machine has none. */
+    private Map<String, String> accelerators(Map<String, String> given, Path devices) {
         String name = given.containsKey(HIP) || given.containsKey(ROCR) && !given.containsKey(CUDA) ? HIP : CUDA;
         // Both runtimes count the devices that they may use from 0, whatever their files or ROCm's own list call them.
         List<String> accelerators = given.containsKey(name)
                 ? names(given.get(name))
                 : numbers(name.equals(HIP) ? names(given.get(ROCR)).size() : nvidiaDevices(devices));
-        if (!accelerators.isEmpty()) {
-            variables.put(
-                    name,
-                    IntStream.range(number * group, (number + 1) * group)
-                            .mapToObj(process -> accelerators.get(process % accelerators.size()))
-                            .distinct()
-                            .collect(Collectors.joining(",")));
+        if (accelerators.isEmpty()) {
+            return Map.of();
         }
-        return variables;
+        return Map.of(
+                name,
+                IntStream.range(number * group, (number + 1) * group)
+                        .mapToObj(process -> accelerators.get(process % accelerators.size()))
+                        .distinct()
+                        .collect(Collectors.joining(",")));
     }
 
-    /** The environment of a training loop, which divides the cores anew once it knows all workers of its machine. */
-    Map<String, String> loopEnvironment() {
-        Map<String, String> variables = environment();
+    /**
+     * The environment of a training loop, which divides the cores anew once it knows all workers of its machine.
+     *
+     * @param workers of the whole run. Several workers see one accelerator for each process, even if each is alone on its machine: a
+     *     trainer multiplies its batch size by the accelerators that it sees
+     */
+    Map<String, String> loopEnvironment(int workers) {
+        return loopEnvironment(workers, System.getenv(), Path.of("/dev"));
+    }
+
+    Map<String, String> loopEnvironment(int workers, Map<String, String> given, Path devices) {
+        Map<String, String> variables = environment(given, devices);
+        if (workers > 1) {
+            variables.putAll(accelerators(given, devices));
+        }
         // A process that sees one accelerator finds it as number 0.
         boolean seesOne = variables.containsKey(CUDA) || variables.containsKey(HIP);
-        String allowed = Integer.toString(threadsAllowed(System.getenv()));
+        String allowed = Integer.toString(threadsAllowed(given));
         variables.put("LACONIC_LOCAL_RANK", Integer.toString(seesOne ? 0 : number));
         variables.put(
                 "LACONIC_CORES",

@@ -39,6 +39,9 @@ public final class TrainingLoop implements RoundSettings.Worker {
     /** The only key whose values are gathered anew in each round. */
     private static final String WAITING = "waiting";
 
+    /** Call to a worker: returns its {@link Device} once its script has started. */
+    private static final String DEVICE = "device";
+
     /** How long an export waits for a worker that is between two rounds. */
     private static final long NEXT_ROUND_SECONDS = 30;
 
@@ -110,6 +113,16 @@ public final class TrainingLoop implements RoundSettings.Worker {
         process.joinRun(settings);
         if (automatic != null && settings.folder() != null) {
             automatic.readStored(settings.folder().resolve("worker-" + worker + ".choice"));
+        }
+        if (worker == 0) {
+            callAll(DEVICE).thenAccept(this::announceDevices);
+        }
+    }
+
+    private void announceDevices(List<byte[]> replies) {
+        String devices = Device.describe(replies.stream().map(Device::of).toList());
+        if (!devices.isEmpty()) {
+            published.addNotice(Report.Script.Kind.UNDERSTOOD, Report.Script.DEVICES + devices);
         }
     }
 
@@ -272,6 +285,10 @@ public final class TrainingLoop implements RoundSettings.Worker {
             case "tensors" ->
                 process.state(("{\"tensors\":" + Long.parseLong(words[1]) + "}").getBytes(StandardCharsets.UTF_8));
             case "buffers" -> published.buffers(Long.parseLong(words[1]), Boolean.parseBoolean(words[2]));
+            case DEVICE ->
+                process.begun()
+                        .handle((model, e) ->
+                                model == null ? null : model.device().bytes());
             case "state" -> process.state(argument);
             case "stop" ->
                 CompletableFuture.completedFuture(JsonChannel.NO_BYTES).whenComplete((none, e) -> process.askToStop());

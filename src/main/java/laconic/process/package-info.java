@@ -8,7 +8,7 @@
  * <pre>
  * begin {protocol, seed, workers, split, steps, vectors, alpha}
  *                               → {dimension, layers: [{name, shape}], rows, test, state, digest, software, memory, loop,
- *                                  ends, range, spans, float64}
+ *                                  ends, range, spans, float64, device, device_id}
  * share {threads}               → {}; limits the process's compute threads
  * gradient {worker, round}      → {loss, rows}; the result is the gradient at x
  * steps {worker, round, count}  → {loss, rows, …}; the result is x − x′, where count steps lead from x to x′
@@ -17,7 +17,8 @@
  * </pre>
  *
  * The field {@code do} names the request. {@code alpha} is sent only for {@code split = dirichlet}. {@code memory} is in bytes, and
- * optional. {@code loss} is absent if no row of the batch has a target that counts. Lines {@code {progress: true}} may precede a reply. The
+ * optional, as are the fields of a {@link laconic.process.Device}.
+ * {@code loss} is absent if no row of the batch has a target that counts. Lines {@code {progress: true}} may precede a reply. The
  * reply may be {@code {error: a sentence}}, after which the process exits. It also exits when the channel closes.
  *
  * <p>A process that <b>serves</b> a model computes what is requested. <b>Its reply depends only on the request</b>. So several processes

@@ -61,7 +61,7 @@ final class ScriptRecord {
                     append(report.worker() == 0 ? name : name.replace(".", "-" + report.worker() + "."), report.text());
                 }
             }
-            case UNDERSTOOD -> understood = understood == null ? report.text() : understood;
+            case UNDERSTOOD -> understood = understood == null && !report.namesDevices() ? report.text() : understood;
             case WARNING -> {
                 String line = report.text().replaceAll("\\R", " ");
                 if (warnings.size() < WARNINGS_MAX && warnings.add(line)) {

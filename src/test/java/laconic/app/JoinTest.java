@@ -40,6 +40,16 @@ class JoinTest {
                     optimizer.zero_grad()
             """;
 
+    /** Makes a loop describe the GPUs that it may see as its device. */
+    private static final String ON_VISIBLE_GPUS = """
+            import json, os
+            dumps, visible = json.dumps, os.environ["CUDA_VISIBLE_DEVICES"]
+            def with_device(line, **options):
+                describes = isinstance(line, dict) and "software" in line
+                return dumps({**line, "device": f"GPU {visible}", "device_id": visible} if describes else line, **options)
+            json.dumps = with_device
+            """;
+
     /** Starts as many as {@code MEMBERS} says, as srun does, and fails if one of them does. */
     private static final String SRUN = """
             #!/usr/bin/env bash
@@ -70,13 +80,14 @@ class JoinTest {
         assertThat(Files.writeString(file, text).toFile().setExecutable(true)).isTrue();
     }
 
-    private void start(Map<String, String> variables, List<String> words) throws IOException, InterruptedException {
+    private String start(Map<String, String> variables, List<String> words) throws IOException, InterruptedException {
         ProcessBuilder program =
                 new ProcessBuilder(words).directory(directory.toFile()).redirectErrorStream(true);
         program.environment().putAll(variables);
         program.environment().merge("PATH", directory.resolve("bin") + ":", (path, bin) -> bin + path);
         ChildProcess ran = ChildProcess.run(program);
         assertThat(ran.code()).as(ran.stdout()).isZero();
+        return ran.stdout();
     }
 
     private String srun() {
@@ -116,6 +127,40 @@ class JoinTest {
                 Map.of("MEMBERS", "3"),
                 List.of(srun(), "laconic", "join", "--server", server, "--members", "3", "mine.conf"));
         assertThat(digest(directory.resolve("runs"))).isEqualTo(trainedHere("mine.conf"));
+    }
+
+    @Tag("long")
+    @Test
+    void eachWorkerSeesOneGpuAndTheRunSaysWhoSharesIt() throws Exception {
+        PythonScripts.assumePython("torch");
+        Files.writeString(directory.resolve("train.py"), ON_VISIBLE_GPUS + LOOP);
+        Map<String, String> machine = Map.of("MEMBERS", "2", "CUDA_VISIBLE_DEVICES", "4,5");
+
+        assertThat(start(
+                        machine,
+                        List.of(
+                                srun(),
+                                "laconic",
+                                "join",
+                                "--server",
+                                "127.0.0.1:" + port,
+                                "--members",
+                                "2",
+                                "train.py")))
+                .containsOnlyOnce("  devices = GPU 4 for workers 0-1; workers 0-1 share one GPU (");
+        assertThat(start(
+                        machine,
+                        List.of(
+                                directory.resolve("bin/laconic").toString(),
+                                "run",
+                                "--set",
+                                "workers=3",
+                                "--out",
+                                "here",
+                                "train.py")))
+                .containsOnlyOnce(
+                        "  devices = GPU 4 for workers 0, 2; GPU 5 for worker 1; workers 0, 2 share one GPU (");
+        assertThat(directory.resolve("here/summary.json")).content().doesNotContain("devices = ");
     }
 
     @Test

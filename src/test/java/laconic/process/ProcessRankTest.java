@@ -43,4 +43,23 @@ class ProcessRankTest {
         assertThat(ofSecond(Map.of("ROCR_VISIBLE_DEVICES", "4,7"))).containsEntry("HIP_VISIBLE_DEVICES", "1");
         assertThat(ofSecond(Map.of("CUDA_VISIBLE_DEVICES", ""))).containsOnlyKeys("OMP_NUM_THREADS");
     }
+
+    /** Under join, worker 0 starts before its member knows that it has no other worker. */
+    @Test
+    void aLoopSeesOneAcceleratorEvenIfItIsAloneOnItsMachine() {
+        Map<String, String> given = Map.of("CUDA_VISIBLE_DEVICES", "4,5,6");
+
+        for (int localWorkers : List.of(1, 3)) {
+            assertThat(new ProcessRank(0, localWorkers).loopEnvironment(3, given, devices))
+                    .containsEntry("CUDA_VISIBLE_DEVICES", "4");
+            assertThat(new ProcessRank(0, localWorkers, 2).loopEnvironment(3, given, devices))
+                    .containsEntry("CUDA_VISIBLE_DEVICES", "4,5");
+        }
+    }
+
+    @Test
+    void theOnlyWorkerOfARunSeesAllAccelerators() {
+        assertThat(new ProcessRank(0, 1).loopEnvironment(1, Map.of("CUDA_VISIBLE_DEVICES", "4,5"), devices))
+                .doesNotContainKey("CUDA_VISIBLE_DEVICES");
+    }
 }
