@@ -110,9 +110,11 @@ def prepare(trainer: T) -> T:
             " laconic.sync takes a loop"
         )
     if _is_worker():
+        from laconic._trainers import versions
         from laconic._trainers.hugging_face import HuggingFaceLoop
         from laconic._trainers.lightning_loop import LightningLoop
 
+        versions.require(min(lightning, default="transformers"))
         if lightning:
             LightningLoop(trainer, lightning.pop().removesuffix(".trainer.trainer"))
         else:
