@@ -35,6 +35,7 @@ import picocli.CommandLine.IVersionProvider;
             CompareCommand.class,
             DataCommand.class,
             AdviseCommand.class,
+            DoctorCommand.class,
             ListCommand.class,
             BenchCommand.class,
             CompletionCommand.class

@@ -24,13 +24,14 @@ import java.util.stream.Stream;
  */
 public final class TemporaryFolder {
 
-    private static final Path MEMORY = Path.of("/dev/shm");
+    public static final Path MEMORY = Path.of("/dev/shm");
+
     private static final String PREFIX = "laconic-jvm-";
     private static final String LOCK = "lock";
     private static final Duration MAKING = Duration.ofSeconds(10);
 
     /** A container often has 64 MB in {@link #MEMORY}, which a model fills. */
-    private static final long ROOM = 1L << 30;
+    public static final long ROOM = 1L << 30;
 
     private static final Map<Path, Path> FOLDERS = new HashMap<>();
     /** Held here so that the garbage collector does not close them. */

@@ -25,18 +25,32 @@ def _tree(file: str) -> ast.Module:
 
 @cache
 def names_used(script: str) -> frozenset[str]:
-    """Attributes such as `laconic.sync` and `.shard`, in a script and in the files of its folder that it imports."""
-    files, names = [script], set()
-    for file in files:
+    """Imports, and attributes such as `laconic.sync` and `.shard`, in a script and in the files of its folder that it imports."""
+    names = set()
+    for file in files_of(script):
         for node in ast.walk(_tree(file)):
             if isinstance(node, ast.Attribute):
                 names |= {f".{node.attr}", f"{getattr(node.value, 'id', '')}.{node.attr}"}
             elif isinstance(node, ast.ImportFrom):
                 names |= {f"{node.module}.{each.name}" for each in node.names}
+            elif isinstance(node, ast.Import):
+                names |= {each.name for each in node.names}
+    return frozenset(names)
+
+
+def files_of(script: str) -> list[str]:
+    """A script, and the files of its folder that it imports."""
+    files = [script]
+    for file in files:
+        for node in ast.walk(_tree(file)):
             for imported in _imported(node, file, script):
                 if imported not in files and len(files) < FILES:
                     files.append(imported)
-    return frozenset(names)
+    return files
+
+
+def is_library(file: str) -> bool:
+    return "site-packages" in file or file.startswith(LIBRARIES)
 
 
 def _imported(node: ast.AST, file: str, script: str) -> Iterator[str]:
@@ -58,7 +72,7 @@ def in_loop(frame: FrameType | None) -> bool:
     innermost = True
     while frame:
         code = frame.f_code
-        if "site-packages" not in code.co_filename and not code.co_filename.startswith(LIBRARIES):
+        if not is_library(code.co_filename):
             if _repeats(_tree(code.co_filename), frame.f_lineno or 0, innermost, False):
                 return True
             innermost = False

@@ -76,6 +76,7 @@ class CommandLinePageTest {
                 "compare",
                 "data",
                 "advise",
+                "doctor",
                 "list",
                 "bench")) {
             assertThat(Main.commandLine()

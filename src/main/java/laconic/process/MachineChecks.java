@@ -1,0 +1,74 @@
+package laconic.process;
+
+import java.io.IOException;
+import java.lang.module.ModuleFinder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import laconic.process.Check.Verdict;
+import laconic.store.TemporaryFolder;
+
+/** The checks of {@code laconic doctor} that need no Python: Java, shared memory and free memory. */
+public final class MachineChecks {
+
+    /** About what this JVM and one process with PyTorch take for the smallest model. */
+    private static final long MEMORY_MIN = 1L << 30;
+
+    private static final Path MEMINFO = Path.of("/proc/meminfo");
+
+    private MachineChecks() {}
+
+    public static List<Check> run() throws IOException {
+        Path shared = TemporaryFolder.inMemory().getParent();
+        return List.of(
+                java(),
+                sharedMemory(shared, Files.getFileStore(shared).getUsableSpace()),
+                memory(Files.isReadable(MEMINFO) ? Files.readAllLines(MEMINFO) : List.of(), MachineResources.MEMORY));
+    }
+
+    private static Check java() {
+        String found = Runtime.version() + ", " + Runtime.getRuntime().availableProcessors()
+                + " processors, a heap of up to " + size(Runtime.getRuntime().maxMemory());
+        return ModuleFinder.ofSystem().find("jdk.incubator.vector").isPresent()
+                ? new Check("Java", Verdict.OK, found)
+                : new Check("Java", Verdict.NOTE, found + ", but no Vector API: a full JDK compresses faster");
+    }
+
+    /** @param folder in which scripts and this JVM share vectors */
+    static Check sharedMemory(Path folder, long free) {
+        String found = size(free) + " free in " + folder;
+        if (folder.equals(TemporaryFolder.MEMORY) && free >= TemporaryFolder.ROOM) {
+            return new Check("shared memory", Verdict.OK, found);
+        }
+        return new Check(
+                "shared memory",
+                free < TemporaryFolder.ROOM ? Verdict.FAILED : Verdict.NOTE,
+                found + ", because " + TemporaryFolder.MEMORY + " is absent or has less than "
+                        + size(TemporaryFolder.ROOM) + ": give it more, in a container with --shm-size=8g");
+    }
+
+    /**
+     * @param meminfo the lines of Linux's file, which counts caches as available; empty on another system
+     * @param total of this machine, or the limit of this container
+     */
+    static Check memory(List<String> meminfo, long total) {
+        long free = meminfo.stream()
+                .filter(line -> line.startsWith("MemAvailable:"))
+                .mapToLong(line -> Math.min(total, 1024 * Long.parseLong(line.replaceAll("\\D", ""))))
+                .findFirst()
+                .orElse(total);
+        String found = (free == total ? "at most " : "") + size(free) + " free of " + size(total);
+        return free >= MEMORY_MIN
+                ? new Check("memory", Verdict.OK, found)
+                : new Check(
+                        "memory",
+                        Verdict.FAILED,
+                        found + ", and a worker needs " + size(MEMORY_MIN)
+                                + " or more: end other programs, or raise the container's limit");
+    }
+
+    private static String size(long bytes) {
+        return String.format(Locale.ROOT, "%.1f GiB", (double) bytes / (1L << 30));
+    }
+}

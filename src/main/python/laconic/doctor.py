@@ -1,0 +1,219 @@
+"""The checks of `laconic doctor` that need Python: versions, a report and a merge on each device, and a script's source.
+
+Each check is printed as one line, which `PythonChecks` in the Java sources reads.
+"""
+
+from __future__ import annotations
+
+import ast
+import glob
+import json
+import os
+import platform
+import sys
+import tempfile
+import time
+import tokenize
+from collections.abc import Iterator
+from importlib import metadata, util
+from importlib.machinery import PathFinder
+from typing import TYPE_CHECKING, Callable, NamedTuple
+
+import numpy as np
+
+from laconic._loop import source
+from laconic._trainers import versions
+
+if TYPE_CHECKING:
+    import torch
+
+    Place = Callable[[torch.Tensor], torch.Tensor]
+    """Copies a tensor from the CPU to a device."""
+
+OK, NOTE, FAILED = "ok", "note", "failed"
+PREFIX = "laconic-check "
+INTERFACES = "laconic.sync", "laconic.steps", "laconic.prepare", "laconic.serve"
+SHAPES = (2000, 2000), (2000,)
+"""The parameters of the model that a device reports and merges."""
+
+
+class Check(NamedTuple):
+    name: str
+    verdict: str
+    text: str  # what was found; unless the verdict is OK, also what to do
+
+
+def main() -> None:
+    """The arguments are a folder for shared memory, and perhaps a script."""
+    folder, script = sys.argv[1], sys.argv[2] if len(sys.argv) > 2 else None
+    if script:
+        sys.path[0] = os.path.dirname(os.path.realpath(script))
+    for check in checks(folder, script):
+        print(f"\n{PREFIX}{json.dumps(check._asdict())}", flush=True)  # A library may have begun a line.
+
+
+def checks(folder: str, script: str | None) -> Iterator[Check]:
+    used = source.names_used(script) if script else frozenset()
+    interfaces = [name for name in INTERFACES if name in used]
+    yield Check("Python", OK, f"{platform.python_version()} at {sys.executable}, NumPy {np.__version__}")
+    pytorch = check_pytorch(needed=interfaces != ["laconic.serve"])
+    yield pytorch
+    yield from check_libraries(used if "laconic.prepare" in used else frozenset())
+    if pytorch.verdict == OK:
+        yield from check_devices(folder)
+    if script:
+        yield from check_script(script, interfaces)
+
+
+def check_pytorch(needed: bool) -> Check:
+    try:
+        import torch
+    except Exception as error:  # noqa: BLE001 (a broken installation raises anything)
+        return Check("PyTorch", FAILED if needed else NOTE, f"{_line(error)}; pip install torch, or name another Python in LACONIC_PYTHON")
+    if int(torch.__version__.partition(".")[0]) < 2:
+        return Check("PyTorch", FAILED, f'{torch.__version__} is too old: pip install "torch>=2.0"')
+    return Check("PyTorch", OK, torch.__version__)
+
+
+def check_libraries(used: frozenset[str]) -> Iterator[Check]:
+    """used: the names in a script that calls `laconic.prepare`. An old library is a failure only for a script that uses it."""
+    for library in versions.OLDEST:
+        try:
+            version = metadata.version(library)
+        except metadata.PackageNotFoundError:
+            continue
+        refusal = versions.refusal(library, version)
+        needed = any(name.partition(".")[0] == library for name in used)
+        yield Check(library, OK if refusal is None else FAILED if needed else NOTE, refusal or version)
+
+
+def check_devices(folder: str) -> Iterator[Check]:
+    import torch
+
+    gpus = [f"cuda:{index}" for index in range(torch.cuda.device_count() if torch.cuda.is_available() else 0)]
+    if not gpus and glob.glob("/dev/nvidia[0-9]*") and os.environ.get("CUDA_VISIBLE_DEVICES") not in ("", "-1"):
+        remedy = "check the driver with nvidia-smi, and LD_LIBRARY_PATH" if torch.version.cuda else "install a build of PyTorch for CUDA"
+        yield Check("GPU", FAILED, f"this machine has one, but PyTorch finds none: {remedy}; an empty CUDA_VISIBLE_DEVICES takes the CPU")
+    for device in ["cpu", *gpus, *(["mps"] if torch.backends.mps.is_available() else [])]:
+        for dtype in torch.float32, torch.bfloat16:
+            yield check_exchange(device, dtype, folder)
+
+
+def check_exchange(device: str, dtype: torch.dtype, folder: str, place: Place | None = None) -> Check:
+    """Merges and reports a model on a device, as a training loop does. A test's `place` puts the model on a device of its own."""
+    import torch
+
+    name = f"{device}, {str(dtype).removeprefix('torch.')}"
+    try:
+        gpu = ""
+        if place is None and device.startswith("cuda"):
+            gpu = f"{torch.cuda.get_device_name(device)} with {torch.cuda.mem_get_info(torch.device(device))[0] / 2**30:.1f} GiB free, "
+        report, merge = _exchange(place or (lambda tensor: tensor.to(device)), dtype, folder)
+    except Exception as error:  # noqa: BLE001 (what a device raises is the result)
+        remedy = "if other programs work on this device, report this line to Laconic's maintainers"
+        return Check(name, FAILED, f"{_line(error)}; {remedy}")
+    millions = sum(map(np.prod, SHAPES)) / 1e6
+    return Check(name, OK, f"{gpu}{millions:.0f} million parameters: report {1000 * report:.1f} ms, merge {1000 * merge:.1f} ms")
+
+
+def _exchange(place: Place, dtype: torch.dtype, folder: str) -> tuple[float, float]:
+    """The seconds of a report and of a merge, in the second of two rounds. All values are integers that bfloat16 holds exactly."""
+    import torch
+
+    from laconic._exchange.exchange import Exchange
+    from laconic._exchange.trained_parameters import TrainedParameters
+
+    model = torch.nn.ParameterList(torch.nn.Parameter(place(torch.zeros(shape, dtype=dtype))) for shape in SHAPES)
+    trained = TrainedParameters(model)
+    random = np.random.default_rng(0)
+    expected = random.integers(-60, 60, trained.size).astype(np.float32)
+    common = torch.tensor(expected)
+    exchange = Exchange(trained, lambda: ((piece, common[piece.place]) for piece in trained.pieces(trained.whole)))
+    with tempfile.NamedTemporaryFile(dir=folder) as file:
+        file.write(expected.data)  # A full file system fails here. A write to mapped memory would kill the process.
+        file.flush()
+        vector = np.memmap(file.name, np.float32)  # the JVM's view
+        exchange.open(file.name, merges=True)
+    exchange.restart()
+    for _ in range(2):
+        for tensor in trained.tensors():  # a step, which a GPU may still compute when the report begins
+            tensor.add_(1)
+        expected += 1
+        began = time.perf_counter()
+        exchange.report(trained.whole)
+        report = time.perf_counter() - began
+        _compare("the report", vector, expected)
+
+        vector[:] = random.integers(-60, 60, trained.size)
+        expected += vector
+        began = time.perf_counter()
+        exchange.merge(trained.whole)
+        trained.tensors()[-1][-1].item()  # waits for the device
+        merge = time.perf_counter() - began
+        _compare("the merge", torch.cat([tensor.cpu().float().view(-1) for tensor in trained.tensors()]).numpy(), expected)
+    return report, merge
+
+
+def _compare(what: str, found: np.ndarray, expected: np.ndarray) -> None:
+    if wrong := np.count_nonzero(found != expected):
+        raise ArithmeticError(f"{what} has {wrong} wrong values of {len(expected)}")
+
+
+def check_script(script: str, interfaces: list[str]) -> Iterator[Check]:
+    """Runs none of the script's own code."""
+    trees = {}
+    for file in source.files_of(script):
+        try:
+            with tokenize.open(file) as text:
+                trees[file] = ast.parse(text.read(), file)
+            compile(trees[file], file, "exec", dont_inherit=True)
+        except (OSError, SyntaxError, ValueError) as error:
+            yield Check("script", FAILED, f"{os.path.basename(file)} does not compile: {_line(error)}")
+            return
+    name, used = os.path.basename(script), source.names_used(script)
+    if interfaces:
+        yield Check("script", OK, f"{name} compiles, and uses {' and '.join(interfaces)}")
+    else:
+        remedy = "unless it does that under another name, put its training loop into a block of laconic.sync(model, optimizer)"
+        verdict = NOTE if "laconic" in used else FAILED
+        yield Check("script", verdict, f"{name} compiles, but calls none of {', '.join(INTERFACES)}: {remedy}")
+    yield _check_imports(trees, "sys.path" in used)
+
+
+def _check_imports(trees: dict[str, ast.Module], changes_path: bool) -> Check:
+    """An import inside `if`, `try` or a function may never run, and is left out."""
+    imports = [(file, node) for file, tree in trees.items() for node in tree.body if isinstance(node, (ast.Import, ast.ImportFrom))]
+    errors = []
+    for file, node in imports:
+        try:
+            _resolve(node)
+        except Exception as error:  # noqa: BLE001 (a broken installation raises anything)
+            errors.append(f"{os.path.basename(file)}, line {node.lineno}: {_line(error)}")
+    if not errors:
+        return Check("imports", OK, "all resolve")
+    remedy = "the script changes sys.path, and may find more" if changes_path else "install that, or name another Python in LACONIC_PYTHON"
+    return Check("imports", NOTE if changes_path else FAILED, "; ".join([*errors, remedy]))
+
+
+def _resolve(node: ast.Import | ast.ImportFrom) -> None:
+    """Imports from an installed library. A module of the user's is only looked for, because its import could train."""
+    if isinstance(node, ast.Import):
+        statements = {each.name: f"import {each.name}" for each in node.names}
+    else:
+        statements = {} if node.level else {node.module or "": ast.unparse(node)}
+    for module, statement in statements.items():
+        package, *inner = module.split(".")
+        spec = util.find_spec(package)
+        folders = list(spec.submodule_search_locations or []) if spec else []
+        if spec and (spec.origin in ("built-in", "frozen") or any(map(source.is_library, [spec.origin or "", *folders]))):
+            exec(statement, {})  # noqa: S102
+            continue
+        for part in inner:
+            spec = PathFinder.find_spec(part, folders)
+            folders = [os.path.join(folder, part) for folder in folders]
+        if spec is None:
+            raise ModuleNotFoundError(f"No module named {module!r}")
+
+
+def _line(error: Exception) -> str:
+    return f"{type(error).__name__}: {str(error).strip().partition(chr(10))[0]}"
