@@ -14,7 +14,7 @@ from laconic.errors import UsageError
 ROOT = Path(__file__).parents[4]
 
 
-@pytest.mark.parametrize("version", ["4.52.4", "4.53", "4.100.0", "5.0.0.dev0", "5.0.0rc1"])
+@pytest.mark.parametrize("version", ["4.52.1", "4.53", "4.100.0", "5.0.0.dev0", "5.0.0rc1"])
 def test_a_supported_version(version, monkeypatch):
     monkeypatch.setitem(sys.modules, "transformers", SimpleNamespace(__version__=version))
     assert versions.require("transformers") is None
@@ -23,8 +23,8 @@ def test_a_supported_version(version, monkeypatch):
 @pytest.mark.parametrize(
     ("module", "version", "oldest"),
     [
-        ("transformers.trainer", "4.51.3", "4.52.4"),
-        ("transformers.trainer", "4.9.0", "4.52.4"),
+        ("transformers.trainer", "4.51.3", "4.52.1"),
+        ("transformers.trainer", "4.9.0", "4.52.1"),
         ("lightning.pytorch.trainer.trainer", "2.0.9.post0", "2.1.0"),
         ("pytorch_lightning.trainer.trainer", "1.9.5", "2.1.0"),
     ],

@@ -7,7 +7,7 @@ from importlib import import_module
 
 from laconic.errors import UsageError
 
-OLDEST = {"transformers": "4.52.4", "lightning": "2.1.0", "pytorch_lightning": "2.1.0", "accelerate": "1.3.0"}
+OLDEST = {"transformers": "4.52.1", "lightning": "2.1.0", "pytorch_lightning": "2.1.0", "accelerate": "1.3.0"}
 
 
 def require(library: str) -> None:
