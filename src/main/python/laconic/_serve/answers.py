@@ -29,6 +29,7 @@ class Model(Protocol):
     """The interface of a served model: a torch module, or a function over arrays. Its data have the parts `train` and `test`."""
 
     software: str  # the library that computes, with its version
+    device: str  # where it computes; empty if unknown
 
     @property
     def layers(self) -> Mapping[str, Sequence[int]]:
@@ -119,6 +120,7 @@ class RequestHandler:
             "state": state,
             "digest": digest,
             "software": model.software,
+            "device": model.device,
             "memory": memory(),
         }
 

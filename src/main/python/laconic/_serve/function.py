@@ -44,6 +44,7 @@ class Function:
                 raise UsageError(f"start has {array.dtype} as its {name}: give real numbers, and complex ones as two arrays")
         self.layers = {name: array.shape for name, array in self._start.items()}
         self.software = f"numpy {np.__version__}"
+        self.device = ""
 
     def size(self, part: str) -> tuple[int, int]:
         return len(self._data[part][0]) if self._data[part] else 0, self._batch_size

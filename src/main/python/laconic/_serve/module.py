@@ -74,6 +74,7 @@ class Module:
             )
         self._frozen = _frozen(model)
         self.software = f"torch {torch.__version__}"
+        self.device = str(device)
 
     def size(self, part: str) -> tuple[int, int]:
         return self._data[part].size() if part in self._data else (0, 1)
