@@ -6,7 +6,7 @@
 /^curl -O https:/,$d                  # It takes 170 MB from the Internet, and most of a day.
 /wikitext-2|\/gpt2-/d                 # It downloads GPT-2 and its text. Gpt2ExampleTest trains a smaller model.
 /\/(race|letters)\.sh /d              # They take 25 minutes, and hours.
-/\/busy\.py /d                        # It takes seven minutes, and a machine to itself.
+/\/(busy|lossy)\.py/d                 # They take minutes, and a machine to themselves.
 / # zsh$/d                            # It is for another shell.
 
 # Shorter, because they take a minute or more.
@@ -21,6 +21,8 @@ s/(reproduce faults)$/\1-diana/
 s/(bench \w+) .*/\1 1000/
 
 # Other machines are processes here, and terminals are jobs.
+s/^laconic join --invite [^#]*/& >invited \& /
+s/^laconic join --token TOKEN ([^#]*)/for machine in 1 2; do laconic join --token $(token) \1 \& done; wait /
 s/^laconic join --server 10[^#]*/for machine in 1 2 3; do & \& done; wait /
 s/(node --config \S+)( +#.*)?$/\1 \&/
 s,/etc/laconic/tls|/srv/scripts,$PWD,

@@ -32,6 +32,7 @@ commands=$(<"$1")
 
 curl() { command curl --no-progress-meter --fail "$@"; }
 python() { PYTHONPATH=$PROJECT/src/main/python "${LACONIC_PYTHON:-python3}" "$@"; }
+token() { grep --max-count=1 --only-matching 'lac1_\S*' <(tail --quiet --lines=+1 -F invited 2>/dev/null); }
 number() { curl http://127.0.0.1:2580/runs | grep -o '[0-9a-f]\{16\}'; }
 
 # The reader also has the cluster of cluster.md, and a run there whose client was interrupted before it began.

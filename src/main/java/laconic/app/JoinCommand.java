@@ -113,7 +113,7 @@ final class JoinCommand extends Subcommand {
                         ClusterMember.start(settings.worker(), Version.text(), workers), new CompletableFuture<>());
             }
             try (JoinState state = JoinState.open(checked, members, out, anew)) {
-                return serve(checked, state);
+                return serve(checked, false, state);
             }
         }
     }
@@ -132,7 +132,10 @@ final class JoinCommand extends Subcommand {
                     out().println("  " + commandOfOthers(invitation.token(place.invite())));
                     out().flush();
                 }
-                return serve(given, state);
+                // The automatic settings would give a slice to every worker, also behind a router.
+                return given.isAutomatic() && given.slices() == given.workers()
+                        ? serve(experiment(SliceShares.overrides(SliceShares.ofFirst(given.workers()))), true, state)
+                        : serve(given, false, state);
             }
         }
     }
@@ -191,8 +194,12 @@ final class JoinCommand extends Subcommand {
                 String.join(" ", checked.scripts().python()), script.startsWith(folder) ? folder : script.getParent());
     }
 
-    /** Runs the server and this process's workers. */
-    private int serve(Experiment checked, JoinState state) throws Exception {
+    /**
+     * Runs the server and this process's workers.
+     *
+     * @param choosesSlices whether the slices follow the machines' links. {@code checked} then has all on this machine
+     */
+    private int serve(Experiment checked, boolean choosesSlices, JoinState state) throws Exception {
         workers.besideServer();
         // The script starts while the cluster forms.
         CompletableFuture<Experiment> complete = CompletableFuture.supplyAsync(
@@ -208,13 +215,15 @@ final class JoinCommand extends Subcommand {
             MemberConfig beside = settings.workerBesideServer();
             own = ClusterMember.start(beside, Version.text(), workers);
             hubs.assignFirstWorker(beside.host() + ":" + own.port());
-            if (checked.needsScript()
-                    && checked.localSteps() > 0
-                    && checked.workers() == members
-                    && !state.isResumed()) {
-                startOtherScripts(hub, hubs.firstMember(), checked.textForScript(), complete);
+            Experiment placed = choosesSlices && !state.isResumed() ? withShares(checked, hub, complete) : checked;
+            CompletableFuture<Experiment> ready = placed == checked
+                    ? complete
+                    : complete.thenApplyAsync(
+                            first -> completed(placed, state), task -> new Thread(task, "laconic-script").start());
+            if (placed.needsScript() && placed.localSteps() > 0 && placed.workers() == members && !state.isResumed()) {
+                startOtherScripts(hub, hubs.firstMember(), placed.textForScript(), ready);
             }
-            code = train(complete.join(), state);
+            code = train(ready.join(), state);
         } catch (Exception e) {
             code = Main.failed(
                     e instanceof CompletionException && e.getCause() instanceof Exception cause ? cause : e, err());
@@ -233,6 +242,36 @@ final class JoinCommand extends Subcommand {
             Training.removed(interruption);
         }
         return code;
+    }
+
+    /** Waits for all machines. Returns {@code checked} if only this one can be dialled, or if its script has failed. */
+    private Experiment withShares(Experiment checked, ClusterMember hub, CompletableFuture<?> script)
+            throws ClusterException, InterruptedException {
+        Duration timeout = settings.worker().membersTimeout();
+        long began = System.nanoTime();
+        int told = 0;
+        for (int here = hub.workerMembers(); here < members; here = hub.workerMembers()) {
+            if (script.isCompletedExceptionally()) {
+                return checked;
+            }
+            if (System.nanoTime() - began > timeout.toNanos()) {
+                throw new ClusterException(
+                        ClusterException.NOT_FINISHED,
+                        "only " + here + " of " + members + " members have come within " + timeout.toSeconds() + " s");
+            }
+            if (here > told) {
+                told = here;
+                notices.accept("waiting for " + members + " members, " + here + " are here");
+            }
+            Thread.sleep(POLL_MILLIS);
+        }
+        List<Integer> shares =
+                SliceShares.of(site.linkRates().stream().limit(members).toList(), checked.workers());
+        if (shares.equals(SliceShares.ofFirst(checked.workers()))) {
+            return checked;
+        }
+        notices.accept("the workers serve the model in the shares " + shares + ", by their links");
+        return experiment(SliceShares.overrides(shares));
     }
 
     /** Starts the other members' scripts as soon as all have joined and so know their workers, unless this machine's is ready first. */

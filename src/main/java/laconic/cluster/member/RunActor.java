@@ -24,6 +24,7 @@ import laconic.cluster.protocol.Control;
 import laconic.cluster.rules.MemberReservations;
 import laconic.cluster.web.LivePage;
 import laconic.cluster.wire.AkkaSettings;
+import laconic.cluster.wire.SiteTransport;
 import laconic.cluster.wire.TrafficMeter;
 import laconic.cluster.wire.TransportMessage;
 import laconic.cluster.wire.Transports;
@@ -200,7 +201,9 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
             request.client.tell(new Control.Notice(newest.text));
         }
         getContext().watchWith(request.client, new Gone(request.client));
-        LOG.info("run {} is followed by {}", name, Addresses.name(request.client));
+        if (SiteTransport.of(getContext().getSystem()) == null) { // With a token, the client's name is a secret.
+            LOG.info("run {} is followed by {}", name, Addresses.name(request.client));
+        }
         try {
             // In a cluster for one run, the client is in the server's process. So it has all output of the previous
             // server.

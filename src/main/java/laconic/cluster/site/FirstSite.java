@@ -1,11 +1,12 @@
 package laconic.cluster.site;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -118,23 +119,22 @@ public final class FirstSite extends Site {
     }
 
     /**
-     * The sites that the others can dial, this one included, each with its link's bits a second. The links are measured only if there are
-     * several such sites, which takes a few seconds.
+     * The bits a second of each site's link: this site's, and then the others' in the order of their names. A site that cannot be dialled
+     * has 0. If only this site can be dialled, nothing is measured, and all have 0.
      */
-    public SortedMap<String, Double> reachable() throws InterruptedException {
+    public List<Double> linkRates() throws InterruptedException {
         Map<String, CompletableFuture<String>> known;
         synchronized (this) {
-            known = Map.copyOf(addresses);
+            known = new TreeMap<>(addresses);
         }
-        SortedMap<String, Double> reachable = new TreeMap<>(Map.of(name(), 0.0));
-        known.forEach((site, address) -> reachable.putAll(address.join().isEmpty() ? Map.of() : Map.of(site, 0.0)));
-        if (reachable.size() > 1) {
+        if (known.values().stream().anyMatch(address -> !address.join().isEmpty())) {
             sendAll(Packet.Kind.MEASURE, new byte[0]);
             measure(report -> rates().onReport(name(), report)).join();
             Thread.sleep(REPORTS_MILLIS);
-            reachable.replaceAll((site, none) -> rates().rate(site));
         }
-        return reachable;
+        List<Double> rates = new ArrayList<>(List.of(rates().rate(name())));
+        known.forEach((site, address) -> rates.add(address.join().isEmpty() ? 0 : rates().rate(site)));
+        return rates;
     }
 
     @Override

@@ -1,0 +1,43 @@
+package laconic.app;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** Chooses which workers of a run with a token serve the model's slices: those that the others can dial, in proportion to their links. */
+final class SliceShares {
+
+    /** The share of the fastest link. A measurement of a few seconds is no finer than that. */
+    private static final int MOST = 8;
+
+    private SliceShares() {}
+
+    /** The first machine serves the whole model. */
+    static List<Integer> ofFirst(int workers) {
+        return IntStream.range(0, workers)
+                .mapToObj(worker -> worker == 0 ? 1 : 0)
+                .toList();
+    }
+
+    /**
+     * A machine's share goes to its first worker.
+     *
+     * @param rates of the machines' links, in the order of their workers; 0 for a machine that cannot be dialled
+     */
+    static List<Integer> of(List<Double> rates, int workers) {
+        List<Double> hosts = rates.subList(0, Math.min(workers, rates.size()));
+        double fastest = Collections.max(hosts);
+        List<Integer> shares = new ArrayList<>();
+        for (int machine = 0; machine < hosts.size(); machine++) {
+            shares.add((int) Math.round(MOST * hosts.get(machine) / fastest));
+            shares.addAll(Collections.nCopies(workers / hosts.size() - (machine < workers % hosts.size() ? 0 : 1), 0));
+        }
+        return shares.stream().skip(1).allMatch(share -> share == 0) ? ofFirst(workers) : shares;
+    }
+
+    /** Overrides of the automatic settings. */
+    static List<String> overrides(List<Integer> shares) {
+        return List.of("local.steps=auto", "slice-shares=" + shares);
+    }
+}

@@ -1,0 +1,293 @@
+package laconic.cluster.site;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import laconic.cluster.protocol.ClusterException;
+import laconic.frame.CompositeBuffer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests sites on the loopback. The first one is behind a {@link Relay}. */
+class SiteTest {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    private record Arrived(String from, byte[] bytes, Runnable taken) {}
+
+    private static final class Inbox implements Site.Endpoint {
+        private final BlockingQueue<Arrived> arrived = new LinkedBlockingQueue<>();
+
+        @Override
+        public void onAkka(String from, byte[] bytes) {
+            arrived.add(new Arrived(from, bytes, () -> {}));
+        }
+
+        @Override
+        public void onFrame(String from, String actor, CompositeBuffer frame, Runnable taken) {
+            arrived.add(new Arrived(from, frame.toBytes(), taken));
+        }
+
+        Arrived next() throws InterruptedException {
+            return arrived.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        }
+    }
+
+    private final Deque<AutoCloseable> open = new ArrayDeque<>();
+    private final List<String> notices = new CopyOnWriteArrayList<>();
+    private final Invitation invitation = Invitation.create();
+    private Relay relay;
+    private FirstSite first;
+
+    @BeforeEach
+    void invite() throws Exception {
+        relay = opened(new Relay());
+        first = first(invitation);
+    }
+
+    @AfterEach
+    void closeAll() throws Exception {
+        relay.close();
+        while (!open.isEmpty()) {
+            open.pop().close();
+        }
+    }
+
+    private <T extends AutoCloseable> T opened(T each) {
+        open.push(each);
+        return each;
+    }
+
+    private FirstSite first(Invitation of) throws ClusterException {
+        FirstSite site = new FirstSite(of, 0, "the terms");
+        open.addLast(site);
+        relay.leadTo(site.port());
+        return site;
+    }
+
+    private Token token() {
+        return invitation.token(relay.address());
+    }
+
+    private JoinedSite join(Token token, Integer port) throws Exception {
+        return opened(JoinedSite.open(token, port, TIMEOUT, notices::add));
+    }
+
+    private JoinedSite join() throws Exception {
+        JoinedSite site = join(token(), null);
+        await().atMost(TIMEOUT).until(() -> site.isConnected(site.server()));
+        return site;
+    }
+
+    private static Inbox inboxOf(Site site) {
+        Inbox inbox = new Inbox();
+        site.attach(site.name() + ":7", inbox);
+        return inbox;
+    }
+
+    private static void send(Site from, Site to, byte[] bytes) {
+        from.sendFrame(to.name() + ":7", "node", CompositeBuffer.of(bytes), sent -> {});
+    }
+
+    private static byte[] random(int length) {
+        byte[] bytes = new byte[length];
+        new Random(length).nextBytes(bytes);
+        return bytes;
+    }
+
+    private void assertRefused(Token token, String sentence) {
+        assertThatThrownBy(() -> join(token, null))
+                .isInstanceOfSatisfying(
+                        ClusterException.class, e -> assertThat(e.exitCode()).isEqualTo(2))
+                .hasMessageContaining(sentence)
+                .hasMessageNotContaining(token.text());
+    }
+
+    @Test
+    void everyChangedCharacterOfATokenIsFound() throws ClusterException {
+        String text = token().text();
+        assertThat(Token.parse(text + "\n").address()).isEqualTo(relay.address());
+        for (int at = 0; at < text.length(); at++) {
+            String changed = text.substring(0, at) + (text.charAt(at) == 'A' ? 'B' : 'A') + text.substring(at + 1);
+            String cut = text.substring(0, at);
+            assertThatThrownBy(() -> Token.parse(changed)).hasMessageStartingWith("the token is damaged");
+            assertThatThrownBy(() -> Token.parse(cut)).hasMessageStartingWith("the token is damaged");
+        }
+    }
+
+    @Test
+    void anotherSecretIsRefused() {
+        assertRefused(
+                new Token(relay.address(), token().fingerprint(), Token.newSecret()), "does not accept the token");
+        assertThat(first.links()).isEmpty();
+    }
+
+    @Test
+    void aServerWithAnotherCertificateIsRefused() {
+        assertRefused(
+                new Token(relay.address(), Identity.create().fingerprint(), token().secret()),
+                "has another certificate");
+    }
+
+    @Test
+    void theTokenOfAnEndedRunIsRefusedByTheNextRun() throws Exception {
+        JoinedSite waiting = join();
+        first(Invitation.create());
+        relay.reset();
+
+        assertRefused(token(), "the token's run has ended");
+        assertThat(waiting.refusal()).succeedsWithin(TIMEOUT).asString().contains("the token's run has ended");
+    }
+
+    @Test
+    void aSiteCannotTakeAnotherSitesName() throws Exception {
+        String name = join().name();
+        Dialer dialer = new Dialer(first.name(), Identity.create().context(shown -> true), token());
+
+        assertThat(dialer.probe(relay.address(), "")).isTrue();
+        assertThat(dialer.probe(relay.address(), name)).isFalse();
+    }
+
+    @Test
+    void aRestartedServerTakesItsTokenAndItsSitesBack(@TempDir Path folder) throws Exception {
+        JoinedSite site = join();
+        String name = site.name();
+        Path file = folder.resolve("invitation");
+        invitation.write(file);
+        FirstSite restarted = first(Invitation.read(file));
+        relay.reset();
+
+        await().atMost(TIMEOUT).until(() -> restarted.isConnected(name + ":7"));
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                .isEqualTo("rw-------");
+    }
+
+    @Test
+    void theFirstSiteRelaysFramesUnderTheirTrueSendersName() throws Exception {
+        JoinedSite one = join();
+        JoinedSite other = join();
+        Inbox inbox = inboxOf(other);
+
+        for (int length : new int[] {1, Link.SMALL + 1, 3_000_000}) {
+            one.route(
+                    new Packet(Packet.Kind.FRAME, first.name(), other.name() + ":7 node", random(length)), sent -> {});
+            Arrived arrived = inbox.next();
+            assertThat(arrived.from).isEqualTo(one.name());
+            assertThat(arrived.bytes).isEqualTo(random(length));
+        }
+        assertThat(one.terms()).isEqualTo("the terms");
+    }
+
+    @Test
+    void framesToASiteThatListensTakeNoDetour() throws Exception {
+        JoinedSite home = join();
+        JoinedSite cloud = join(token(), 0);
+        await().atMost(TIMEOUT).until(() -> home.links().containsKey(cloud.name()));
+        Inbox atHome = inboxOf(home);
+        Inbox inCloud = inboxOf(cloud);
+
+        send(home, cloud, random(2_000_000));
+        assertThat(inCloud.next().bytes).hasSize(2_000_000);
+        send(cloud, home, random(2_000_000));
+        assertThat(atHome.next().from).isEqualTo(cloud.name());
+
+        assertThat(relay.seen().length).isLessThan(1_000_000);
+    }
+
+    @Test
+    void aCaptureShowsNeitherTheTokenNorTheContent() throws Exception {
+        JoinedSite site = join();
+        Inbox inbox = inboxOf(first);
+        for (int count : new int[] {1, 10_000}) {
+            send(site, first, "encoder.weight".repeat(count).getBytes(ISO_8859_1));
+            assertThat(inbox.next()).isNotNull();
+        }
+
+        assertThat(new String(relay.seen(), ISO_8859_1))
+                .hasSizeGreaterThan(140_000)
+                .doesNotContain(
+                        "encoder.weight",
+                        "the terms",
+                        site.name(),
+                        token().text(),
+                        new String(token().secret(), ISO_8859_1));
+    }
+
+    @Test
+    void aBusyReceiverBoundsWhatWaitsAndStillGetsSmallFrames() throws Exception {
+        JoinedSite site = join(invitation.token("127.0.0.1:" + first.port()), null);
+        await().atMost(TIMEOUT).until(() -> site.isConnected(site.server()));
+        Inbox inbox = inboxOf(first);
+        byte[] large = new byte[Link.WAITING_BYTES / 2];
+        for (int k = 0; k < 3; k++) {
+            send(site, first, large.clone()); // One array would be sent once.
+        }
+        Arrived oldest = inbox.next();
+        assertThat(inbox.next().bytes).hasSameSizeAs(large);
+
+        send(site, first, new byte[5]);
+        assertThat(inbox.next().bytes).hasSize(5);
+        assertThat(inbox.arrived).isEmpty();
+
+        oldest.taken.run();
+        assertThat(inbox.next().bytes).hasSameSizeAs(large);
+    }
+
+    @Test
+    void silentAndGarbledConnectionsKeepNoWorkerOut() throws Exception {
+        for (int k = 0; k < 2 * Listener.UNVERIFIED_MAX + 100; k++) {
+            Socket socket = opened(new Socket(InetAddress.getLoopbackAddress(), first.port()));
+            if (k % 2 == 1) {
+                socket.getOutputStream().write(random(k));
+            }
+        }
+
+        assertThat(join().terms()).isEqualTo("the terms");
+    }
+
+    @Test
+    void onlyTheFirstSiteAnnouncesExperiments() throws Exception {
+        JoinedSite one = join();
+        JoinedSite other = join(token(), 0);
+        await().atMost(TIMEOUT).until(() -> one.links().containsKey(other.name()));
+        Inbox inbox = inboxOf(other);
+        first.announce("workers = 2");
+        await().atMost(TIMEOUT).until(() -> other.isAnnounced("workers = 2"));
+
+        byte[] own = Site.hash("workers = 3").getBytes(ISO_8859_1);
+        one.route(new Packet(Packet.Kind.DIRECTORY, first.name(), other.name(), own), sent -> {});
+        send(one, other, new byte[1]);
+
+        assertThat(inbox.next()).isNotNull();
+        assertThat(other.isAnnounced("workers = 3")).isFalse();
+    }
+
+    @Test
+    void aMachineThatDoesNotAnswerIsNamed() throws IOException {
+        relay.close();
+
+        assertThatThrownBy(() -> JoinedSite.open(token(), null, Duration.ofMillis(300), notices::add))
+                .isInstanceOfSatisfying(
+                        ClusterException.class, e -> assertThat(e.exitCode()).isEqualTo(3))
+                .hasMessageStartingWith("no run has answered at " + relay.address());
+    }
+}
