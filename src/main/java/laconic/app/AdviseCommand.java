@@ -129,7 +129,8 @@ final class AdviseCommand extends Subcommand {
         }
         if (file.slices() > 0) {
             throw new BadInputException(
-                    "advise compares runs with one server: leave slices out, or say --set slices=null");
+                    "advise compares runs with one server: leave slices out, or say --set slices=null"
+                            + (file.sliceLayout().hostsOnly() ? " --set slice-shares=null" : ""));
         }
         if (file.asynchronous()) {
             throw new BadInputException(

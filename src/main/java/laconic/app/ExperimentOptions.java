@@ -23,7 +23,7 @@ final class ExperimentOptions {
 
     private static final String AVERAGING = ", method.type = sgd, local.steps = 16";
 
-    /** Matches an override that sets the method, or assumes one server and rounds of known length. */
+    /** Matches an override that sets the method, or assumes one server and rounds of known length. {@code slice-shares} does neither. */
     private static final String OF_ROUNDS =
             "\\s*(method|local|participation|mode|slices|fragments|faults|stop|evaluate|keep)\\b.*";
 

@@ -129,7 +129,7 @@ public final class SeedSweep {
         overrides.addAll(variant);
         boolean sliced = read(List.of()).slices() > 0;
         if (sliced) {
-            overrides.add("slices=2");
+            overrides.addAll(List.of("slices=2", "slice-shares=null"));
         }
         Trial trial = Trial.of(read(overrides));
         if (trial.method() instanceof GossipMethod gossip) {

@@ -1,6 +1,7 @@
 package laconic.check;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
@@ -24,7 +25,7 @@ public final class Swarm {
      * @param survives whether it bears the loss of a node
      * @param asynchronous whether it can do without a barrier, as every third seed then does
      * @param leaving whether lost workers can leave its means, as they do in half of the seeds then
-     * @param sliced whether its server is in slices, of which each seed then draws the number
+     * @param sliced whether its server is in slices, of which each seed then draws the number or the shares
      */
     public record Abilities(boolean gossips, boolean survives, boolean asynchronous, boolean leaving, boolean sliced) {
 
@@ -74,9 +75,21 @@ public final class Swarm {
         }
         drawn.add("durability={ mode = " + pick("strict", "relaxed") + ", every = " + pick("1", "5", "20") + " }");
         if (sliced) {
-            drawn.add("slices=" + (2 + random.nextInt(Math.min(n, d) - 1)));
+            drawn.addAll(slices(n, 2 + random.nextInt(Math.min(n, d) - 1)));
         }
         return drawn;
+    }
+
+    /** So many equal slices. A third of the seeds has shares instead, for at most so many workers. */
+    private List<String> slices(int n, int count) {
+        if (random.nextInt(3) > 0) {
+            return List.of("slices=" + count, "slice-shares=null");
+        }
+        int[] shares = new int[n];
+        for (int s = 0; s < count; s++) {
+            shares[random.nextInt(n)] = 1 + random.nextInt(random.nextBoolean() ? 3 : 100);
+        }
+        return List.of("slices=null", "slice-shares=" + Arrays.toString(shares));
     }
 
     private String network() {

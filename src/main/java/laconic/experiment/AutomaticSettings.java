@@ -59,7 +59,8 @@ final class AutomaticSettings {
         boolean earlier = value(root, "problem", "layers") != null && value(root, "fragments") == null;
         String chosen = (earlier ? "" : "fragments = auto\n")
                 + new AutomaticChoice(1, 1, 1).method(earlier ? 1 : AutomaticChoice.outerRate((int) workers));
-        return (value(root, "slices") == null ? parsed("slices = " + workers).withFallback(file) : file)
+        boolean sliced = value(root, "slices") != null || value(root, "slice-shares") != null;
+        return (sliced ? file : parsed("slices = " + workers).withFallback(file))
                 .withFallback(parsed(KEYS + chosen))
                 .root();
     }

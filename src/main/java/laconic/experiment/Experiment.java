@@ -16,6 +16,7 @@ import laconic.node.Durable;
 import laconic.node.ModelRetention;
 import laconic.node.Stop;
 import laconic.node.gossip.CoordinatorNode;
+import laconic.node.slice.SliceLayout;
 import laconic.process.Scripts;
 
 /** A parsed and validated experiment file; immutable. Data files are opened later, by {@link laconic.trial.Trial}. */
@@ -93,6 +94,7 @@ public final class Experiment {
         if (settings.get(ExperimentKeys.PROBLEM).name().equals(ProcessProblem.NAME)) {
             settings = ProcessProblem.withScriptDefaults(settings);
         }
+        settings = SliceRules.withCountOfShares(settings);
         return new Experiment(ExperimentKeys.withoutStalenessBound(LocalConfig.withDefaultStep(settings)), directory);
     }
 
@@ -237,6 +239,12 @@ public final class Experiment {
     public int slices() {
         Long slices = settings.get(ExperimentKeys.SLICES);
         return slices == null ? 0 : slices.intValue();
+    }
+
+    /** The widths and workers of the slices. A single server counts as one slice. */
+    public SliceLayout sliceLayout() {
+        List<Long> shares = settings.get(ExperimentKeys.SLICE_SHARES);
+        return shares == null ? SliceLayout.equal(Math.max(1, slices()), workers()) : SliceLayout.of(shares);
     }
 
     /** Coordinates that are compressed at a time; 0 for all. */

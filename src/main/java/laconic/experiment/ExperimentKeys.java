@@ -61,8 +61,12 @@ public final class ExperimentKeys {
             Settings.section("membership", List.of(DIVIDED), "lost and returning peers; methods without a server only");
     public static final Key<Long> SLICES = Key.optional(
             "slices",
-            Kind.whole(2, 4_000),
-            "servers that share the coordinates, each beside a worker; best one per member");
+            Kind.whole(1, SliceRules.SLICES_MAX),
+            "servers that share the coordinates, each beside a worker; best one per member. 1 needs slice-shares");
+    static final Key<List<Long>> SLICE_SHARES = Key.optional(
+            "slice-shares",
+            Kind.listOf(Kind.whole(0, Long.MAX_VALUE)),
+            "one number for each worker, to which the width of its slice is proportional; 0: the worker serves no slice");
     public static final Key<Long> RANGE = Key.optional(
             "range",
             Kind.whole(1, Integer.MAX_VALUE),
@@ -140,6 +144,7 @@ public final class ExperimentKeys {
             PARTICIPATION,
             MODE,
             SLICES,
+            SLICE_SHARES,
             RANGE,
             FRAGMENTS,
             TOPOLOGY,

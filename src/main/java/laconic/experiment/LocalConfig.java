@@ -61,7 +61,7 @@ public final class LocalConfig {
                 experiment.localDelay(),
                 hasResidualInModel(experiment.settings()),
                 experiment.fragments(),
-                Math.max(1, experiment.slices()));
+                experiment.sliceLayout());
     }
 
     /** Refuses settings that need a script with a training loop. */

@@ -17,7 +17,54 @@ public final class SliceRules {
     /** Compressors that need a vector's shape, or send one part of it. */
     private static final Set<String> WHOLE = Set.of("power-sgd", "fragment", "adaptive-random");
 
+    static final int SLICES_MAX = 4_000;
+
     private SliceRules() {}
+
+    /** Checks {@code slice-shares}, and sets {@code slices} to the count of its positive numbers. */
+    static Settings withCountOfShares(Settings experiment) {
+        List<Long> shares = experiment.get(ExperimentKeys.SLICE_SHARES);
+        if (shares == null) {
+            return experiment;
+        }
+        Place place = experiment.place(ExperimentKeys.SLICE_SHARES);
+        long workers = experiment.get(ExperimentKeys.WORKERS);
+        if (shares.size() != workers) {
+            throw place.refuse("has length " + shares.size() + ", but workers = " + workers
+                    + "; it must have one number for each worker");
+        }
+        long count = shares.stream().filter(share -> share > 0).count();
+        if (count == 0 || count > SLICES_MAX) {
+            throw place.refuse("has " + count + " positive numbers; it must have from 1 to " + SLICES_MAX
+                    + ", one for each worker that serves a slice");
+        }
+        Long slices = experiment.get(ExperimentKeys.SLICES);
+        if (slices != null && slices != count) {
+            throw experiment
+                    .place(ExperimentKeys.SLICES)
+                    .refuse("= " + slices + " contradicts slice-shares, whose positive numbers give slices = " + count
+                            + "; leave slices out");
+        }
+        return experiment.with(ExperimentKeys.SLICES, count, null);
+    }
+
+    /** The key with which the experiment asks for slices. */
+    private static Key<?> askingKey(Settings experiment) {
+        return experiment.given(ExperimentKeys.SLICE_SHARES) ? ExperimentKeys.SLICE_SHARES : ExperimentKeys.SLICES;
+    }
+
+    private static BadInputException refuseSlices(Settings experiment, String why) {
+        Key<?> key = askingKey(experiment);
+        return experiment.place(key).refuse("= " + experiment.textOf(key.name()) + " " + why);
+    }
+
+    /** Refuses more slices than the model has coordinates. */
+    public static void checkDimension(Experiment experiment, int dimension) {
+        if (experiment.slices() > dimension) {
+            String asks = experiment.settings().given(ExperimentKeys.SLICE_SHARES) ? "has more slices" : "is more";
+            throw refuseSlices(experiment.settings(), asks + " than the " + dimension + " coordinates");
+        }
+    }
 
     static void check(Settings experiment) {
         checkFragments(experiment);
@@ -25,13 +72,17 @@ public final class SliceRules {
         if (slices == null) {
             return;
         }
-        Place place = experiment.place(ExperimentKeys.SLICES);
-        checkMethod(experiment, ExperimentKeys.SLICES);
+        if (slices == 1 && !experiment.given(ExperimentKeys.SLICE_SHARES)) {
+            throw refuseSlices(
+                    experiment,
+                    "is not allowed without slice-shares; it must be a whole number from 2 to " + SLICES_MAX);
+        }
+        checkMethod(experiment, askingKey(experiment));
         if (slices > experiment.get(ExperimentKeys.WORKERS)) {
-            throw place.refuse("= " + slices + " is more than workers = " + experiment.get(ExperimentKeys.WORKERS));
+            throw refuseSlices(experiment, "is more than workers = " + experiment.get(ExperimentKeys.WORKERS));
         }
         if (ExperimentKeys.asynchronous(experiment.get(ExperimentKeys.MODE))) {
-            throw place.refuse("= " + slices + " contradicts mode.type = asynchronous: slices share their rounds");
+            throw refuseSlices(experiment, "contradicts mode.type = asynchronous: slices share their rounds");
         }
         checkCompressors(experiment, "slices");
     }
@@ -71,14 +122,14 @@ public final class SliceRules {
         checkCompressors(experiment, parts);
     }
 
-    private static void checkMethod(Settings experiment, Key<Long> key) {
+    private static void checkMethod(Settings experiment, Key<?> key) {
         Part<MethodMaker> method = experiment.get(ExperimentKeys.METHOD);
         if (!Methods.is(method.entry(), ServerMethod.Coordinatewise.class)) {
             String fit = Methods.entries().stream()
                     .filter(entry -> Methods.is(entry, ServerMethod.Coordinatewise.class))
                     .map(Entry::name)
                     .collect(Collectors.joining(", "));
-            Long value = experiment.get(key);
+            Object value = experiment.get(key);
             throw experiment
                     .place(key)
                     .refuse((value == null ? "" : "= " + value + " ") + "contradicts method.type = " + method.name()

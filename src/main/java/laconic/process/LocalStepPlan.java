@@ -1,7 +1,7 @@
 package laconic.process;
 
 import laconic.compress.Fragments;
-import laconic.node.slice.Slices;
+import laconic.node.slice.SliceLayout;
 import laconic.process.calibration.Calibration;
 import laconic.process.calibration.EarlierChoice;
 import laconic.process.calibration.RoundSettings;
@@ -13,9 +13,9 @@ import laconic.process.calibration.RoundSettings;
  * @param delay steps that a training loop takes between its uplink and the merge, or {@link #AUTO}
  * @param residualInModel whether what a training loop has not sent stays in its model
  * @param fragments the rounds of a turn, or {@link #AUTO}; 0 if the experiment has no fragments
- * @param slices 1 for one server, or none
+ * @param slices one slice for one server, or none
  */
-public record LocalStepPlan(int steps, int delay, boolean residualInModel, int fragments, int slices) {
+public record LocalStepPlan(int steps, int delay, boolean residualInModel, int fragments, SliceLayout slices) {
 
     /** Marks a number that the run chooses itself. */
     public static final int AUTO = -1;
@@ -32,13 +32,12 @@ public record LocalStepPlan(int steps, int delay, boolean residualInModel, int f
         }
         return fragments == 0
                 ? new EarlierChoice(workers)
-                : new Calibration(workers, (dimension - 1) / slices + 1, System::nanoTime);
+                : new Calibration(workers, slices.widest(dimension), System::nanoTime);
     }
 
     /** @param automatic null if the experiment fixes the settings, or if no worker is on this machine */
     public Fragments fragments(int dimension, RoundSettings automatic) {
         return new Fragments(
-                Slices.bounds(dimension, slices),
-                automatic == null ? round -> Math.max(1, fragments) : automatic::fragments);
+                slices.bounds(dimension), automatic == null ? round -> Math.max(1, fragments) : automatic::fragments);
     }
 }

@@ -17,6 +17,7 @@ import laconic.method.ServerMethod;
 import laconic.node.Plan;
 import laconic.node.server.ServerStreams;
 import laconic.node.server.WorkerStreams;
+import laconic.node.slice.SliceLayout;
 import laconic.objective.Problem;
 import laconic.replica.Stream;
 import laconic.topology.Mixing;
@@ -24,9 +25,10 @@ import laconic.topology.Mixing;
 /**
  * Estimates the memory that the nodes need for a script's model, and refuses runs that do not fit the machine.
  *
+ * @param slices how often the widest slice fits into the model; 0 without slices
  * @param server a server, or the coordinator of peers; with slices, all of them together
  */
-record MemoryPlan(int dimension, int slices, int n, boolean ranged, Need server, Need worker) {
+record MemoryPlan(int dimension, double slices, int n, boolean ranged, Need server, Need worker) {
 
     /**
      * Bytes for each parameter.
@@ -106,9 +108,10 @@ record MemoryPlan(int dimension, int slices, int n, boolean ranged, Need server,
         boolean whole = !(method instanceof RangedMethod);
         double ofServerAlone = (whole ? 2 * server + 2 * STATE : server) + downCopies * down;
         double ofWorkerAlone = (whole ? 2 * worker + 2 * STATE : worker) + up;
+        SliceLayout layout = experiment.sliceLayout();
         return new MemoryPlan(
                 d,
-                experiment.slices(),
+                layout.hostsOnly() ? (double) d / layout.widest(d) : experiment.slices(),
                 n,
                 !whole,
                 new Need(server, ofServerAlone, ofServerAlone + n * up + downCopies * STATE + replicas),
@@ -147,7 +150,7 @@ record MemoryPlan(int dimension, int slices, int n, boolean ranged, Need server,
 
     /** Bytes for each parameter on a machine. A worker may have the server of a slice. */
     private double perParameter(ToDoubleFunction<Need> which, boolean hub, int workers) {
-        double servers = slices == 0 ? (hub ? 1 : 0) : (double) Math.min(workers, slices) / slices;
+        double servers = slices == 0 ? (hub ? 1 : 0) : Math.min(workers, slices) / slices;
         return servers * which.applyAsDouble(server) + workers * which.applyAsDouble(worker);
     }
 

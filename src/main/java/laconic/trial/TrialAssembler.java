@@ -21,6 +21,7 @@ import laconic.experiment.ProcessProblem;
 import laconic.experiment.Recipe;
 import laconic.experiment.ScriptKind;
 import laconic.experiment.Settings;
+import laconic.experiment.SliceRules;
 import laconic.experiment.StopConfig;
 import laconic.experiment.Topologies;
 import laconic.math.Randomness;
@@ -33,6 +34,7 @@ import laconic.node.Durable;
 import laconic.node.Plan;
 import laconic.node.RetryBounds;
 import laconic.node.gossip.CoordinatorNode;
+import laconic.node.slice.SliceLayout;
 import laconic.node.slice.Slices;
 import laconic.objective.Problem;
 import laconic.process.ScriptSetup;
@@ -98,6 +100,7 @@ final class TrialAssembler {
     private static Trial of(Experiment experiment, Path cache, Problems.Made made, Randomness randomness) {
         Problem problem = made.problem();
         RangeRules.check(experiment, problem.dimension());
+        SliceRules.checkDimension(experiment, problem.dimension());
         boolean ranged = RangeRules.applies(experiment, problem.dimension());
         Mixing mixing = experiment.gossips()
                 ? Topologies.mixing(
@@ -266,17 +269,12 @@ final class TrialAssembler {
         if (experiment.slices() == 0) {
             return null;
         }
-        if (experiment.slices() > problem.dimension()) {
-            throw experiment
-                    .settings()
-                    .place(ExperimentKeys.SLICES)
-                    .refuse("= " + experiment.slices() + " is more than the " + problem.dimension() + " coordinates");
-        }
-        int[] bounds = Slices.bounds(problem.dimension(), experiment.slices());
+        SliceLayout layout = experiment.sliceLayout();
+        int[] bounds = layout.bounds(problem.dimension());
         List<ServerMethod> methods = new ArrayList<>();
         for (int s = 0; s < experiment.slices(); s++) {
             methods.add(RangeRules.method(experiment, recipe, problem, bounds[s], bounds[s + 1]));
         }
-        return new Slices(List.copyOf(methods), bounds, problem.n());
+        return new Slices(List.copyOf(methods), layout, bounds, problem.n());
     }
 }

@@ -27,6 +27,7 @@ import laconic.node.Gradients;
 import laconic.node.NodeFactory;
 import laconic.node.WorkerDisk;
 import laconic.node.server.WorkerNode;
+import laconic.node.slice.SliceLayout;
 import laconic.node.slice.SliceSetup;
 import laconic.node.slice.SlicedNode;
 import laconic.node.slice.Slices;
@@ -162,7 +163,7 @@ class LoopVectorTest {
 
     private void run(int seed) {
         int slices = 1 + seed % 3;
-        LocalStepPlan plan = new LocalStepPlan(1, 1, true, 1 + seed % 4, slices);
+        LocalStepPlan plan = new LocalStepPlan(1, 1, true, 1 + seed % 4, SliceLayout.equal(slices, WORKERS));
         String text = """
                 seed = %d, workers = %d, range = %d, fragments = %d, %s
                 problem { type = quadratic, dimension = %d, strong-convexity = 0.1 }, optimum = none
@@ -192,7 +193,7 @@ class LoopVectorTest {
             }
             SliceSetup usual = trial.sliceSetup();
             SliceSetup setup = new SliceSetup(
-                    new Slices(methods, bounds, WORKERS),
+                    new Slices(methods, plan.slices(), bounds, WORKERS),
                     usual.plan(),
                     usual.plans(),
                     usual.participation(),

@@ -25,6 +25,7 @@ public record LoopAdvice(AutomaticChoice choice, int workers, double step, doubl
             new AutomaticChoice(1, 1, 1).method(1).replaceFirst(" ", "="),
             "fragments=1",
             "slices=null",
+            "slice-shares=null",
             "stop={ rounds = 16 }",
             "evaluate.every=16");
 

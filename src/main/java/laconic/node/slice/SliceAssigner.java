@@ -126,8 +126,7 @@ final class SliceAssigner {
     /** Called when all slices have paused after this round. Returns whether they must wait for {@link Listener#onSettled}. */
     boolean startRebalancing(long round, Outbox out) {
         known = round;
-        balancing = IntStream.range(0, setup.slices().count())
-                .anyMatch(s -> isAway(s) && reachable.get(setup.slices().host(s)));
+        balancing = IntStream.range(0, setup.slices().count()).anyMatch(this::isAway);
         if (balancing) {
             poll(out);
         }
@@ -135,7 +134,23 @@ final class SliceAssigner {
     }
 
     private boolean isAway(int slice) {
-        return assignment.hosts().get(slice).worker() != setup.slices().host(slice);
+        return assignment.hosts().get(slice).worker() != preferredHost(slice);
+    }
+
+    /** The slice's first host, if that can be reached. Otherwise the slice stays, unless it can leave a worker without a share. */
+    private int preferredHost(int slice) {
+        int first = setup.slices().host(slice);
+        int present = assignment.hosts().get(slice).worker();
+        if (reachable.get(first)) {
+            return first;
+        }
+        return hasShare(present)
+                ? present
+                : reachable.stream().filter(this::hasShare).findFirst().orElse(present);
+    }
+
+    private boolean hasShare(int worker) {
+        return setup.slices().layout().hasShare(worker);
     }
 
     private void poll(Outbox out) {
@@ -192,7 +207,7 @@ final class SliceAssigner {
             replace(lost, hosts, Math.max(0, round), out);
             known = Math.max(0, round - 1);
         } else if (balancing) {
-            returnToFirstHosts(hosts, out);
+            returnToPreferredHosts(hosts, out);
         }
         balancing = false;
         if (hosts.equals(assignment.hosts())) {
@@ -222,13 +237,7 @@ final class SliceAssigner {
                 .anyMatch(SliceMessage.Holding::live);
         for (int s : lost) {
             int before = hosts.get(s).worker();
-            int next = answers.keySet().stream()
-                    .min(Comparator.<Integer>comparingLong(i -> -holding(i, s).replicaRound())
-                            .thenComparing(i -> i != setup.slices().host(s))
-                            .thenComparingLong(i -> hosts.stream()
-                                    .filter(each -> each.worker() == i)
-                                    .count()))
-                    .orElseThrow();
+            int next = successor(s, hosts);
             move(s, next, hosts);
             if (survivors) {
                 warn(
@@ -251,19 +260,41 @@ final class SliceAssigner {
         }
     }
 
-    private void returnToFirstHosts(List<SliceMessage.Host> hosts, Outbox out) {
+    /**
+     * The worker with the newest replica of a lost slice. Workers with a share come first, also if they lack the last round: the lost
+     * server may have sent that round to some workers only.
+     */
+    private int successor(int slice, List<SliceMessage.Host> hosts) {
+        Comparator<Integer> order = Comparator.<Integer>comparingLong(
+                        i -> -holding(i, slice).replicaRound())
+                .thenComparing(i -> !hasShare(i))
+                .thenComparing(i -> i != setup.slices().host(slice))
+                .thenComparingLong(
+                        i -> hosts.stream().filter(each -> each.worker() == i).count());
+        int newest = answers.keySet().stream().min(order).orElseThrow();
+        if (hasShare(newest)) {
+            return newest;
+        }
+        long least = holding(newest, slice).replicaRound() - 1;
+        return answers.keySet().stream()
+                .filter(i -> hasShare(i)
+                        && holding(i, slice).live()
+                        && holding(i, slice).replicaRound() >= least)
+                .min(order)
+                .orElse(newest);
+    }
+
+    private void returnToPreferredHosts(List<SliceMessage.Host> hosts, Outbox out) {
         // If the hub receives the model, the workers receive it only with the next round.
         long least = setup.sendsModel() ? known - 1 : known;
         for (int s = 0; s < hosts.size(); s++) {
-            int first = setup.slices().host(s);
-            if (isAway(s)
-                    && reachable.get(first)
-                    && holding(first, s).live()
-                    && holding(first, s).replicaRound() >= least) {
-                move(s, first, hosts);
+            int next = preferredHost(s);
+            if (isAway(s) && holding(next, s).live() && holding(next, s).replicaRound() >= least) {
+                move(s, next, hosts);
+                String moves = next == setup.slices().host(s) ? "returns" : "moves";
                 warn(
                         known,
-                        "Slice " + s + " of the server returns to worker " + first + " in round " + known + ".",
+                        "Slice " + s + " of the server " + moves + " to worker " + next + " in round " + known + ".",
                         out);
             }
         }

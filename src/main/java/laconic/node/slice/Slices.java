@@ -20,14 +20,7 @@ import laconic.node.SliceMessage;
  * @param bounds slice s has the coordinates from bounds[s] to bounds[s + 1], exclusive
  * @param n the number of workers, at least the number of slices
  */
-public record Slices(List<ServerMethod> methods, int[] bounds, int n) {
-
-    /** The bounds of slices of nearly equal size. */
-    public static int[] bounds(int dimension, int slices) {
-        int[] bounds = new int[slices + 1];
-        Arrays.setAll(bounds, s -> (int) ((long) s * dimension / slices));
-        return bounds;
-    }
+public record Slices(List<ServerMethod> methods, SliceLayout layout, int[] bounds, int n) {
 
     public int count() {
         return methods.size();
@@ -37,9 +30,9 @@ public record Slices(List<ServerMethod> methods, int[] bounds, int n) {
         return bounds[slice + 1] - bounds[slice];
     }
 
-    /** The worker at which a slice has its first server. Members host consecutive workers, so the servers are spread evenly. */
+    /** The worker at which a slice has its first server. */
     public int host(int slice) {
-        return (int) ((long) slice * n / count());
+        return layout.hosts().get(slice);
     }
 
     SliceMessage.Assignment firstAssignment() {
@@ -96,11 +89,6 @@ public record Slices(List<ServerMethod> methods, int[] bounds, int n) {
 
     /** The slice whose first server is at this worker; -1 for none. */
     int at(int worker) {
-        for (int s = 0; s < count(); s++) {
-            if (host(s) == worker) {
-                return s;
-            }
-        }
-        return -1;
+        return layout.at(worker);
     }
 }

@@ -1,0 +1,74 @@
+package laconic.node.slice;
+
+import java.math.BigInteger;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * Says how wide each slice is, and at which worker its first server runs.
+ *
+ * @param hosts the first worker of each slice, ascending
+ * @param shares a positive number for each slice, to which its width is proportional
+ * @param hostsOnly whether the other workers serve a slice only if no host can
+ */
+public record SliceLayout(List<Integer> hosts, List<Long> shares, boolean hostsOnly) {
+
+    /** Slices of nearly equal width. Members host consecutive workers, so the servers are spread evenly. */
+    public static SliceLayout equal(int slices, int workers) {
+        List<Integer> hosts = IntStream.range(0, slices)
+                .mapToObj(s -> (int) ((long) s * workers / slices))
+                .toList();
+        return new SliceLayout(hosts, Collections.nCopies(slices, 1L), false);
+    }
+
+    /** One slice for each worker with a positive share. */
+    public static SliceLayout of(List<Long> sharesOfWorkers) {
+        List<Integer> hosts = IntStream.range(0, sharesOfWorkers.size())
+                .filter(worker -> sharesOfWorkers.get(worker) > 0)
+                .boxed()
+                .toList();
+        return new SliceLayout(hosts, hosts.stream().map(sharesOfWorkers::get).toList(), true);
+    }
+
+    public int count() {
+        return hosts.size();
+    }
+
+    /**
+     * Slice s has the coordinates from bounds[s] to bounds[s + 1], exclusive, and at least one.
+     *
+     * @param dimension at least the number of slices
+     */
+    public int[] bounds(int dimension) {
+        BigInteger total = shares.stream().map(BigInteger::valueOf).reduce(BigInteger.ZERO, BigInteger::add);
+        BigInteger before = BigInteger.ZERO;
+        int[] bounds = new int[count() + 1];
+        for (int s = 1; s <= count(); s++) {
+            before = before.add(BigInteger.valueOf(shares.get(s - 1)));
+            int proportional =
+                    before.multiply(BigInteger.valueOf(dimension)).divide(total).intValue();
+            bounds[s] = Math.min(Math.max(proportional, bounds[s - 1] + 1), dimension - (count() - s));
+        }
+        return bounds;
+    }
+
+    /** The coordinates of the widest slice. */
+    public int widest(int dimension) {
+        int[] bounds = bounds(dimension);
+        return IntStream.range(0, count())
+                .map(s -> bounds[s + 1] - bounds[s])
+                .max()
+                .orElseThrow();
+    }
+
+    /** The slice whose first server is at this worker; -1 for none. */
+    int at(int worker) {
+        return Math.max(-1, Collections.binarySearch(hosts, worker));
+    }
+
+    /** Whether a worker is meant to serve slices. Without shares all are. */
+    boolean hasShare(int worker) {
+        return !hostsOnly || at(worker) >= 0;
+    }
+}
