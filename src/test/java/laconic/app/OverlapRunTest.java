@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests training loops that overlap computation with communication, and loops that keep the compression residual in the model. */
 @Tag("long")
@@ -212,10 +213,11 @@ class OverlapRunTest {
     }
 
     /** Round 5 is in the midst of the turn that the first average takes. */
-    @Test
-    void fragmentsHaveTheSameBitsOnAClusterAndAfterResume() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"slices=2", "slice-shares=[1,3]"})
+    void fragmentsHaveTheSameBitsOnAClusterAndAfterResume(String slices) throws Exception {
         String script = EPOCHS.replace("INSIDE", "");
-        List<String> keys = keys(2, "2", true, "fragments=3", "slices=2", "range=16", "evaluate.every=4");
+        List<String> keys = keys(2, "2", true, "fragments=3", slices, "range=16", "evaluate.every=4");
         train(script, keys, "simulate");
         assertTookEveryStepAndAgreed();
         Path simulated = modelOfEarlierRun("simulated");
@@ -291,5 +293,14 @@ class OverlapRunTest {
         assertThat(chosen.isAutomatic()).isFalse();
         assertThat(chosen.text()).contains("delay = auto", "residual-in-model = true", "slices = 2", "step = 1.25");
         assertThat(chosen.fragments()).isPositive();
+    }
+
+    @Test
+    void theAutomaticSettingsWorkWithASingleSlice() throws Exception {
+        submit(EPOCHS.replace("INSIDE", ""), List.of("slice-shares=[0,1]", "local.steps=auto"));
+
+        assertTookEveryStepAndAgreed();
+        assertThat(Experiment.read(run.resolve("experiment.conf"), List.of()).text())
+                .contains("delay = auto", "slices = 1", "slice-shares = [0, 1]");
     }
 }

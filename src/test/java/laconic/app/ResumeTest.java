@@ -295,6 +295,11 @@ class ResumeTest {
         continuesAfterAStopAtAnyMoment("ef21", "stop.rounds=100", "slices=3");
     }
 
+    @Test
+    void slicesWithSharesContinueAfterAStopAtAnyMoment() throws Exception {
+        continuesAfterAStopAtAnyMoment("ef21", "stop.rounds=100", "workers=3", "slice-shares=[3, 0, 1]");
+    }
+
     private void continuesAfterAStopAtAnyMoment(String method, String... more) throws Exception {
         List<String> overrides = new ArrayList<>(Catalogue.exampleOverrides(method));
         overrides.addAll(List.of(more));

@@ -147,15 +147,16 @@ class SlicesTest {
         }
     }
 
-    @Test
-    void aClusterAgrees() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"slices = 3", "slice-shares = [3, 0, 0, 1, 0]", "slice-shares = [0, 0, 1, 0, 0]"})
+    void aClusterAgrees(String slices) throws Exception {
         Members members = new Members(new ClusterProgram(false, false, null));
         try {
             members.server();
             for (int k = 0; k < 3; k++) {
                 members.worker(new ClusterProgram(true, false, null));
             }
-            Path file = Files.writeString(directory.resolve("slices.conf"), TEXT + "slices = 3\n");
+            Path file = Files.writeString(directory.resolve("slices.conf"), TEXT + slices);
             for (String method :
                     List.of("{ type = mcm, step = 0.1 }", "{ type = ef-sgd, step = 0.1, up.type = scaled-sign }")) {
                 Path run = directory.resolve("run" + method.length());
@@ -171,7 +172,7 @@ class SlicesTest {
                         "--set",
                         "method=" + method);
                 assertThat(submitted.code()).as(submitted.err()).isZero();
-                double[] model = simulated(trial("slices=3", "method=null", "method=" + method));
+                double[] model = simulated(trial(slices, "method=null", "method=" + method));
                 assertThat(submitted.out()).contains(HexFormat.of().toHexDigits(Vectors.digest(model)));
             }
         } finally {
