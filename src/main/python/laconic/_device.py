@@ -5,6 +5,7 @@ The other modules never ask where a tensor lies. So tests on a stand-in device c
 
 from __future__ import annotations
 
+import os
 import socket
 from collections.abc import Collection, Iterable, Sequence
 from contextlib import AbstractContextManager, nullcontext
@@ -102,8 +103,22 @@ def describe(device: torch.device) -> dict[str, str]:
     if device.type != "cuda":
         return {"device": str(device), "device_id": f"{socket.gethostname()} {device}"}
     properties = torch.cuda.get_device_properties(device)
-    known = {"device_id": str(properties.uuid)} if hasattr(properties, "uuid") else {}  # since PyTorch 2.5
-    return {"device": f"{device} ({properties.name})", **known}
+    visible = os.environ.get("CUDA_VISIBLE_DEVICES", "").split(",")
+    place = f"{socket.gethostname()} {visible[device.index] if visible[0] else device.index}"
+    return {"device": f"{device} ({properties.name})", "device_id": str(getattr(properties, "uuid", place))}  # UUIDs since PyTorch 2.5
+
+
+def accelerators() -> list[str]:
+    """The names of all that torch can use here."""
+    gpus = [f"cuda:{index}" for index in range(torch.cuda.device_count() if torch.cuda.is_available() else 0)]
+    return [*gpus, *(["mps"] if torch.backends.mps.is_available() else [])]
+
+
+def free_memory(device: str) -> str | None:
+    """A GPU's name and free memory, for the user; None for other devices."""
+    if not device.startswith("cuda"):
+        return None
+    return f"{torch.cuda.get_device_name(device)} with {torch.cuda.mem_get_info(torch.device(device))[0] / 2**30:.1f} GiB free"
 
 
 def seed_generators(seed: int) -> None:

@@ -90,36 +90,38 @@ def check_libraries(used: frozenset[str]) -> Iterator[Check]:
 def check_devices(folder: str) -> Iterator[Check]:
     import torch
 
-    gpus = [f"cuda:{index}" for index in range(torch.cuda.device_count() if torch.cuda.is_available() else 0)]
+    from laconic import _device
+
+    gpus = _device.accelerators()
     if not gpus and glob.glob("/dev/nvidia[0-9]*") and os.environ.get("CUDA_VISIBLE_DEVICES") not in ("", "-1"):
         remedy = "check the driver with nvidia-smi, and LD_LIBRARY_PATH" if torch.version.cuda else "install a build of PyTorch for CUDA"
         yield Check("GPU", FAILED, f"this machine has one, but PyTorch finds none: {remedy}; an empty CUDA_VISIBLE_DEVICES takes the CPU")
-    for device in ["cpu", *gpus, *(["mps"] if torch.backends.mps.is_available() else [])]:
+    for device in ["cpu", *gpus]:
         for dtype in torch.float32, torch.bfloat16:
             yield check_exchange(device, dtype, folder)
 
 
 def check_exchange(device: str, dtype: torch.dtype, folder: str, place: Place | None = None) -> Check:
     """Merges and reports a model on a device, as a training loop does. A test's `place` puts the model on a device of its own."""
-    import torch
+    from laconic import _device
 
     name = f"{device}, {str(dtype).removeprefix('torch.')}"
     try:
-        gpu = ""
-        if place is None and device.startswith("cuda"):
-            gpu = f"{torch.cuda.get_device_name(device)} with {torch.cuda.mem_get_info(torch.device(device))[0] / 2**30:.1f} GiB free, "
+        gpu = None if place else _device.free_memory(device)
         report, merge = _exchange(place or (lambda tensor: tensor.to(device)), dtype, folder)
     except Exception as error:  # noqa: BLE001 (what a device raises is the result)
         remedy = "if other programs work on this device, report this line to Laconic's maintainers"
         return Check(name, FAILED, f"{_line(error)}; {remedy}")
     millions = sum(map(np.prod, SHAPES)) / 1e6
-    return Check(name, OK, f"{gpu}{millions:.0f} million parameters: report {1000 * report:.1f} ms, merge {1000 * merge:.1f} ms")
+    times = f"{millions:.0f} million parameters: report {1000 * report:.1f} ms, merge {1000 * merge:.1f} ms"
+    return Check(name, OK, f"{gpu}, {times}" if gpu else times)
 
 
 def _exchange(place: Place, dtype: torch.dtype, folder: str) -> tuple[float, float]:
     """The seconds of a report and of a merge, in the second of two rounds. All values are integers that bfloat16 holds exactly."""
     import torch
 
+    from laconic import _device
     from laconic._exchange.exchange import Exchange
     from laconic._exchange.trained_parameters import TrainedParameters
 
@@ -150,7 +152,7 @@ def _exchange(place: Place, dtype: torch.dtype, folder: str) -> tuple[float, flo
         exchange.merge(trained.whole)
         trained.tensors()[-1][-1].item()  # waits for the device
         merge = time.perf_counter() - began
-        _compare("the merge", torch.cat([tensor.cpu().float().view(-1) for tensor in trained.tensors()]).numpy(), expected)
+        _compare("the merge", torch.cat([_device.to_host(tensor).float().view(-1) for tensor in trained.tensors()]).numpy(), expected)
     return report, merge
 
 

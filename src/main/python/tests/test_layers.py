@@ -56,5 +56,4 @@ def test_a_package_uses_only_those_below_it():
 
 
 def test_only_one_module_touches_a_device():
-    """The doctor takes no part in a run. It lists the GPUs, and reads the results that it checks without `_device`."""
-    assert {module for module, path in FILES.items() if DEVICE_CODE.search(path.read_text())} == {"_device", "doctor"}
+    assert {module for module, path in FILES.items() if DEVICE_CODE.search(path.read_text())} == {"_device"}

@@ -79,7 +79,7 @@ class SyncRunTest {
             """;
 
     /** A periodic save goes by the clock. One of the very round of a kill would leave nothing to copy. */
-    private static final String NEVER_SAVES = "import laconic.checkpoint; laconic.checkpoint.EVERY_SECONDS = 1e9";
+    private static final String NEVER_SAVES = "import laconic._loop.checkpoint; laconic._loop.checkpoint.EVERY_SECONDS = 1e9";
 
     @TempDir
     private Path directory;
@@ -101,6 +101,19 @@ class SyncRunTest {
     private Path script(String before, String inside, String behind) throws IOException {
         String text = SCRIPT.replace("BEFORE", before).replace("INSIDE", inside).replace("BEHIND", behind);
         return Files.writeString(directory.resolve("train.py"), text);
+    }
+
+    /** The buffer is too large to go with each round, so the JVM fetches it when stop has ended the run. */
+    @Test
+    void aLargeBufferOfTheFirstWorkerIsInTheFileAndInAllScripts() throws IOException {
+        Path script = script("model.register_buffer('queue', torch.zeros(300_000))", "model.queue += 1 + rank", "print('queue', model.queue.unique())");
+
+        Cli result = train("run", script, "--set", "stop.rounds=2");
+
+        assertThat(result.code()).as(result.err()).isZero();
+        assertThat(run.resolve("script.txt")).content().contains("queue tensor([6.])");
+        assertThat(run.resolve("script-1.txt")).content().contains("queue tensor([6.])");
+        assertThat(run.resolve("model.safetensors")).size().isGreaterThan(1_200_000);
     }
 
     private Cli train(String command, Path script, Object... more) {
