@@ -251,6 +251,10 @@ class Loop:
     def meet(self, value: Any) -> list[Any]:
         """As `average`. Returns each worker's value, which JSON must be able to hold; None for a worker that is not here."""
         self.average()
+        return self.gather(value)
+
+    def gather(self, value: Any) -> list[Any]:
+        """As `meet`, for workers that have averaged since their last step. It leaves the model as it is."""
         return self._meetings.gather(value)
 
     def add_copies(self, name: str, mirror: Mirror) -> None:
