@@ -1,7 +1,8 @@
 """Trains a PyTorch model across many machines, and compresses what they send to each other.
 
 In a script that Laconic starts: `laconic.sync` goes around a training loop, and `laconic.steps` is its one-line form.
-`laconic.prepare` takes a trainer of Hugging Face or Lightning. `laconic.serve` provides a model, and Laconic takes the steps.
+`laconic.prepare` takes a trainer of Hugging Face or Lightning, or an Accelerator. `laconic.serve` provides a model, and Laconic
+takes the steps.
 In a notebook or any other program: `laconic.run` runs an experiment, and `laconic.read` reads the results.
 """
 
@@ -64,7 +65,9 @@ def sync(
             raise UsageError("a script has one block of laconic.sync, and no laconic.steps: put all of its training into that block")
         connected = loop.connect(model, state, evaluate, "laconic.sync")
         if connected:
-            return WorkerBlock(connected, optimizer)
+            block = WorkerBlock(connected, optimizer)
+            _adapt_accelerate(block._loop, block._passes)
+            return block
     return Block(optimizer)
 
 
@@ -90,35 +93,50 @@ def steps(
         return loader
     from laconic._loop import worker_steps
 
-    return worker_steps.steps(model, loader, evaluate, state, sys._getframe(1))
+    first = worker_steps._steps is None
+    batches = worker_steps.steps(model, loader, evaluate, state, sys._getframe(1))
+    if first and worker_steps._steps:
+        _adapt_accelerate(worker_steps._steps.loop, worker_steps._steps.passes)
+    return batches
+
+
+def _adapt_accelerate(loop: Any, passes: Any) -> None:
+    if "accelerate" in sys.modules:
+        from laconic._trainers import accelerate_schedules
+
+        accelerate_schedules.step_for_all_workers(loop, passes)
 
 
 def prepare(trainer: T) -> T:
-    """Makes a `Trainer` of Hugging Face or Lightning take part in a run::
+    """Makes a `Trainer` of Hugging Face or Lightning, or an `Accelerator`, take part in a run::
 
-        trainer = laconic.prepare(trainer)     # before trainer.train() or trainer.fit(…)
+        trainer = laconic.prepare(trainer)             # before trainer.train() or trainer.fit(…)
+        accelerator = laconic.prepare(accelerator)     # right after Accelerator(…)
 
     The workers share the training data, and steps count this worker's share. Evaluations and checkpoints see the common
     model, and only rank 0 writes files. Early stopping ends all workers. Afterwards every worker has the run's model. If
     Laconic has not started the script, the trainer stays as it is.
     """
-    kinds = {each.__module__ for each in type(trainer).__mro__ if each.__name__ == "Trainer"}
+    kinds = {each.__module__ for each in type(trainer).__mro__ if each.__name__ in ("Trainer", "Accelerator")}
     lightning = kinds & {"lightning.pytorch.trainer.trainer", "pytorch_lightning.trainer.trainer"}
-    if "transformers.trainer" not in kinds and not lightning:
+    if not kinds & {"transformers.trainer", "accelerate.accelerator"} and not lightning:
         raise UsageError(
-            f"laconic.prepare got a {type(trainer).__name__}: it takes a Trainer of Hugging Face or Lightning, and"
-            " laconic.sync takes a loop"
+            f"laconic.prepare got a {type(trainer).__name__}: it takes a Trainer of Hugging Face or Lightning, or an Accelerator,"
+            " and laconic.sync takes a loop"
         )
     if _is_worker():
         from laconic._trainers import versions
+        from laconic._trainers.accelerate_loop import AccelerateLoop
         from laconic._trainers.hugging_face import HuggingFaceLoop
         from laconic._trainers.lightning_loop import LightningLoop
 
-        versions.require(min(lightning, default="transformers"))
+        versions.require(min(lightning or kinds & {"transformers.trainer", "accelerate.accelerator"}))
         if lightning:
             LightningLoop(trainer, lightning.pop().removesuffix(".trainer.trainer"))
-        else:
+        elif "transformers.trainer" in kinds:
             HuggingFaceLoop(trainer)
+        else:
+            AccelerateLoop(trainer)
     return trainer
 
 

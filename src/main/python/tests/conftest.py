@@ -3,9 +3,13 @@
 from __future__ import annotations
 
 import os
+import sys
 from pathlib import Path
 
 import pytest
+
+collect_ignore = ["test_accelerate.py", "test_trainers.py"] if sys.version_info < (3, 10) else []
+"""Current releases of these libraries need Python 3.10."""
 
 
 def fail_if_skipped(report: pytest.CollectReport | pytest.TestReport) -> None:

@@ -2,11 +2,7 @@
 
 from __future__ import annotations
 
-import fcntl
-import os
-import sys
 from collections.abc import Mapping
-from contextlib import suppress
 from importlib import import_module
 from typing import Any
 
@@ -14,7 +10,7 @@ import torch
 
 from laconic._channel import group
 from laconic._loop.script_model import SHARDED
-from laconic._trainers.trainer_loop import Method, TrainerLoop, override, rows_of, wrap
+from laconic._trainers.trainer_loop import Method, TrainerLoop, in_turn, override, rows_of, wrap
 
 STAGES = "ready", "started", "processed", "completed"
 """Lightning counts epochs and batches at each of these stages."""
@@ -42,7 +38,7 @@ class LightningLoop(TrainerLoop):
         trainer.callbacks.insert(before_checkpoints, type("Laconic", (self._package.Callback,), hooks)())
         wrap(trainer, "fit", self._fit)
         wrap(trainer, "save_checkpoint", self.with_common_model)
-        wrap(trainer._data_connector, "prepare_data", _one_at_a_time)
+        wrap(trainer._data_connector, "prepare_data", lambda prepare: in_turn()(prepare)())
         wrap(trainer.strategy, "process_dataloader", self._loader)
         wrap(trainer.fit_loop, "run", self._run)
         wrap(trainer.fit_loop, "on_run_end", self._on_run_end)
@@ -163,15 +159,6 @@ class LightningLoop(TrainerLoop):
     def _on_run_end(self, end: Method) -> None:
         self.leave()
         end()
-
-
-def _one_at_a_time(prepare_data: Method) -> None:
-    """Workers of one machine would download into the same files. They take turns, with a lock on the script."""
-    with open(sys.modules["__main__"].__file__ or os.devnull) as script:
-        if not group.current.process:
-            with suppress(OSError):  # Some network file systems lock no file that is only read.
-                fcntl.flock(script, fcntl.LOCK_EX)
-        prepare_data()
 
 
 def _set(tracker: Any, count: int) -> None:

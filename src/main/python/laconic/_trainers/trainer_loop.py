@@ -1,17 +1,25 @@
-"""The shared base of `laconic.prepare` for Hugging Face and Lightning: hooks that exchange the model between a trainer's steps."""
+"""The shared base of `laconic.prepare` for Hugging Face, Lightning and Accelerate: hooks that exchange the model between a trainer's steps."""
 
 from __future__ import annotations
 
+import base64
+import fcntl
 import functools
 import os
+import sys
 from collections.abc import Iterator, Mapping
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from itertools import count
 from typing import Any, Callable, NoReturn
 
 import torch
+from torch.nn import Parameter
 
+from laconic import _device
+from laconic._channel import group
 from laconic._data.sized_iterable import SizedIterable
+from laconic._exchange import transfer
+from laconic._exchange.model_file import unwrapped
 from laconic._loop import loop as loops
 from laconic._loop.loop import Loop
 from laconic._loop.passes import END, Passes
@@ -54,6 +62,10 @@ class TrainerLoop:
         """Whether a callback has ended the training."""
         raise NotImplementedError
 
+    def description(self) -> tuple[str, str]:
+        """For the user: what a round counts, and what else Laconic has understood."""
+        return "steps of the trainer", ""
+
     def state_dict(self) -> dict[str, Any]:
         return {**self.trainer_state(), "stopping": self.loop.connection.stopping}
 
@@ -69,7 +81,7 @@ class TrainerLoop:
                 raise UsageError(f"a script trains once: with one trainer of {INTERFACE}, or in one block of laconic.sync")
             self._loop = loops.connect(self.model(), {"trainer": self}, None, INTERFACE)
             assert self._loop
-            self._passes = Passes(self._loop)
+            self.passes = Passes(self._loop)
         return self._loop
 
     @property
@@ -79,12 +91,8 @@ class TrainerLoop:
     def refuse(self, why: str) -> NoReturn:
         self.loop.fail(UsageError(why))
 
-    @contextmanager
-    def in_run(self, checkpoint: Any, objects: Mapping[str, Any]) -> Iterator[None]:
-        """Takes part in the run during the `with` block. Afterwards the model is the run's final one.
-
-        checkpoint: from which the script wants the trainer to resume. objects: further ones to save.
-        """
+    def enter_run(self, checkpoint: Any, objects: Mapping[str, Any]) -> None:
+        """checkpoint: from which the script wants the trainer to resume. objects: further ones to save."""
         loop = self.loop
         if loop.started:
             raise UsageError(f"a script trains once: a trainer of {INTERFACE} cannot train again")
@@ -95,12 +103,17 @@ class TrainerLoop:
                 f"the trainer is to resume from {checkpoint}: leave that out, because Laconic continues a run by itself;"
                 " to begin with that model, load it before the trainer is made"
             )
-        self._passes.seed_common(loop.sharing.seed, "block")
+        self.passes.seed_common(loop.sharing.seed, "block")
         self._averaged_at, self.training = loop.position.step, True
+
+    @contextmanager
+    def in_run(self, checkpoint: Any, objects: Mapping[str, Any]) -> Iterator[None]:
+        """Takes part in the run during the `with` block. Afterwards the model is the run's final one."""
+        self.enter_run(checkpoint, objects)
         try:
             yield
         except Exception as error:
-            self.training, loop.left_by = False, type(error).__name__
+            self.training, self.loop.left_by = False, type(error).__name__
             raise
         self.leave()
 
@@ -121,13 +134,13 @@ class TrainerLoop:
                 return
             epoch, done = first
             turn = next(turns.setdefault(epoch, count()))
-            shard = self._passes.shard(loader)
-            self._passes.seed_own(loop.sharing.seed, epoch, turn, done)
+            shard = self.passes.shard(loader)
+            self.passes.seed_own(loop.sharing.seed, epoch, turn, done)
             items = shard.batches((loop.sharing.seed, epoch, turn), 0 if turn else done % (shard.count() or done + 1))
-            while (batch := self._passes.next(items)) is not END:
+            while (batch := self.passes.next(items)) is not END:
                 yield batch
 
-        return SizedIterable(loader, batches, lambda: self._passes.shard(loader).count())
+        return SizedIterable(loader, batches, lambda: self.passes.shard(loader).count())
 
     def before_step(self) -> None:
         self.loop.rounds.before_step()
@@ -137,7 +150,7 @@ class TrainerLoop:
         loop = self.loop
         if not loop.ended:
             loop.count_step()
-            self._passes.describe("steps of the trainer", "")
+            self.passes.describe(*self.description())
             self._report_early_stop()
         if not loop.ended and loop.rounds.due:
             loop.rounds.exchange()
@@ -148,6 +161,25 @@ class TrainerLoop:
             self._averaged_at = self.loop.position.step
             self._report_early_stop()
             self.loop.average()
+
+    def meeting(self, value: Any) -> list[Any]:
+        """Averages, and gathers a value from each process of each worker: None from an absent one. A value may contain tensors.
+
+        Outside the run the list has only this worker's processes.
+        """
+        self.average()
+        own = self.within_worker(value)
+        if not self.training or self.loop.ended:
+            return own
+        found = self.loop.gather(base64.b64encode(transfer.encode(own)).decode())
+        return [each for text in found for each in (transfer.decode(base64.b64decode(text)) if text else [None] * len(own))] or own
+
+    def within_worker(self, value: Any) -> list[Any]:
+        """Gathers a value from each process of this worker."""
+        if group.current.size == 1:
+            return [value]
+        encoded = group.current.gather(transfer.encode(value))
+        return [transfer.decode(each) for each in group.current.from_leader(lambda: encoded)]
 
     def with_common_model(self, method: Method, *arguments: Any, **named: Any) -> Any:
         self.average()
@@ -184,6 +216,27 @@ def wrap(owner: Any, name: str, around: Method) -> None:
 def override(owner: Any, **values: Any) -> None:
     """Gives properties of one object fixed values."""
     owner.__class__ = type(type(owner).__name__, (type(owner),), values)
+
+
+@contextmanager
+def in_turn() -> Iterator[None]:
+    """Workers of one machine would download into the same files. They take turns, with a lock on the script."""
+    with open(sys.modules["__main__"].__file__ or os.devnull) as script:
+        if not group.current.process:
+            with suppress(OSError):  # Some network file systems lock no file that is only read.
+                fcntl.flock(script, fcntl.LOCK_EX)
+        try:
+            yield
+        finally:
+            with suppress(OSError):  # A process that was forked meanwhile would keep the lock.
+                fcntl.flock(script, fcntl.LOCK_UN)
+
+
+def weights_of(model: torch.nn.Module) -> dict[str, torch.Tensor]:
+    """A copy of the model's tensors on the host, without frozen parameters."""
+    state = unwrapped(model).state_dict(keep_vars=True)
+    plain = {name: each for name, each in state.items() if torch.is_tensor(each)}
+    return {name: _device.to_host(each, copy=True) for name, each in plain.items() if each.requires_grad or not isinstance(each, Parameter)}
 
 
 def rows_of(batch: Any) -> int:

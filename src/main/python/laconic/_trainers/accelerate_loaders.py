@@ -1,0 +1,210 @@
+"""Shares the loaders of an Accelerate script among the workers, and follows their passes.
+
+Accelerate itself splits a loader with row numbers, in an order that all workers draw. Laconic splits a stream, and the first loader
+if the run has another `split` than `shuffled`.
+"""
+
+from __future__ import annotations
+
+import os
+import sys
+import threading
+from collections.abc import Iterator
+from dataclasses import dataclass
+from importlib import import_module
+from typing import TYPE_CHECKING, Any
+
+from torch.utils.data import DataLoader, IterableDataset
+
+from laconic._channel import group
+from laconic._data.shard import Shard, Whole, length, shard_of
+from laconic._data.sized_iterable import SizedIterable
+from laconic._loop.passes import END
+from laconic._trainers.trainer_loop import Method, override, rows_of, wrap
+
+if TYPE_CHECKING:
+    from laconic._trainers.accelerate_loop import AccelerateLoop
+
+EMPTY_PASSES_MAX = 100_000
+"""After the run's end the remaining epochs have no batches. A script with `while step < steps` would never finish them."""
+
+
+@dataclass(eq=False)
+class Loader:
+    """One loader that the script has given to `accelerator.prepare`."""
+
+    number: int
+    original: DataLoader[Any]
+    prepared: Any
+    passes: int = 0
+    trains: bool = False
+    by_laconic: bool | None = None  # whether Laconic splits it; None until the run's split is known
+    early_length: int | None = None  # what `len` has returned until then
+
+
+class Loaders:
+    """All loaders of one accelerator."""
+
+    def __init__(self, owner: AccelerateLoop) -> None:
+        self._owner, self._all = owner, list[Loader]()
+        self._thread = threading.current_thread()
+        self._empty_passes = 0
+        self.open: list[Loader] = []  # in the training thread, the innermost pass last
+        owner.trainer.dataloader_config.dispatch_batches = False  # No worker sends its rows to another.
+        wrap(owner.trainer, "prepare_data_loader", self._prepare)
+        wrap(owner.trainer, "skip_first_batches", self._skip)
+
+    def _prepare(self, prepare: Method, original: Any, *arguments: Any, **named: Any) -> Any:
+        if getattr(original, "_is_accelerate_prepared", False):
+            return original
+        loader = Loader(len(self._all), original, prepare(original, *arguments, **named))
+        loader.prepared._is_accelerate_prepared = True
+        self._all.append(loader)
+        return SizedIterable(loader.prepared, lambda: self._batches(loader), lambda: self._length(loader))
+
+    def _skip(self, _: Method, dataloader: Any, num_batches: int = 0) -> Any:
+        if num_batches:
+            self._owner.refuse("the script resumes with accelerator.skip_first_batches, which Laconic cannot do: leave that out")
+        return dataloader
+
+    def _length(self, loader: Loader) -> int | None:
+        if loader.by_laconic is None and not self._owner.is_prepared():
+            loader.early_length = length(loader.prepared)
+            return loader.early_length
+        self._share(loader)
+        return length(loader.prepared)
+
+    def _share(self, loader: Loader) -> None:
+        if loader.by_laconic is not None:
+            return
+        owner, original = self._owner, loader.original
+        sharing = owner.loop.sharing
+        loader.by_laconic = isinstance(original.dataset, IterableDataset) or sharing.split != "shuffled" and not loader.number
+
+        def address() -> tuple[int, ...]:
+            return sharing.seed, loader.number, loader.passes
+
+        if not loader.by_laconic:
+            if split := _split_sampler(loader):
+                whole, order = split.batch_sampler, Shard(original, original, sharing)
+                split.batch_sampler = SizedIterable(whole, lambda: order.common(whole, address()), lambda: length(whole))
+            return
+        if owner.trainer.split_batches:
+            owner.refuse("split_batches needs a data set with row numbers, and problem.split = shuffled")
+        if sharing.split == "own":  # The workers agree on the length.
+            owner.begin()
+
+        def shard() -> Shard:
+            is_training = sharing.split == "shuffled" or not loader.number
+            return owner.passes.shard(original) if is_training else shard_of(original, sharing._replace(split=_of_evaluation(sharing.split)))
+
+        loader.prepared.base_dataloader = SizedIterable(original, lambda: shard().batches(address()), lambda: shard().count())
+        if loader.early_length not in (None, length(loader.prepared)):
+            owner.refuse(f"with split = {sharing.split} the loader's length is known only after accelerator.prepare has had the model")
+
+    def mark_training(self) -> None:
+        """An optimizer steps, so the open passes train."""
+        owner = self._owner
+        for loader in [each for each in self.open if not each.trains]:
+            split = owner.loop.sharing.split
+            if split != "shuffled" and loader.number:
+                owner.refuse(
+                    f"split = {split} applies to the first loader that accelerator.prepare gets, and the script trains on loader"
+                    f" {loader.number + 1}: train on one loader, and prepare it first"
+                )
+            loader.trains = True
+            if not loader.by_laconic and owner.is_common:
+                self._compare_data(loader)
+
+    def _compare_data(self, loader: Loader) -> None:
+        """Refuses workers whose rows or samplers differ."""
+        owner = self._owner
+        shard = owner.passes.shard(loader.original)
+        if isinstance(shard, Whole) and owner.loop.sharing.workers > 1:
+            owner.refuse("the loader's sampler gives each worker other rows, which Accelerate would split again: set problem.split = own")
+        override(shard, count=lambda _: length(loader.prepared))  # for the description of the run
+
+    def describe(self) -> str:
+        numbers = [str(loader.number + 1) for loader in self._all if loader.trains]
+        return f"the optimizer steps in prepared loader {' and '.join(numbers)} of {len(self._all)}" if numbers else "no prepared loader trains"
+
+    def _batches(self, loader: Loader) -> Iterator[Any]:
+        owner = self._owner
+        owner.begin()
+        self._share(loader)
+        loader.passes += 1
+        if threading.current_thread() is not self._thread:  # It must not exchange the model while the script computes with it.
+            yield from loader.prepared
+            return
+        if not loader.trains:
+            owner.meet(f"a pass over loader {loader.number + 1}")
+        if owner.loop.ended:
+            if loader.trains and owner.loop.model.training:
+                self._empty_passes += 1
+                if self._empty_passes > EMPTY_PASSES_MAX:
+                    raise SystemExit(0)
+                return
+            _split_within_worker(loader)
+        if not self.open:
+            owner.passes.seed_own(owner.loop.sharing.seed, loader.number, loader.passes)
+        self.open.append(loader)
+        try:
+            yield from self._pass(loader)
+        except GeneratorExit:
+            self._after_break(loader)
+            raise
+        self._end(loader)
+
+    def _pass(self, loader: Loader) -> Iterator[Any]:
+        owner, loop = self._owner, self._owner.loop
+        batches, count, done, ended = iter(loader.prepared), length(loader.prepared), 0, loop.ended
+        while (batch := owner.passes.next(batches)) is not END:
+            owner.count_step()
+            if loop.ended and not ended:
+                return
+            done += 1
+            if loader.trains or not owner.steps:
+                owner.in_step = True
+            if loader.trains and not loop.ended:
+                loop.logged.add({"samples": rows_of(batch)})
+                loop.status.epoch = loader.passes - 1 + (done / count if count else 0)
+            elif not loop.ended:
+                loop.channel.progress()
+            yield batch
+
+    def _end(self, loader: Loader) -> None:
+        owner = self._owner
+        self.open.remove(loader)
+        loader.prepared.end()  # Accelerate misses a `break`.
+        owner.in_step = False
+        if loader.trains:
+            owner.meet("the end of a pass")
+        if not self.open:
+            owner.passes.seed_common(owner.loop.sharing.seed, loader.number, loader.passes, "after")
+
+    def _after_break(self, loader: Loader) -> None:
+        loop = self._owner.loop
+        if loop.connection.failed or loop.channel.disconnected or self._owner.in_step and loader.trains:  # An error may be on its way.
+            self.open.remove(loader)
+            return
+        try:
+            self._end(loader)
+        except SystemExit:  # Python ignores what a closing generator raises, and the script would continue.
+            sys.stdout.flush()
+            os._exit(1)
+
+
+def _of_evaluation(split: str) -> str:
+    return "own" if split == "own" else "shuffled"
+
+
+def _split_sampler(loader: Loader) -> Any:
+    """Accelerate's sampler that takes this process's batches; None with one process."""
+    kind = import_module("accelerate.data_loader").BatchSamplerShard
+    return next((each for each in (loader.prepared.batch_sampler, loader.prepared.sampler) if isinstance(each, kind)), None)
+
+
+def _split_within_worker(loader: Loader) -> None:
+    """The worker goes through the whole loader."""
+    if split := _split_sampler(loader):
+        split.num_processes, split.process_index = group.current.size, group.current.process

@@ -1,0 +1,306 @@
+"""Connects the `Accelerator` of Hugging Face's Accelerate to a run, for `laconic.prepare`.
+
+Accelerate counts the processes of all workers, so it splits loaders and steps schedules as under `accelerate launch`. A loader
+trains if an optimizer steps during one of its passes. The workers meet after each such pass, and wherever the script evaluates or saves.
+"""
+
+from __future__ import annotations
+
+import ast
+import linecache
+import os
+import sys
+from collections.abc import Iterator
+from contextlib import ExitStack, contextmanager
+from functools import cache
+from importlib import import_module
+from types import FrameType
+from typing import Any
+
+import torch
+
+from laconic._channel import group
+from laconic._exchange.model_file import unwrapped
+from laconic._loop import source
+from laconic._loop.script_model import SHARDED
+from laconic._loop.optimizers import parameters
+from laconic._trainers.accelerate_collectives import Collectives
+from laconic._trainers.accelerate_loaders import Loaders
+from laconic._trainers.trainer_loop import INTERFACE, Method, TrainerLoop, in_turn, weights_of, wrap
+from laconic.errors import UsageError
+
+WITHIN_WORKER = "gather", "gather_object", "reduce", "pad_across_processes", "broadcast", "broadcast_object_list"
+"""These functions of `accelerate.utils` do not pass the accelerator, so they would reach no other worker."""
+
+MEETINGS_IN_A_ROW = 20
+"""After meetings at so many consecutive steps the user gets a warning."""
+
+PREPARE_FIRST = "give accelerator.prepare all models and optimizers before the first batch"
+
+
+class AccelerateLoop(TrainerLoop):
+    """Hooks into an accelerator. The run begins at the first batch, and ends at `end_training` or after the script's last line."""
+
+    def __init__(self, accelerator: Any) -> None:
+        super().__init__(accelerator)
+        _check(accelerator)
+        self.in_step = False  # whether the script has a training batch, and has not called the optimizer yet
+        self.steps = 0  # also those that the loop has not counted yet
+        self._uncounted = self._loaded = self._in_turn = False
+        self._turn = ExitStack()  # It must end before this worker waits for the others.
+        self._models: list[torch.nn.Module] = []
+        self._met_at = self._meetings_in_a_row = 0
+        self._count_all_processes()
+        self.loaders = Loaders(self)
+        Collectives(self)
+        wrap(accelerator, "prepare_optimizer", self._prepare_optimizer)
+        wrap(accelerator, "backward", self._backward)
+        wrap(accelerator, "unwrap_model", self._unwrap_model)
+        wrap(accelerator, "load_state", self._load_state)
+        wrap(accelerator, "end_training", self._end_training)
+        for name in "save_state", "save_model", "get_state_dict":
+            wrap(accelerator, name, self._save)
+
+    def _count_all_processes(self) -> None:
+        """All of Accelerate reads one shared state. A worker's process group stays as it is."""
+        own, shared = group.current, import_module("accelerate").PartialState()
+        workers, worker = int(os.environ["LACONIC_WORKERS"]), int(os.environ["LACONIC_RANK"])
+        for state in shared, self.trainer.state:
+            state.num_processes, state.process_index = workers * own.size, worker * own.size + own.process
+        kind = type(shared)
+        kind.use_distributed = workers * own.size > 1
+        kind.is_local_main_process = os.environ["LACONIC_LOCAL_RANK"] == "0" and not own.process
+        wrap(shared, "wait_for_everyone", self._wait_for_everyone)
+        for name in "main_process_first", "local_main_process_first":
+            wrap(shared, name, self._first_process_first)
+
+    def is_prepared(self) -> bool:
+        return bool(self._trained_models())
+
+    def _trained_models(self) -> list[torch.nn.Module]:
+        held = {id(p) for optimizer in self.trainer._optimizers for p in parameters(optimizer)}
+        models = dict.fromkeys(map(unwrapped, self.trainer._models))
+        return [model for model in models if any(id(p) in held for p in model.parameters())]
+
+    def model(self) -> torch.nn.Module:
+        self._turn.close()
+        self._models = models = self._trained_models()
+        if not models:
+            raise UsageError(PREPARE_FIRST)
+        return models[0] if len(models) == 1 else torch.nn.ModuleList(models)
+
+    def trainer_state(self) -> dict[str, Any]:
+        return {}
+
+    def stops_early(self) -> bool:
+        return False
+
+    def begin(self) -> None:
+        """Takes part in the run from now on."""
+        loop = self.loop
+        if loop.started:
+            return
+        self._turn.close()
+        if self._trained_models() != self._models:
+            self.refuse("give accelerator.prepare all models and optimizers before the script takes the length of a loader")
+        self.enter_run(None, {})
+        if loop.ended or loop.connection.round > loop.connection.first_round:
+            self.refuse(
+                f"worker {loop.sharing.worker} would begin in round {loop.connection.round}, and Laconic cannot restore the counters of a"
+                f" script with {INTERFACE}(accelerator): start a new run, or use laconic.sync, which continues after a crash"
+            )
+        wrap(loop, "leave", self._leave)  # `launch` calls it after the script's last line.
+        for model in self._models:
+            if hasattr(model, "save_pretrained"):
+                self._meet_before_save_pretrained(model)
+
+    def _meet_before_save_pretrained(self, model: torch.nn.Module) -> None:
+        """The class gets the hook, because the model's attributes would go into its copies and pickles."""
+        kind: Any = type(model)
+        save = kind.save_pretrained
+
+        def save_pretrained(owner: Any, *arguments: Any, **named: Any) -> Any:
+            if owner is model:
+                self.meet("save_pretrained")
+            return save(owner, *arguments, **named)
+
+        kind.save_pretrained = save_pretrained
+
+    def _prepare_optimizer(self, prepare: Method, *arguments: Any, **named: Any) -> Any:
+        optimizer = prepare(*arguments, **named)
+        if self.training and self._trained_models() != self._models:
+            self.refuse(f"a script trains one set of models: {PREPARE_FIRST}")
+        if "step" not in vars(optimizer):
+            step = optimizer.step
+            # A scheduler takes `__func__` of this method.
+            optimizer.step = (lambda _, *given, **more: self._step(optimizer, step, *given, **more)).__get__(optimizer)
+        return optimizer
+
+    def _step(self, optimizer: Any, step: Method, *arguments: Any, **named: Any) -> Any:
+        """The last optimizer counts the steps, also those that a gradient scaler skips."""
+        self.begin()
+        if not self.training:
+            raise UsageError("a script trains once: the optimizer steps after accelerator.end_training()")
+        if self._loaded:
+            self.refuse("the script trains on after accelerator.load_state: load a checkpoint only after the training")
+        self.loaders.mark_training()
+        steps, counts = self.trainer.sync_gradients, optimizer is self.trainer._optimizers[-1]
+        if steps and counts:
+            self.count_step()
+        if self.loop.ended:
+            return None
+        if steps:
+            self.before_step()
+        result = step(*arguments, **named)
+        self.in_step &= not counts
+        if steps and counts:
+            self.steps += 1
+            self._uncounted = True
+            if not self.loaders.open:
+                self.count_step()
+        return result
+
+    def count_step(self) -> None:
+        """Exchanges if that is due. In a pass this waits for the next batch, so that the script can finish its iteration."""
+        if self._uncounted:
+            self._uncounted = False
+            self.after_step()
+
+    def description(self) -> tuple[str, str]:
+        optimizer = type(self.trainer._optimizers[-1].optimizer).__name__
+        return f"steps of {optimizer}", f"{self.loaders.describe()}; the script's end or end_training ends the run"
+
+    def _backward(self, backward: Method, loss: torch.Tensor, **named: Any) -> Any:
+        if self.training:
+            self.loop.logged.add({"loss": loss.detach().mean()})
+        return backward(loss, **named)
+
+    @property
+    def is_common(self) -> bool:
+        """Whether the model is the same in all workers."""
+        return self._met_at == self.steps or not self.training or self.loop.ended
+
+    def meet(self, place: str) -> None:
+        """Gives the script the common model. Refuses a script whose workers are not all at this place."""
+        if self.is_common:
+            return
+        if self.trainer.num_processes > 1 and _is_in_main_process(sys._getframe(1)):
+            self.refuse(
+                f"only the main process reaches {place}, which needs the common model: call accelerator.wait_for_everyone() in all"
+                " processes before that `if`"
+            )
+        self._meetings_in_a_row = self._meetings_in_a_row + 1 if self._met_at == self.steps - 1 else 0
+        if self._meetings_in_a_row == MEETINGS_IN_A_ROW:
+            self.loop.warn(f"The script reaches {place} after every step, so the workers exchange after every step.")
+        self.count_step()
+        self._met_at = self.steps
+        self.gather(place, None)
+
+    def gather(self, place: str, value: Any) -> list[Any]:
+        """The values of all processes of all workers; after the run's end, of this worker's processes."""
+        self.meet(place)
+        here = f"{place} after step {self.steps}"
+        found = self.meeting([here, value])
+        for process, each in enumerate(found):
+            if not each or each[0] != here:
+                self.refuse(
+                    f"worker {self.loop.sharing.worker} is at {here}, and worker {process // group.current.size} is"
+                    f" {f'at {each[0]}' if each else 'not there'}: as under accelerate launch, all workers must stay alive and"
+                    " make the same calls of the accelerator"
+                )
+        return [each[1] for each in found]
+
+    def _wait_for_everyone(self, wait: Method) -> None:
+        if self.training:
+            self.gather("wait_for_everyone", None)
+        elif torch.distributed.is_initialized():
+            wait()
+
+    @contextmanager
+    def _first_process_first(self, first: Method) -> Iterator[None]:
+        """Before the first batch the workers cannot reach each other. Those of one machine take turns."""
+        if self.training or self._in_turn:
+            with first():
+                yield
+            return
+        shared, self._in_turn = import_module("accelerate").PartialState(), True
+        self._turn.enter_context(in_turn())
+        with self._turn, contextmanager(shared._goes_first)(not group.current.process):
+            yield
+        self._in_turn = False
+
+    def _unwrap_model(self, unwrap: Method, *arguments: Any, **named: Any) -> Any:
+        if not self.in_step:  # Else the script computes with the model.
+            self.meet("unwrap_model")
+        return unwrap(*arguments, **named)
+
+    def _save(self, save: Method, *arguments: Any, **named: Any) -> Any:
+        self.meet(save.__name__)
+        return save(*arguments, **named)
+
+    def _load_state(self, load: Method, *arguments: Any, **named: Any) -> Any:
+        if not self.steps:
+            self.refuse(
+                "the script resumes with accelerator.load_state, which Laconic cannot do: to begin with that model, load its"
+                " weights before accelerator.prepare"
+            )
+        self.meet("load_state")
+        self._loaded = True
+        return load(*arguments, **named)
+
+    def _end_training(self, end: Method) -> None:
+        if self.training:
+            self.meet("end_training")
+        self.leave()
+        end()
+
+    def _leave(self, leave: Method) -> None:
+        """The run ends with the model that the script has, and may have saved. With a delay the last rounds would still move it."""
+        loop = self.loop
+        self.count_step()
+        if not self.is_common:
+            loop.warn("After its last step the script had a worker's own model. Call accelerator.wait_for_everyone() there.")
+        elif not loop.ended and (loop.rounds.delay or loop.rounds.is_changed()):
+            weights = weights_of(loop.model)
+            loop.end_with(lambda: weights)
+        leave()
+
+
+def _check(accelerator: Any) -> None:
+    sharded = getattr(accelerator, "parallelism_config", None)
+    if accelerator.distributed_type in ("DEEPSPEED", "FSDP", "MEGATRON_LM") or sharded and sharded.total_size > sharded.dp_replicate_size:
+        raise UsageError(SHARDED)
+    if accelerator._models or accelerator._optimizers or accelerator._dataloaders:
+        raise UsageError(f"{INTERFACE}(accelerator) comes after accelerator.prepare: put it right after Accelerator(…)")
+    if accelerator.num_processes != group.current.size:
+        raise UsageError(
+            f"the accelerator counts {accelerator.num_processes} processes, and a worker has {group.current.size}: without a GPU"
+            " give it cpu=True"
+        )
+    used = source.names_used(getattr(sys.modules["__main__"], "__file__", None) or "")
+    for name in WITHIN_WORKER:
+        if used & {f"accelerate.utils.{name}", f"accelerate.utils.operations.{name}"}:
+            raise UsageError(
+                f"the script imports {name} of accelerate.utils, which reaches no other worker: use the accelerator's gather,"
+                " gather_for_metrics or reduce"
+            )
+
+
+def _is_in_main_process(frame: FrameType | None) -> bool:
+    """Whether this frame or a caller is inside `if accelerator.is_main_process`. A worker's other processes would never arrive."""
+    while frame:
+        if "site-packages" not in frame.f_code.co_filename and frame.f_lineno in _lines_of_main_process(frame.f_code.co_filename):
+            return True
+        frame = frame.f_back
+    return False
+
+
+@cache
+def _lines_of_main_process(file: str) -> set[int]:
+    lines: set[int] = set()
+    for node in ast.walk(ast.parse("".join(linecache.getlines(file)))):
+        if isinstance(node, ast.If):
+            tests = node.test.values if isinstance(node.test, ast.BoolOp) and isinstance(node.test.op, ast.And) else [node.test]
+            if any(getattr(test, "attr", None) == "is_main_process" for test in tests):
+                lines.update(range(node.body[0].lineno, (node.body[-1].end_lineno or 0) + 1))
+    return lines

@@ -1,0 +1,163 @@
+"""Tests of Accelerate scripts. The expected numbers are those of the same script with one process for each worker."""
+
+from __future__ import annotations
+
+import json
+import os
+import subprocess
+import sys
+from textwrap import dedent, indent
+
+import pytest
+from forks import PACKAGE, TIMEOUT
+from safetensors.numpy import load_file
+from standin import IMPORTS
+
+HEAD = """
+import json
+from accelerate import Accelerator
+accelerator = laconic.prepare(Accelerator(cpu=True, gradient_accumulation_steps=2))
+def record(**fields):
+    with open(f"process-{accelerator.process_index}", "a") as file:
+        print(json.dumps(fields, default=lambda tensor: tensor.tolist()), file=file)
+torch.manual_seed(1)
+model = nn.Linear(4, 3)
+optimizer = torch.optim.SGD(model.parameters(), 0.1)
+loader, test = DataLoader(range(54), 3, shuffle=SHUFFLE), DataLoader(range(23), 4)
+total = 2 * len(loader) // 2
+schedule = torch.optim.lr_scheduler.LambdaLR(optimizer, lambda step: 1 - step / (2 * total))
+model, optimizer, loader, test, schedule = accelerator.prepare(model, optimizer, loader, test, schedule)
+"""
+
+EVALUATION = """
+with torch.no_grad():
+    for rows in test:
+        outputs = accelerator.gather_for_metrics({"rows": rows, "outputs": model(toy.INPUTS[rows]).flatten(1)[:, 0]})
+        record(**outputs, names=accelerator.gather_for_metrics([f"row {row}" for row in rows]), all=accelerator.gather(rows))
+rank = torch.tensor(float(accelerator.process_index))
+padded = accelerator.pad_across_processes(torch.ones(accelerator.process_index + 1), pad_index=7)
+record(sum=accelerator.reduce(rank), mean=accelerator.reduce(rank, "mean"), padded=padded)
+"""
+
+
+def script(before="", step="", epoch="", after="", shuffle=False):
+    loop = """
+        for epoch in range(2):
+            for rows in loader:
+                with accelerator.accumulate(model):
+                    loss = toy.loss(model, rows)
+                    accelerator.backward(loss)
+                    record(trained=rows, lr=schedule.get_last_lr(), sync=accelerator.sync_gradients)
+                    optimizer.step()
+                    schedule.step()
+                    optimizer.zero_grad()
+    """
+    parts = [HEAD.replace("SHUFFLE", str(shuffle)), dedent(before), dedent(loop), indent(dedent(step), " " * 8)]
+    return "\n".join([*parts, indent(dedent(epoch), " " * 4), dedent(after), "record(final=accelerator.unwrap_model(model).state_dict())\n"])
+
+
+def records(folder, field=None):
+    found = [list(map(json.loads, file.read_text().splitlines())) for file in sorted(folder.glob("process-*"))]
+    return [[each[field] for each in process if field in each] for process in found] if field else found
+
+
+def flat(value):
+    if isinstance(value, dict):
+        value = list(value.items())
+    return [leaf for each in value for leaf in flat(each)] if isinstance(value, (list, tuple)) else [value]
+
+
+@pytest.mark.parametrize(("workers", "processes"), [(2, 1), (2, 2)])
+def test_a_script_computes_what_it_does_under_torchrun(finished, tmp_path, workers, processes):
+    """With plain SGD and an exchange after each step the models are equal, too."""
+    counts = "record(counts=[len(loader), len(test), accelerator.num_processes, accelerator.is_main_process])"
+    text = script(f"with accelerator.main_process_first(): {counts}", epoch=EVALUATION, after="accelerator.wait_for_everyone()")
+    run = finished(text, workers=workers, processes=processes, local_steps=1)
+    (tmp_path / "train.py").write_text(IMPORTS + text)
+    torchrun = [sys.executable, "-m", "torch.distributed.run", "--standalone", "--local-addr=127.0.0.1", f"--nproc-per-node={workers * processes}"]
+    variables = {**os.environ, "PYTHONPATH": os.pathsep.join([PACKAGE, os.path.dirname(__file__)])}
+    subprocess.run([*torchrun, "train.py"], cwd=tmp_path, env=variables, check=True, timeout=2 * TIMEOUT)
+
+    assert not run.errors and not run.warnings and len(records(tmp_path)) == workers * processes
+    assert flat(records(run.folder)) == pytest.approx(flat(records(tmp_path)), abs=1e-5)
+    assert records(run.folder, "final") == [[{name: array.tolist() for name, array in run.model.items()}]] * (workers * processes)
+
+
+def test_each_epoch_has_each_row_once_and_checkpoints_have_the_common_model(finished):
+    save = """
+        steps += accelerator.sync_gradients
+        if accelerator.sync_gradients and steps in (2, 8):
+            accelerator.save_state(f"{toy.rank()}-step-{steps}")
+            record(saved=model.state_dict())
+        if steps == 9: break
+    """
+    before = "steps = 0; torch.manual_seed(accelerator.process_index)"
+    run = finished(script(before, save, after="accelerator.end_training()", shuffle=True), local_steps=4)
+    first, second = records(run.folder, "trained")
+    assert sorted(flat([first[:9], second[:9]])) == list(range(54)) and first[:8] != first[9:]
+    first, second = records(run.folder, "saved")
+    assert first == second and first[1] == {name: array.tolist() for name, array in load_file(run.folder / "0-step-8/model.safetensors").items()}
+    assert not (run.folder / "1-step-8/model.safetensors").exists()
+    assert records(run.folder, "final") == [[{name: array.tolist() for name, array in run.model.items()}]] * 2
+    assert run.understood[0].startswith("2 workers; 9 batches of 3 in each epoch; 2 of 2 tensors are exchanged, after every 4 steps of SGD")
+    assert "the optimizer steps in prepared loader 1 of 2" in run.understood[0]
+
+
+def test_a_split_applies_to_the_training_and_the_evaluation_has_all_rows(finished):
+    run = finished(script(step="record(loss=accelerator.gather(loss.repeat(3)))", epoch=EVALUATION), split="contiguous")
+    assert [sorted(set(flat(each))) for each in records(run.folder, "trained")] == [list(range(27)), list(range(27, 54))]
+    assert [flat(each) for each in records(run.folder, "rows")] == [2 * list(range(23))] * 2
+    assert [each[:9] for each in records(run.folder, "sync")] == [[False, True] * 4 + [True]] * 2
+    assert len(run.rounds) == 6 and "repeats a worker's own values" in run.warnings[0]
+
+
+def test_after_the_run_has_stopped_each_worker_evaluates_the_runs_model_on_all_rows(finished):
+    run = finished(script(epoch=EVALUATION), rounds=1)
+    assert run.codes == {0: 0, 1: 0} and [flat(each) for each in records(run.folder, "rows")] == [2 * list(range(23))] * 2
+    assert records(run.folder, "final") == [[{name: array.tolist() for name, array in run.model.items()}]] * 2
+
+
+@pytest.mark.parametrize(
+    ("parts", "refusal"),
+    [
+        ({"before": "accelerator.load_state('step-4')"}, "resumes with accelerator.load_state"),
+        ({"step": "if accelerator.is_main_process: accelerator.save_state('out')"}, "only the main process reaches save_state"),
+        ({"step": "if toy.rank() == 0: accelerator.save_state('out')"}, "make the same calls of the accelerator"),
+        ({"before": "model.register_forward_hook(lambda *hook: accelerator.gather(hook[2]).sum() * 0 + hook[2])"}, "several numbers"),
+    ],
+)
+def test_what_cannot_be_right_is_refused(new_run, parts, refusal):
+    run = new_run(script(**parts)).start().train()
+    assert refusal in run.errors[0]["error"]
+
+
+def test_a_restarted_worker_is_refused(new_run):
+    run = new_run(script()).start().train(2).resume().train()
+    assert "cannot restore the counters" in run.errors[0]["error"]
+
+
+OLD_RECIPE = """
+    from accelerate import Accelerator
+    accelerator, model = Accelerator(cpu=True), toy.network()
+    optimizer, loader = accelerator.prepare(torch.optim.SGD(model.parameters(), 1), DataLoader(range(32), 4))
+    def linear(steps):
+        return accelerator.prepare(torch.optim.lr_scheduler.LinearLR(optimizer.optimizer, 1, 0, steps))
+    of_loader, of_epochs = linear(2 * len(loader)), linear(2)
+    with laconic.sync(model, optimizer) as run:
+        of_share = linear(2 * len(run.shard(loader)))
+        for epoch in run.epochs(2):
+            for rows in run.shard(loader):
+                toy.train(model, optimizer, [rows])
+                of_loader.step(), of_share.step()
+            of_epochs.step()
+    toy.record(ends=[each.scheduler.last_epoch for each in (of_loader, of_share, of_epochs)])
+"""
+
+
+def test_with_sync_each_prepared_schedule_reaches_its_end(finished):
+    assert finished(OLD_RECIPE).values("ends") == [[[16, 8, 2]]] * 2
+
+
+def test_with_sync_a_schedule_of_unclear_length_is_refused(new_run):
+    run = new_run(OLD_RECIPE.replace("2 * len(loader)", "8 * accelerator.num_processes")).start().train()
+    assert "length is unclear" in run.errors[0]["error"]
