@@ -14,8 +14,10 @@ import torch
 
 from laconic._channel import group
 from laconic._data.shard import length
+from laconic._exchange.model_file import unwrapped
 from laconic._loop.script_model import SHARDED
-from laconic._trainers.trainer_loop import Method, TrainerLoop, override, rows_of, wrap
+from laconic._trainers.best_checkpoint import BestCheckpoint
+from laconic._trainers.trainer_loop import Method, TrainerLoop, override, rows_of, weights_of, wrap
 
 
 class HuggingFaceLoop(TrainerLoop):
@@ -24,7 +26,8 @@ class HuggingFaceLoop(TrainerLoop):
     def __init__(self, trainer: Any) -> None:
         super().__init__(trainer)
         self._loss: torch.Tensor | None = None
-        self._epoch = self._steps_per_epoch = 0
+        self._epoch = self._steps_per_epoch = self._first_step = 0
+        self._tokens = 0  # the trainer's count after the last step
         events = {
             "on_train_begin": self._on_train_begin,
             "on_epoch_end": self._on_epoch_end,
@@ -40,10 +43,13 @@ class HuggingFaceLoop(TrainerLoop):
         wrap(trainer, "evaluate", self._evaluate)
         wrap(trainer, "save_model", self.with_common_model)
         wrap(trainer, "_load_best_model", self._load_best_model)
+        wrap(trainer, "log", self._log)
+        wrap(trainer, "floating_point_ops", lambda count, inputs: count(inputs) * self.loop.sharing.workers)
         if not self.writes_files:
             override(trainer.args, should_save=False, should_log=False)
             trainer.is_world_process_zero = lambda: False
-            trainer._save_checkpoint = lambda *_, **__: self.average()
+            trainer._save_checkpoint = lambda *_, **__: None
+        wrap(trainer, "_save_checkpoint", self._save_checkpoint)
 
     def model(self) -> torch.nn.Module:
         model: torch.nn.Module = self.trainer.model
@@ -73,7 +79,15 @@ class HuggingFaceLoop(TrainerLoop):
         self._check()
         trainer.create_optimizer()
         scaler = {"scaler": trainer.accelerator.scaler} if trainer.accelerator.scaler else {}
-        with self.in_run(resume_from_checkpoint, scaler), tempfile.TemporaryDirectory() as folder:
+        self._best = BestCheckpoint(self, "best")
+        if trainer.args.load_best_model_at_end:
+            self.loop.end_with(lambda: None if self._best.step is None else self._best.read())
+        output = self._train_in_run(train, resume_from_checkpoint, scaler, *more, **named)
+        return output._replace(training_loss=output.metrics["train_loss"]) if hasattr(output, "training_loss") else output
+
+    def _train_in_run(self, train: Method, checkpoint: Any, objects: dict[str, Any], *more: Any, **named: Any) -> Any:
+        trainer = self.trainer
+        with self.in_run(checkpoint, objects), tempfile.TemporaryDirectory() as folder:
             if not self.restored or not self.restored["state"]["global_step"]:
                 return train(None, *more, **named)
             with open(os.path.join(folder, "trainer_state.json"), "w") as file:
@@ -104,6 +118,8 @@ class HuggingFaceLoop(TrainerLoop):
     def _on_train_begin(self) -> None:
         state = self.trainer.state
         self.finish_restore()
+        if self.restored:  # The trainer forgets a best checkpoint that is not on this worker's disk.
+            vars(state).update({key: value for key, value in self.restored["state"].items() if key.startswith("best_")})
         saved = self.restored["callbacks"] if self.restored else {}
         for callback in self._stateful_callbacks():
             vars(callback).update(saved.get(type(callback).__name__, {}))
@@ -111,6 +127,7 @@ class HuggingFaceLoop(TrainerLoop):
         self.loop.status.steps = state.max_steps
         if hasattr(self.trainer, "_buffered_inputs"):  # TRL's GRPO and RLOO count the batches, to know when to generate.
             self.trainer._step = (self.first_batch() or (0, 0))[1]
+        self._first_step, self._tokens = state.global_step, state.num_input_tokens_seen
 
     def _on_epoch_end(self) -> None:
         self._epoch += 1
@@ -132,6 +149,7 @@ class HuggingFaceLoop(TrainerLoop):
                 state.epoch = self.loop.status.epoch
         self.loop.logged.add({"loss": self._loss})
         self._loss = None
+        self._tokens = state.num_input_tokens_seen = self._tokens + (state.num_input_tokens_seen - self._tokens) * self.loop.sharing.workers
         self.after_step()
         self.trainer.control.should_training_stop |= self.should_stop
 
@@ -144,8 +162,47 @@ class HuggingFaceLoop(TrainerLoop):
             self.trainer.control.should_training_stop |= self.should_stop
         return metrics
 
+    def after_average(self) -> None:
+        """Each worker counts its own tokens and operations once for each worker. So the mean of the counts is the true total."""
+        state = self.trainer.state
+        self.trainer.store_flos()
+        tokens, operations = zip(*self.meeting_at("counts", [state.num_input_tokens_seen, state.total_flos]))
+        self._tokens = state.num_input_tokens_seen = sum(tokens) // len(tokens)
+        state.total_flos = sum(operations) / len(operations)
+
+    def _log(self, log: Method, logs: dict[str, Any], *more: Any, **named: Any) -> None:
+        """The trainer logs its final metrics, and then returns the same dict."""
+        if self.training and "train_loss" in logs:
+            state = self.trainer.state
+            found = self.meeting_at("end", [logs["train_loss"], state.global_step - self._first_step])
+            logs["train_loss"] = sum(loss * steps for loss, steps in found) / max(1, sum(steps for _, steps in found))
+            logs["total_flos"] = state.total_flos
+        log(logs, *more, **named)
+
+    def _save_checkpoint(self, save: Method, *arguments: Any, **named: Any) -> None:
+        trainer, state = self.trainer, self.trainer.state
+        self.with_common_model(save, *arguments, **named)
+        if trainer.args.load_best_model_at_end and state.best_global_step == state.global_step:
+            state.best_model_checkpoint = state.best_model_checkpoint if self.writes_files else self._folder_of(state.global_step)
+            self._best.keep(state.global_step, lambda: weights_of(self.model()))
+
+    def _folder_of(self, step: int | None) -> str:
+        return os.path.join(self.trainer.args.output_dir, f"checkpoint-{step}")
+
     def _load_best_model(self, load: Method) -> None:
-        """Only the first worker has the checkpoints."""
-        self.leave()
-        if self.writes_files:
+        """Loads this worker's copy, which also becomes the run's model."""
+        trainer, state, model = self.trainer, self.trainer.state, unwrapped(self.model())
+
+        def from_disk() -> dict[str, torch.Tensor]:
             load()
+            return weights_of(model)
+
+        step = int(state.best_model_checkpoint.rpartition("-")[2])
+        state.best_model_checkpoint = self._folder_of(step)
+        self.average()
+        on_disk = group.current.from_leader(lambda: self.writes_files and os.path.isdir(state.best_model_checkpoint))
+        self._best.agree(step, from_disk if on_disk else None, {})
+        model.load_state_dict(self._best.read(), strict=False)
+        state.best_model_checkpoint = self._folder_of(self._best.step)
+        if self.writes_files and (not on_disk or step != self._best.step):  # This worker was away at that step.
+            trainer.save_model(state.best_model_checkpoint, _internal_call=True)

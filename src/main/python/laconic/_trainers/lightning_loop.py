@@ -10,6 +10,9 @@ import torch
 
 from laconic._channel import group
 from laconic._loop.script_model import SHARDED
+from laconic._trainers.lightning_averages import LightningAverages
+from laconic._trainers.lightning_checkpoints import LightningCheckpoints
+from laconic._trainers.lightning_metrics import LightningMetrics
 from laconic._trainers.trainer_loop import Method, TrainerLoop, in_turn, override, rows_of, wrap
 
 STAGES = "ready", "started", "processed", "completed"
@@ -28,9 +31,12 @@ class LightningLoop(TrainerLoop):
         self._next = 0, 0  # the epoch and the batch that come next
         self._global_step = 0
         self._epoch_loop = epoch_loop = trainer.fit_loop.epoch_loop
+        self._metrics = LightningMetrics(self)
         hooks = {
             "setup": lambda *_, **__: self._mute(),
-            "on_train_batch_start": lambda *_: self.before_step(),
+            "on_train_batch_start": lambda *_: self._on_batch_start(),
+            "on_validation_batch_start": lambda *_, **__: self._metrics.before_validation_batch(),
+            "on_validation_batch_end": lambda *_, **__: self._metrics.after_validation_batch(),
             "on_train_batch_end": lambda *arguments: self._on_batch_end(*arguments[3:]),
             "on_exception": lambda *_: setattr(self, "training", False),
         }
@@ -41,6 +47,7 @@ class LightningLoop(TrainerLoop):
         wrap(trainer._data_connector, "prepare_data", lambda prepare: in_turn()(prepare)())
         wrap(trainer.strategy, "process_dataloader", self._loader)
         wrap(trainer.fit_loop, "run", self._run)
+        wrap(trainer.fit_loop, "on_advance_end", self._end_epoch)
         wrap(trainer.fit_loop, "on_run_end", self._on_run_end)
         wrap(epoch_loop, "on_run_start", self._begin_epoch)
         wrap(epoch_loop.val_loop, "run", self._validate)
@@ -67,6 +74,7 @@ class LightningLoop(TrainerLoop):
             "batches": self._epoch_loop.batch_progress.total.processed,
             "counters": [each.state_dict() for each in self._counters()],
             "callbacks": {each.state_key: each.state_dict() for each in self.trainer.callbacks},
+            "best": self._checkpoints.steps,
         }
 
     def first_batch(self) -> tuple[int, int] | None:
@@ -90,13 +98,12 @@ class LightningLoop(TrainerLoop):
             self.refuse("all workers must validate and save at the same step: give the intervals in steps or epochs, not in time")
         self._checkpoint = ckpt_path or (data[3:] or [None])[0]
         fit(model, *data[:3], **named)
-        if not self.writes_files:  # Only the first worker has the checkpoints. The others test the run's model.
-            trainer._checkpoint_connector._select_ckpt_path = lambda *_, **__: None
 
     def _loader(self, process: Method, loader: Any) -> Any:
         return self.shard(process(loader)) if self.trainer.training else process(loader)
 
     def _run(self, run: Method) -> None:
+        self._averages, self._checkpoints = LightningAverages(self, self._package.callbacks), LightningCheckpoints(self)
         with self.in_run(self._checkpoint, {"precision": self.trainer.precision_plugin}):
             if self.restored:
                 self._restore(self.restored)
@@ -117,9 +124,12 @@ class LightningLoop(TrainerLoop):
             counter.load_state_dict(counts)
         self._epoch_loop._batches_that_stepped = self.loop.position.step
         self._global_step = trainer.global_step
+        self._checkpoints.steps = list(state.get("best", self._checkpoints.steps))
         for callback in trainer.callbacks:
-            if state["callbacks"].get(callback.state_key):
-                callback.load_state_dict(state["callbacks"][callback.state_key])
+            if saved := state["callbacks"].get(callback.state_key):
+                # A new process logs into a new folder, and ModelCheckpoint would then forget its best score.
+                folder = {"dirpath": callback.dirpath} if isinstance(callback, self._package.callbacks.ModelCheckpoint) else {}
+                callback.load_state_dict({**saved, **folder})
 
     def _begin_epoch(self, begin: Method, fetcher: Any) -> None:
         epoch = self.trainer.current_epoch
@@ -128,6 +138,11 @@ class LightningLoop(TrainerLoop):
         if not epoch:  # Lightning has made the first iterator before the run began.
             iter(fetcher)
         begin(fetcher)
+
+    def _on_batch_start(self) -> None:
+        self._metrics.before_training_batch()
+        if not self._averages.measures_statistics:
+            self.before_step()
 
     def _on_batch_end(self, outputs: Any, batch: Any, index: int) -> None:
         trainer, epoch = self.trainer, self.trainer.current_epoch
@@ -140,6 +155,8 @@ class LightningLoop(TrainerLoop):
         if trainer.global_step != self._global_step:
             self._global_step = trainer.global_step
             self.after_step()
+        if trainer.is_last_batch and self._averages.measures_statistics:
+            self._averaged_at = -1  # The statistics have changed, also without a step.
         if any(map(self._may_save, trainer.checkpoint_callbacks)):
             self.average()
         trainer.should_stop |= self.should_stop
@@ -149,7 +166,15 @@ class LightningLoop(TrainerLoop):
         every = getattr(checkpoint, "_every_n_train_steps", 0)
         return bool(self.trainer.global_step % every == 0 if every else self.trainer.is_last_batch)
 
+    def after_average(self) -> None:
+        self._averages.after_meeting()
+
+    def _end_epoch(self, end: Method) -> None:
+        self._metrics.in_batch = False
+        self.with_common_model(end)
+
     def _validate(self, run: Method) -> Any:
+        self._metrics.in_batch = False
         outputs = self.with_common_model(run)
         if self.training:
             self.report_validation(self.trainer.callback_metrics.get("val_loss"))
@@ -157,8 +182,14 @@ class LightningLoop(TrainerLoop):
         return outputs
 
     def _on_run_end(self, end: Method) -> None:
-        self.leave()
-        end()
+        self._checkpoints.agree()
+        if self._averages.modules and not self.loop.ended:  # The callbacks' last hook chooses the model.
+            self.with_common_model(end)
+            self._averages.end_with_chosen()
+            self.leave()
+        else:
+            self.leave()
+            end()
 
 
 def _set(tracker: Any, count: int) -> None:

@@ -42,7 +42,7 @@ class TrainerLoop:
         self.trainer = trainer
         self.writes_files = os.environ["LACONIC_RANK"] == "0"
         self.restored: dict[str, Any] | None = None  # the state that an earlier process or another worker has saved
-        self.training = False
+        self.training = self.was_restarted = False
         self._loop: Loop | None = None
         self._averaged_at = 0
         self._validated_at: int | None = None
@@ -70,7 +70,7 @@ class TrainerLoop:
         return {**self.trainer_state(), "stopping": self.loop.connection.stopping}
 
     def load_state_dict(self, state: dict[str, Any]) -> None:
-        self.restored = state
+        self.restored, self.was_restarted = state, True
         self.loop.connection.stopping |= state["stopping"]
 
     @property
@@ -161,6 +161,10 @@ class TrainerLoop:
             self._averaged_at = self.loop.position.step
             self._report_early_stop()
             self.loop.average()
+            self.after_average()
+
+    def after_average(self) -> None:
+        """The workers have just met."""
 
     def meeting(self, value: Any) -> list[Any]:
         """Averages, and gathers a value from each process of each worker: None from an absent one. A value may contain tensors.
@@ -173,6 +177,10 @@ class TrainerLoop:
             return own
         found = self.loop.gather(base64.b64encode(transfer.encode(own)).decode())
         return [each for text in found for each in (transfer.decode(base64.b64decode(text)) if text else [None] * len(own))] or own
+
+    def meeting_at(self, place: str, value: Any) -> list[Any]:
+        """As `meeting`, with only the values of the processes that are at this place. One that stops early may be at another."""
+        return [each[1] for each in self.meeting([place, value]) if each and each[0] == place] or [value]
 
     def within_worker(self, value: Any) -> list[Any]:
         """Gathers a value from each process of this worker."""

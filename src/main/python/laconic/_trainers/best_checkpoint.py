@@ -1,0 +1,70 @@
+"""Keeps a trainer's best checkpoint in every worker. Only rank 0 writes the script's files, and the workers may share no disk."""
+
+from __future__ import annotations
+
+import os
+import tempfile
+from typing import Any, Callable, NamedTuple
+
+import torch
+
+from laconic._channel import group
+from laconic._trainers.trainer_loop import TrainerLoop
+from laconic.errors import UsageError
+
+
+class Report(NamedTuple):
+    """What a worker tells the others: the step of its `best` checkpoint, and that of the copy that it has `kept`."""
+
+    worker: int
+    best: int | None
+    kept: int | None
+    is_from_disk: bool
+    was_restarted: bool
+
+
+class BestCheckpoint:
+    """A worker's copy in a temporary folder. The model is common at each checkpoint, so the copy costs no traffic."""
+
+    def __init__(self, owner: TrainerLoop, topic: str) -> None:
+        self._owner, self._topic = owner, topic
+        self._folder = group.current.on_leader(lambda: tempfile.TemporaryDirectory(prefix="laconic-"))
+        self.path: str = group.current.from_leader(lambda: os.path.join(self._folder.name if self._folder else "", "best.ckpt"))
+        self.step: int | None = None  # of the copy
+        owner.loop.peers.offer_under(topic, lambda: None if self.step is None else self.read())
+
+    def keep(self, step: int, content: Callable[[], Any]) -> None:
+        self.step = step
+        group.current.from_leader(lambda: torch.save(content(), self.path))  # The other processes wait for the file.
+
+    def read(self) -> Any:
+        return torch.load(self.path, "cpu", weights_only=False)
+
+    def agree(self, step: int | None, from_disk: Callable[[], Any] | None, own: dict[str, Any]) -> bool:
+        """At the end of the training: makes the copy that of the first worker's best step. Returns whether there is a best step.
+
+        from_disk: reads the trainer's own file of this worker's best step, if there is one. own: entries that replace a peer's.
+        """
+        owner = self._owner
+        is_from_disk = step != self.step and from_disk is not None  # It may be an older run's file, so a peer's copy is better.
+        if is_from_disk and from_disk and step is not None:
+            content = from_disk()
+            self.keep(step, lambda: content)
+        worker = owner.loop.sharing.worker
+        found = [Report(*each) for each in owner.meeting_at(self._topic, Report(worker, step, self.step, is_from_disk, owner.was_restarted))]
+        # A restarted worker may have missed an evaluation.
+        steps = [each.best for each in found if each.best is not None and not each.was_restarted]
+        wanted = steps[0] if steps else max((each.best for each in found if each.best is not None), default=None)
+        if wanted is None:
+            return False
+        holders = {each for each in found if each.kept == wanted}
+        for holder in sorted(holders, key=lambda each: (each.is_from_disk, each.worker != worker, each.worker)):
+            if holder.worker == worker:
+                return True
+            if fetched := owner.loop.peers.fetch(holder.worker, self._topic):
+                self.keep(wanted, lambda: {**fetched, **own})  # noqa: B023 (it is called at once)
+                return True
+        error = UsageError(f"worker {worker} was restarted, and no other worker has the best checkpoint, of step {wanted}")
+        if owner.loop.ended:
+            raise error
+        owner.loop.fail(error)

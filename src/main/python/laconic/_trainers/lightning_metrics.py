@@ -1,0 +1,71 @@
+"""Makes Lightning's `self.log(…, sync_dist=True)` and torchmetrics span all workers, after an epoch and after a validation.
+
+Each worker validates on all rows, unless it has data of its own. So a validation's sums must not be added again.
+"""
+
+from __future__ import annotations
+
+import sys
+from typing import Any
+
+import torch
+
+from laconic._trainers.trainer_loop import Method, TrainerLoop, wrap
+
+
+class LightningMetrics:
+    """Within a batch the workers do not meet, so a value of one step spans only the worker's processes."""
+
+    def __init__(self, owner: TrainerLoop) -> None:
+        self._owner, self._trainer = owner, owner.trainer
+        self.in_batch = False
+        self._updates: dict[int, int] = {}  # of each torchmetrics object before a validation batch
+        self._of_validation: set[int] = set()
+        epoch_loop = owner.trainer.fit_loop.epoch_loop
+        wrap(epoch_loop._results, "log", lambda log, *given, **named: log(*given, **{**named, "sync_dist_fn": self._of_epoch}))
+        wrap(epoch_loop.val_loop._results, "log", lambda log, *given, **named: log(*given, **{**named, "sync_dist_fn": self._of_all_rows}))
+        self._metric: Any = sys.modules["torchmetrics"].Metric  # Lightning has imported it.
+        sync = self._metric.sync  # The class gets the hook, because a metric's attributes would go into its copies and pickles.
+        self._metric.sync = lambda metric, *given, **named: self._sync(sync, metric, *given, **named)
+
+    def _spans_workers(self, of_validation: bool = False) -> bool:
+        owner = self._owner
+        if not owner.training or self.in_batch or owner.loop.sharing.workers == 1 or self._trainer.sanity_checking:
+            return False
+        return not of_validation or owner.loop.sharing.split == "own"
+
+    def _gather(self, tensor: torch.Tensor, group: Any = None) -> list[torch.Tensor]:
+        place = "validation" if self._trainer.validating else "epoch"
+        return [each.to(tensor.device) for each in self._owner.meeting_at(place, tensor.detach())]
+
+    def _of_epoch(self, value: torch.Tensor, reduce_op: str, group: Any) -> Any:
+        if group is not None or not self._spans_workers():
+            return self._trainer.strategy.reduce(value, group=group, reduce_op=reduce_op)
+        values = torch.stack(self._gather(value))
+        if reduce_op in ("max", "min"):
+            return values.amax(0) if reduce_op == "max" else values.amin(0)
+        return values.sum(0) / len(values) if reduce_op == "mean" else values.sum(0)
+
+    def _of_all_rows(self, value: torch.Tensor, reduce_op: str, group: Any) -> Any:
+        if reduce_op == "sum" and not self._spans_workers(of_validation=True):
+            return self._trainer.strategy.reduce(value, group=group, reduce_op=reduce_op)
+        return self._of_epoch(value, reduce_op, group)
+
+    def _sync(self, sync: Method, metric: Any, *arguments: Any, **named: Any) -> None:
+        if not arguments and metric.process_group is None and self._spans_workers(id(metric) in self._of_validation):
+            named.update(dist_sync_fn=self._gather, distributed_available=lambda: True)
+        sync(metric, *arguments, **named)
+
+    def _update_counts(self) -> dict[int, int]:
+        return {id(each): each._update_count for each in self._owner.model().modules() if isinstance(each, self._metric)}
+
+    def before_training_batch(self) -> None:
+        self.in_batch = True
+        self._of_validation.clear()
+
+    def before_validation_batch(self) -> None:
+        self.in_batch, self._updates = True, self._update_counts()
+
+    def after_validation_batch(self) -> None:
+        self.in_batch = False
+        self._of_validation.update(key for key, count in self._update_counts().items() if count != self._updates.get(key))

@@ -1,0 +1,130 @@
+"""Tests of what the trainers of Hugging Face and Lightning count, keep and average over all workers."""
+
+from __future__ import annotations
+
+from textwrap import dedent
+
+import numpy as np
+import pytest
+from safetensors.numpy import load_file
+
+HUGGING_FACE = """
+    from transformers import Trainer, TrainingArguments
+    class Model(nn.Module):
+        main_input_name = "input_ids"
+        def __init__(self):
+            super().__init__()
+            self.layers = toy.network()
+        def num_parameters(self, **_):
+            return 5
+        def forward(self, input_ids, labels):
+            loss = toy.loss(self.layers, labels)
+            if self.training: toy.record(loss=loss)
+            return {"loss": loss if self.training else torch.tensor(abs(trainer.state.global_step - 4.0))}
+    def collate(rows):
+        return {"labels": torch.tensor(rows), "input_ids": torch.zeros(len(rows), max(rows) + 1 if model.training else 1)}
+    model = Model()
+    model.register_forward_pre_hook(lambda _, __, named: toy.record(tokens=named["input_ids"].numel()) if model.training else None, with_kwargs=True)
+    arguments = TrainingArguments(
+        f"out-{toy.rank()}", num_train_epochs=3, per_device_train_batch_size=4, learning_rate=0.05, eval_strategy="epoch",
+        save_strategy="epoch", load_best_model_at_end=True, include_num_input_tokens_seen=True, prediction_loss_only=True, use_cpu=True
+    )
+    trainer = laconic.prepare(Trainer(model, arguments, collate, list(range(32)), list(range(4))))
+    output, state = trainer.train(), trainer.state
+    toy.record(final=model.state_dict(), totals=[output.training_loss, state.num_input_tokens_seen, output.metrics["total_flos"]])
+"""
+
+LIGHTNING = """
+    import lightning, torchmetrics
+    from lightning.pytorch.callbacks import *
+    class Model(lightning.LightningModule):
+        def __init__(self):
+            super().__init__()
+            self.layers = NETWORK
+            self.trained, self.validated = torchmetrics.SumMetric(), torchmetrics.SumMetric()
+        def count(self, stage, metric, rows):
+            metric.update(rows)
+            self.log(f"{stage} metric", metric, on_step=False, on_epoch=True)
+            for how in "mean", "sum", "max":
+                self.log(f"{stage} {how}", getattr(rows.float(), how)(), on_epoch=True, sync_dist=True, reduce_fx=how, batch_size=len(rows))
+        def training_step(self, rows):
+            self.count("train", self.trained, rows)
+            return toy.loss(self.layers, rows)
+        def validation_step(self, rows):
+            self.count("val", self.validated, rows)
+            self.log("val_loss", abs(self.current_epoch - 0.0))
+            toy.record(validated=self.state_dict())
+        def on_train_epoch_start(self):
+            toy.record(began=self.state_dict())
+        def configure_optimizers(self):
+            return torch.optim.SGD(self.parameters(), 0.1)
+    model, best = Model(), ModelCheckpoint(monitor="val_loss")
+    trainer = laconic.prepare(lightning.Trainer(
+        max_epochs=3, accelerator="cpu", num_sanity_val_steps=0, default_root_dir=f"out-{toy.rank()}", callbacks=[best, *CALLBACKS]
+    ))
+    trainer.fit(model, DataLoader(range(32), 4, shuffle=True), DataLoader(range(6), 6))
+    toy.record(final=model.state_dict(), metrics=trainer.callback_metrics)
+    trainer.validate(dataloaders=DataLoader(range(6), 6), ckpt_path="best")
+    toy.record(best=Model.load_from_checkpoint(best.best_model_path).state_dict())
+"""
+
+
+def lightning(callbacks="", network="toy.network()"):
+    return f"CALLBACKS = lambda: [{callbacks}]\n" + dedent(LIGHTNING).replace("*CALLBACKS", "*CALLBACKS()").replace("NETWORK", network)
+
+
+def lists(arrays):
+    return {name: array.tolist() for name, array in arrays.items()}
+
+
+def restarted(run, how):
+    """The best checkpoint is that of the second round."""
+    run.start().train(3)
+    if how == "resume":
+        run.resume()
+    elif how is not None:
+        run.kill(how)
+        run.start(how, returning=True)
+    return run.train().finish()
+
+
+@pytest.mark.parametrize("how", [None, "resume"])
+def test_hugging_face_ends_with_the_best_model_and_counts_all_workers(new_run, how):
+    run = restarted(new_run(HUGGING_FACE), how)
+    best = lists(load_file(run.folder / "out-0/checkpoint-4/model.safetensors"))
+    assert run.values("final") == [[best]] * 2 and lists(run.model) == best
+    assert best != lists(load_file(run.folder / "out-0/checkpoint-12/model.safetensors"))
+    if how is None:
+        tokens = np.sum(run.values("tokens"))
+        assert run.values("totals") == [[pytest.approx([np.mean(run.values("loss")), tokens, 6 * 5 * tokens])]] * 2
+
+
+@pytest.mark.parametrize("how", [None, 0])
+def test_lightning_reduces_over_all_workers_and_each_loads_the_best_checkpoint(new_run, how):
+    run = restarted(new_run(lightning()), how)
+    assert run.codes == {0: 0, 1: 0}
+    expected = {"train metric": 496, "train mean": 15.5, "train sum": 496, "train max": 31, "val metric": 15, "val mean": 2.5, "val sum": 15}
+    assert [{name: each[0][name] for name in expected} for each in run.values("metrics")] == [pytest.approx(expected)] * 2
+    first = run.values("validated")[1][0]
+    assert run.values("best") == [[first]] * 2 and [each[-1] for each in run.values("validated")] == [first] * 2
+    assert run.values("final") == [[lists(run.model)]] * 2 and first != lists(run.model)
+
+
+def test_lightning_validates_and_ends_with_the_mean_of_the_workers_emas(finished):
+    seen = "type('Seen', (Callback,), {'on_train_batch_end': lambda *given: toy.record(seen=given[2].layers[-1].bias)})()"
+    run = finished(lightning(f"EMAWeightAveraging(decay=0.5), {seen}"))
+    seen = np.mean(run.values("seen"), axis=0)
+    emas = [seen[0]]
+    for bias in seen[1:]:
+        emas.append(0.5 * emas[-1] + 0.5 * bias)
+    first, second = run.values("validated")
+    assert first == second and np.array([each["layers.1.bias"] for each in first[:3]]) == pytest.approx(np.array(emas[3::4]), abs=1e-6)
+    assert run.values("final") == [[lists(run.model)]] * 2 and lists(run.model) == first[2]
+
+
+@pytest.mark.parametrize("network", ["nn.Sequential(nn.Identity(), nn.Linear(4, 3))", "toy.network()"])
+def test_lightning_ends_with_one_stochastic_average(finished, network):
+    """With batch norm a fourth epoch measures the statistics."""
+    run = finished(lightning("StochasticWeightAveraging(0.1, swa_epoch_start=2)", network))
+    assert run.values("final") == [[lists(run.model)]] * 2
+    assert run.model["layers.1.bias"] == pytest.approx(np.mean([each["layers.1.bias"] for each in run.values("began")[0][1:3]], axis=0))
