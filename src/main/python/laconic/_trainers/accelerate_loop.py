@@ -22,8 +22,8 @@ import torch
 from laconic._channel import group
 from laconic._exchange.model_file import unwrapped
 from laconic._loop import source
-from laconic._loop.script_model import SHARDED
 from laconic._loop.optimizers import parameters
+from laconic._loop.script_model import SHARDED
 from laconic._trainers.accelerate_collectives import Collectives
 from laconic._trainers.accelerate_loaders import Loaders
 from laconic._trainers.trainer_loop import INTERFACE, Method, TrainerLoop, in_turn, weights_of, wrap

@@ -62,7 +62,7 @@ class BestCheckpoint:
             if holder.worker == worker:
                 return True
             if fetched := owner.loop.peers.fetch(holder.worker, self._topic):
-                self.keep(wanted, lambda: {**fetched, **own})  # noqa: B023 (it is called at once)
+                self.keep(wanted, lambda: {**fetched, **own})
                 return True
         error = UsageError(f"worker {worker} was restarted, and no other worker has the best checkpoint, of step {wanted}")
         if owner.loop.ended:

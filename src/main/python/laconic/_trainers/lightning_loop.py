@@ -31,7 +31,7 @@ class LightningLoop(TrainerLoop):
         self._next = 0, 0  # the epoch and the batch that come next
         self._global_step = 0
         self._epoch_loop = epoch_loop = trainer.fit_loop.epoch_loop
-        self._metrics = LightningMetrics(self)
+        self._metrics = LightningMetrics(self, self._package.LightningModule)
         hooks = {
             "setup": lambda *_, **__: self._mute(),
             "on_train_batch_start": lambda *_: self._on_batch_start(),

@@ -6,27 +6,43 @@ Each worker validates on all rows, unless it has data of its own. So a validatio
 from __future__ import annotations
 
 import sys
+from functools import partial, wraps
 from typing import Any
 
 import torch
 
 from laconic._trainers.trainer_loop import Method, TrainerLoop, wrap
 
+SYNC_DIST = 8
+"""The position of this argument in `LightningModule.log`."""
+
 
 class LightningMetrics:
     """Within a batch the workers do not meet, so a value of one step spans only the worker's processes."""
 
-    def __init__(self, owner: TrainerLoop) -> None:
+    def __init__(self, owner: TrainerLoop, module_class: Any) -> None:
         self._owner, self._trainer = owner, owner.trainer
         self.in_batch = False
         self._updates: dict[int, int] = {}  # of each torchmetrics object before a validation batch
         self._of_validation: set[int] = set()
         epoch_loop = owner.trainer.fit_loop.epoch_loop
-        wrap(epoch_loop._results, "log", lambda log, *given, **named: log(*given, **{**named, "sync_dist_fn": self._of_epoch}))
-        wrap(epoch_loop.val_loop._results, "log", lambda log, *given, **named: log(*given, **{**named, "sync_dist_fn": self._of_all_rows}))
+        wrap(epoch_loop._results, "log", partial(self._log_result, self._of_epoch))
+        wrap(epoch_loop.val_loop._results, "log", partial(self._log_result, self._of_all_rows))
+        self._sync_dist = False  # of the present call of `log`: Lightning drops it in a worker with one process
+        log = module_class.log
+
+        @wraps(log)
+        def log_and_note(module: Any, *given: Any, **named: Any) -> Any:
+            self._sync_dist = given[SYNC_DIST] if len(given) > SYNC_DIST else named.get("sync_dist", False)
+            return log(module, *given, **named)
+
+        module_class.log = log_and_note
         self._metric: Any = sys.modules["torchmetrics"].Metric  # Lightning has imported it.
         sync = self._metric.sync  # The class gets the hook, because a metric's attributes would go into its copies and pickles.
         self._metric.sync = lambda metric, *given, **named: self._sync(sync, metric, *given, **named)
+
+    def _log_result(self, reduce: Method, log: Method, *arguments: Any, **named: Any) -> None:
+        log(*arguments, **{**named, "sync_dist": self._sync_dist, "sync_dist_fn": reduce})
 
     def _spans_workers(self, of_validation: bool = False) -> bool:
         owner = self._owner
