@@ -103,12 +103,37 @@ def test_each_epoch_has_each_row_once_and_checkpoints_have_the_common_model(fini
     assert "the optimizer steps in prepared loader 1 of 2" in run.understood[0]
 
 
+def test_after_break_the_model_and_its_ema_are_common(finished):
+    before = """
+        import copy
+        ema = copy.deepcopy(model).requires_grad_(False)
+        if accelerator.is_main_process: next(iter(loader))
+    """
+    step = """
+        ema.bias.lerp_(model.bias.detach(), 0.5)
+        if epoch == 1 and accelerator.sync_gradients: break
+    """
+    run = finished(script(before, step, after="record(seen=[model.bias, ema.bias])", shuffle=True), local_steps=4)
+    first, second = records(run.folder, "trained")
+    assert sorted(flat([first[:9], second[:9]])) == list(range(54))
+    first, second = records(run.folder, "seen")
+    assert first == second and first[0][0] == run.model["bias"].tolist() != first[0][1]
+
+
 def test_a_split_applies_to_the_training_and_the_evaluation_has_all_rows(finished):
     run = finished(script(step="record(loss=accelerator.gather(loss.repeat(3)))", epoch=EVALUATION), split="contiguous")
     assert [sorted(set(flat(each))) for each in records(run.folder, "trained")] == [list(range(27)), list(range(27, 54))]
     assert [flat(each) for each in records(run.folder, "rows")] == [2 * list(range(23))] * 2
     assert [each[:9] for each in records(run.folder, "sync")] == [[False, True] * 4 + [True]] * 2
     assert len(run.rounds) == 6 and "repeats a worker's own values" in run.warnings[0]
+
+
+def test_a_stream_is_shared_and_its_last_batch_ends_an_accumulation(finished):
+    run = finished(script().replace("DataLoader(range(54), 3, shuffle=False)", "DataLoader(Stream(), 3)").replace("2 * len(loader) // 2", "18").replace(
+        "torch.manual_seed(1)", "Stream = type('Stream', (IterableDataset,), {'__iter__': lambda _: iter(range(54))})"
+    ))
+    assert [flat(each[:2]) for each in records(run.folder, "trained")] == [[0, 1, 2, 6, 7, 8], [3, 4, 5, 9, 10, 11]]
+    assert records(run.folder, "sync") == [2 * ([False, True] * 4 + [True])] * 2
 
 
 def test_after_the_run_has_stopped_each_worker_evaluates_the_runs_model_on_all_rows(finished):
@@ -122,6 +147,7 @@ def test_after_the_run_has_stopped_each_worker_evaluates_the_runs_model_on_all_r
     [
         ({"before": "accelerator.load_state('step-4')"}, "resumes with accelerator.load_state"),
         ({"step": "if accelerator.is_main_process: accelerator.save_state('out')"}, "only the main process reaches save_state"),
+        ({"step": "assert toy.rank() or epoch == 0 or not accelerator.sync_gradients, 'of the script'"}, "of the script"),
         ({"step": "if toy.rank() == 0: accelerator.save_state('out')"}, "make the same calls of the accelerator"),
         ({"before": "model.register_forward_hook(lambda *hook: accelerator.gather(hook[2]).sum() * 0 + hook[2])"}, "several numbers"),
     ],

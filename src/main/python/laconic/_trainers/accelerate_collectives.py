@@ -6,21 +6,20 @@ Between two training steps the workers do not meet. There a worker's own values 
 from __future__ import annotations
 
 from importlib import import_module
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import torch
 
+from laconic._trainers.accelerate_loaders import Loaders
+from laconic._trainers.accelerate_meetings import AccelerateMeetings
 from laconic._trainers.trainer_loop import Method, wrap
-
-if TYPE_CHECKING:
-    from laconic._trainers.accelerate_loop import AccelerateLoop
 
 
 class Collectives:
     """Replaces these methods of one accelerator."""
 
-    def __init__(self, owner: AccelerateLoop) -> None:
-        self._owner, self._accelerator = owner, owner.trainer
+    def __init__(self, owner: AccelerateMeetings, loaders: Loaders) -> None:
+        self._owner, self._accelerator, self._loaders = owner, owner.trainer, loaders
         self._each_tensor = import_module("accelerate.utils").recursively_apply
         self._warned = False
         for name in "gather", "reduce", "pad_across_processes", "check_trigger":
@@ -31,7 +30,7 @@ class Collectives:
         """The value of each process."""
         owner = self._owner
         owner.begin()
-        passes = owner.loaders.open
+        passes = self._loaders.open
         if not passes or not passes[-1].trains or owner.is_common and not owner.in_step or owner.loop.ended:
             return owner.gather(name, value)
         if owner.in_step and torch.is_tensor(value) and value.dim() and (value.nan_to_num() != value.flatten()[:1].nan_to_num()).any():
@@ -75,8 +74,8 @@ class Collectives:
         return self._each_tensor(padded, tensor, error_on_other_type=True)
 
     def _gather_for_metrics(self, gather: Method, input_data: Any, use_gather_object: bool = False) -> Any:
-        passes, state = self._owner.loaders.open, self._accelerator.gradient_state
-        if passes and passes[-1].by_laconic and not passes[-1].trains and self._owner.steps:
+        passes, state = self._loaders.open, self._accelerator.gradient_state
+        if passes and passes[-1].by_laconic and not passes[-1].trains and state.end_of_dataloader:
             self._owner.refuse("gather_for_metrics cannot tell which rows of a stream are padding: evaluate on a data set with row numbers")
         try:
             self._each_tensor(lambda one: one, input_data, error_on_other_type=True)

@@ -6,13 +6,15 @@ if the run has another `split` than `shuffled`.
 
 from __future__ import annotations
 
+import dis
 import os
 import sys
 import threading
 from collections.abc import Iterator
 from dataclasses import dataclass
 from importlib import import_module
-from typing import TYPE_CHECKING, Any
+from types import FrameType
+from typing import Any
 
 from torch.utils.data import DataLoader, IterableDataset
 
@@ -20,10 +22,8 @@ from laconic._channel import group
 from laconic._data.shard import Shard, Whole, length, shard_of
 from laconic._data.sized_iterable import SizedIterable
 from laconic._loop.passes import END
+from laconic._trainers.accelerate_meetings import AccelerateMeetings
 from laconic._trainers.trainer_loop import Method, override, rows_of, wrap
-
-if TYPE_CHECKING:
-    from laconic._trainers.accelerate_loop import AccelerateLoop
 
 EMPTY_PASSES_MAX = 100_000
 """After the run's end the remaining epochs have no batches. A script with `while step < steps` would never finish them."""
@@ -36,7 +36,8 @@ class Loader:
     number: int
     original: DataLoader[Any]
     prepared: Any
-    passes: int = 0
+    passes: int = 0  # Those that begin at the same step count once: a script may look at a batch in only one process.
+    begun_at: int = -1
     trains: bool = False
     by_laconic: bool | None = None  # whether Laconic splits it; None until the run's split is known
     early_length: int | None = None  # what `len` has returned until then
@@ -45,7 +46,7 @@ class Loader:
 class Loaders:
     """All loaders of one accelerator."""
 
-    def __init__(self, owner: AccelerateLoop) -> None:
+    def __init__(self, owner: AccelerateMeetings) -> None:
         self._owner, self._all = owner, list[Loader]()
         self._thread = threading.current_thread()
         self._empty_passes = 0
@@ -132,8 +133,10 @@ class Loaders:
         owner = self._owner
         owner.begin()
         self._share(loader)
-        loader.passes += 1
-        if threading.current_thread() is not self._thread:  # It must not exchange the model while the script computes with it.
+        is_prefetched = threading.current_thread() is not self._thread
+        loader.passes += is_prefetched or loader.begun_at != owner.steps
+        loader.begun_at = owner.steps
+        if is_prefetched:  # That thread must not exchange the model while the script computes with it.
             yield from loader.prepared
             return
         if not loader.trains:
@@ -172,26 +175,36 @@ class Loaders:
                 loop.channel.progress()
             yield batch
 
-    def _end(self, loader: Loader) -> None:
+    def _end(self, loader: Loader, meets: bool = True) -> None:
         owner = self._owner
         self.open.remove(loader)
         loader.prepared.end()  # Accelerate misses a `break`.
         owner.in_step = False
-        if loader.trains:
+        if loader.trains and meets:
             owner.meet("the end of a pass")
         if not self.open:
             owner.passes.seed_common(owner.loop.sharing.seed, loader.number, loader.passes, "after")
 
     def _after_break(self, loader: Loader) -> None:
         loop = self._owner.loop
-        if loop.connection.failed or loop.channel.disconnected or self._owner.in_step and loader.trains:  # An error may be on its way.
-            self.open.remove(loader)
+        if loop.connection.failed or loop.channel.disconnected or _is_raising(sys._getframe()):
+            self._end(loader, meets=False)
             return
         try:
             self._end(loader)
         except SystemExit:  # Python ignores what a closing generator raises, and the script would continue.
             sys.stdout.flush()
             os._exit(1)
+
+
+def _is_raising(frame: FrameType | None) -> bool:
+    """Whether an error may have left the script's loop. A meeting would then hide that error.
+
+    Python tells a closing generator no reason. But after `break`, `return` or an assignment the script is at such an instruction.
+    """
+    while frame and (frame.f_globals.get("__name__", "").startswith("laconic.") or "site-packages" in frame.f_code.co_filename):
+        frame = frame.f_back
+    return not frame or not dis.opname[frame.f_code.co_code[frame.f_lasti]].startswith(("POP_", "RETURN_", "STORE_", "DELETE_"))
 
 
 def _of_evaluation(split: str) -> str:

@@ -6,53 +6,38 @@ trains if an optimizer steps during one of its passes. The workers meet after ea
 
 from __future__ import annotations
 
-import ast
-import linecache
 import os
 import sys
 from collections.abc import Iterator
-from contextlib import ExitStack, contextmanager
-from functools import cache
+from contextlib import contextmanager
 from importlib import import_module
-from types import FrameType
 from typing import Any
 
 import torch
 
 from laconic._channel import group
-from laconic._exchange.model_file import unwrapped
 from laconic._loop import source
-from laconic._loop.optimizers import parameters
 from laconic._loop.script_model import SHARDED
 from laconic._trainers.accelerate_collectives import Collectives
 from laconic._trainers.accelerate_loaders import Loaders
-from laconic._trainers.trainer_loop import INTERFACE, Method, TrainerLoop, in_turn, weights_of, wrap
+from laconic._trainers.accelerate_meetings import PREPARE_FIRST, AccelerateMeetings
+from laconic._trainers.trainer_loop import INTERFACE, Method, in_turn, weights_of, wrap
 from laconic.errors import UsageError
 
 WITHIN_WORKER = "gather", "gather_object", "reduce", "pad_across_processes", "broadcast", "broadcast_object_list"
 """These functions of `accelerate.utils` do not pass the accelerator, so they would reach no other worker."""
 
-MEETINGS_IN_A_ROW = 20
-"""After meetings at so many consecutive steps the user gets a warning."""
 
-PREPARE_FIRST = "give accelerator.prepare all models and optimizers before the first batch"
-
-
-class AccelerateLoop(TrainerLoop):
+class AccelerateLoop(AccelerateMeetings):
     """Hooks into an accelerator. The run begins at the first batch, and ends at `end_training` or after the script's last line."""
 
     def __init__(self, accelerator: Any) -> None:
         super().__init__(accelerator)
         _check(accelerator)
-        self.in_step = False  # whether the script has a training batch, and has not called the optimizer yet
-        self.steps = 0  # also those that the loop has not counted yet
-        self._uncounted = self._loaded = self._in_turn = False
-        self._turn = ExitStack()  # It must end before this worker waits for the others.
-        self._models: list[torch.nn.Module] = []
-        self._met_at = self._meetings_in_a_row = 0
+        self._loaded = self._in_turn = False
         self._count_all_processes()
         self.loaders = Loaders(self)
-        Collectives(self)
+        Collectives(self, self.loaders)
         wrap(accelerator, "prepare_optimizer", self._prepare_optimizer)
         wrap(accelerator, "backward", self._backward)
         wrap(accelerator, "unwrap_model", self._unwrap_model)
@@ -74,42 +59,8 @@ class AccelerateLoop(TrainerLoop):
         for name in "main_process_first", "local_main_process_first":
             wrap(shared, name, self._first_process_first)
 
-    def is_prepared(self) -> bool:
-        return bool(self._trained_models())
-
-    def _trained_models(self) -> list[torch.nn.Module]:
-        held = {id(p) for optimizer in self.trainer._optimizers for p in parameters(optimizer)}
-        models = dict.fromkeys(map(unwrapped, self.trainer._models))
-        return [model for model in models if any(id(p) in held for p in model.parameters())]
-
-    def model(self) -> torch.nn.Module:
-        self._turn.close()
-        self._models = models = self._trained_models()
-        if not models:
-            raise UsageError(PREPARE_FIRST)
-        return models[0] if len(models) == 1 else torch.nn.ModuleList(models)
-
-    def trainer_state(self) -> dict[str, Any]:
-        return {}
-
-    def stops_early(self) -> bool:
-        return False
-
-    def begin(self) -> None:
-        """Takes part in the run from now on."""
-        loop = self.loop
-        if loop.started:
-            return
-        self._turn.close()
-        if self._trained_models() != self._models:
-            self.refuse("give accelerator.prepare all models and optimizers before the script takes the length of a loader")
-        self.enter_run(None, {})
-        if loop.ended or loop.connection.round > loop.connection.first_round:
-            self.refuse(
-                f"worker {loop.sharing.worker} would begin in round {loop.connection.round}, and Laconic cannot restore the counters of a"
-                f" script with {INTERFACE}(accelerator): start a new run, or use laconic.sync, which continues after a crash"
-            )
-        wrap(loop, "leave", self._leave)  # `launch` calls it after the script's last line.
+    def after_begin(self) -> None:
+        wrap(self.loop, "leave", self._leave)  # `launch` calls it after the script's last line.
         for model in self._models:
             if hasattr(model, "save_pretrained"):
                 self._meet_before_save_pretrained(model)
@@ -160,12 +111,6 @@ class AccelerateLoop(TrainerLoop):
                 self.count_step()
         return result
 
-    def count_step(self) -> None:
-        """Exchanges if that is due. In a pass this waits for the next batch, so that the script can finish its iteration."""
-        if self._uncounted:
-            self._uncounted = False
-            self.after_step()
-
     def description(self) -> tuple[str, str]:
         optimizer = type(self.trainer._optimizers[-1].optimizer).__name__
         return f"steps of {optimizer}", f"{self.loaders.describe()}; the script's end or end_training ends the run"
@@ -174,41 +119,6 @@ class AccelerateLoop(TrainerLoop):
         if self.training:
             self.loop.logged.add({"loss": loss.detach().mean()})
         return backward(loss, **named)
-
-    @property
-    def is_common(self) -> bool:
-        """Whether the model is the same in all workers."""
-        return self._met_at == self.steps or not self.training or self.loop.ended
-
-    def meet(self, place: str) -> None:
-        """Gives the script the common model. Refuses a script whose workers are not all at this place."""
-        if self.is_common:
-            return
-        if self.trainer.num_processes > 1 and _is_in_main_process(sys._getframe(1)):
-            self.refuse(
-                f"only the main process reaches {place}, which needs the common model: call accelerator.wait_for_everyone() in all"
-                " processes before that `if`"
-            )
-        self._meetings_in_a_row = self._meetings_in_a_row + 1 if self._met_at == self.steps - 1 else 0
-        if self._meetings_in_a_row == MEETINGS_IN_A_ROW:
-            self.loop.warn(f"The script reaches {place} after every step, so the workers exchange after every step.")
-        self.count_step()
-        self._met_at = self.steps
-        self.gather(place, None)
-
-    def gather(self, place: str, value: Any) -> list[Any]:
-        """The values of all processes of all workers; after the run's end, of this worker's processes."""
-        self.meet(place)
-        here = f"{place} after step {self.steps}"
-        found = self.meeting([here, value])
-        for process, each in enumerate(found):
-            if not each or each[0] != here:
-                self.refuse(
-                    f"worker {self.loop.sharing.worker} is at {here}, and worker {process // group.current.size} is"
-                    f" {f'at {each[0]}' if each else 'not there'}: as under accelerate launch, all workers must stay alive and"
-                    " make the same calls of the accelerator"
-                )
-        return [each[1] for each in found]
 
     def _wait_for_everyone(self, wait: Method) -> None:
         if self.training:
@@ -284,23 +194,3 @@ def _check(accelerator: Any) -> None:
                 f"the script imports {name} of accelerate.utils, which reaches no other worker: use the accelerator's gather,"
                 " gather_for_metrics or reduce"
             )
-
-
-def _is_in_main_process(frame: FrameType | None) -> bool:
-    """Whether this frame or a caller is inside `if accelerator.is_main_process`. A worker's other processes would never arrive."""
-    while frame:
-        if "site-packages" not in frame.f_code.co_filename and frame.f_lineno in _lines_of_main_process(frame.f_code.co_filename):
-            return True
-        frame = frame.f_back
-    return False
-
-
-@cache
-def _lines_of_main_process(file: str) -> set[int]:
-    lines: set[int] = set()
-    for node in ast.walk(ast.parse("".join(linecache.getlines(file)))):
-        if isinstance(node, ast.If):
-            tests = node.test.values if isinstance(node.test, ast.BoolOp) and isinstance(node.test.op, ast.And) else [node.test]
-            if any(getattr(test, "attr", None) == "is_main_process" for test in tests):
-                lines.update(range(node.body[0].lineno, (node.body[-1].end_lineno or 0) + 1))
-    return lines

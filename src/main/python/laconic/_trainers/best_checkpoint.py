@@ -10,7 +10,6 @@ import torch
 
 from laconic._channel import group
 from laconic._trainers.trainer_loop import TrainerLoop
-from laconic.errors import UsageError
 
 
 class Report(NamedTuple):
@@ -41,7 +40,7 @@ class BestCheckpoint:
         return torch.load(self.path, "cpu", weights_only=False)
 
     def agree(self, step: int | None, from_disk: Callable[[], Any] | None, own: dict[str, Any]) -> bool:
-        """At the end of the training: makes the copy that of the first worker's best step. Returns whether there is a best step.
+        """At the end of the training: makes the copy that of the first worker's best step. Returns whether this worker now has it.
 
         from_disk: reads the trainer's own file of this worker's best step, if there is one. own: entries that replace a peer's.
         """
@@ -64,7 +63,5 @@ class BestCheckpoint:
             if fetched := owner.loop.peers.fetch(holder.worker, self._topic):
                 self.keep(wanted, lambda: {**fetched, **own})
                 return True
-        error = UsageError(f"worker {worker} was restarted, and no other worker has the best checkpoint, of step {wanted}")
-        if owner.loop.ended:
-            raise error
-        owner.loop.fail(error)
+        owner.loop.warn(f"Worker {worker} was restarted, and no other worker has the best checkpoint, of step {wanted}.")
+        return False

@@ -18,6 +18,7 @@ from laconic._exchange.model_file import unwrapped
 from laconic._loop.script_model import SHARDED
 from laconic._trainers.best_checkpoint import BestCheckpoint
 from laconic._trainers.trainer_loop import Method, TrainerLoop, override, rows_of, weights_of, wrap
+from laconic.errors import UsageError
 
 
 class HuggingFaceLoop(TrainerLoop):
@@ -201,7 +202,8 @@ class HuggingFaceLoop(TrainerLoop):
         state.best_model_checkpoint = self._folder_of(step)
         self.average()
         on_disk = group.current.from_leader(lambda: self.writes_files and os.path.isdir(state.best_model_checkpoint))
-        self._best.agree(step, from_disk if on_disk else None, {})
+        if not self._best.agree(step, from_disk if on_disk else None, {}):
+            raise UsageError(f"load_best_model_at_end needs the checkpoint of step {step}, which this worker has lost in a restart")
         model.load_state_dict(self._best.read(), strict=False)
         state.best_model_checkpoint = self._folder_of(self._best.step)
         if self.writes_files and (not on_disk or step != self._best.step):  # This worker was away at that step.
