@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import os
 import sys
+from importlib.util import find_spec
 from pathlib import Path
 
 import pytest
 
-collect_ignore = ["test_accelerate.py", "test_trainers.py"] if sys.version_info < (3, 10) else []
-"""Current releases of these libraries need Python 3.10."""
+collect_ignore = ["test_accelerate.py", "test_trainers.py"] if sys.version_info < (3, 10) and not find_spec("accelerate") else []
+"""The trainers need a newer PyTorch than the oldest environment has."""
 
 
 def fail_if_skipped(report: pytest.CollectReport | pytest.TestReport) -> None:
