@@ -178,7 +178,8 @@ class Loaders:
     def _end(self, loader: Loader, meets: bool = True) -> None:
         owner = self._owner
         self.open.remove(loader)
-        loader.prepared.end()  # Accelerate misses a `break`.
+        if loader.prepared in loader.prepared.gradient_state.dataloader_references:  # Accelerate misses a `break`.
+            loader.prepared.end()
         owner.in_step = False
         if loader.trains and meets:
             owner.meet("the end of a pass")
