@@ -63,6 +63,8 @@ final class ClusterProgram implements Program.Assembler {
     private volatile String firstMember = "";
     /** Null without a token. */
     private volatile Site site;
+    /** Null except in {@code laconic join}. */
+    private volatile TrainingCheck check;
 
     /**
      * @param hosts whether this member hosts workers or peers
@@ -84,6 +86,17 @@ final class ClusterProgram implements Program.Assembler {
     ClusterProgram in(Site of) {
         site = of;
         return this;
+    }
+
+    /** The members of {@code laconic join} compare their trainings: a server asks, and the others answer. */
+    ClusterProgram checking(TrainingCheck training) {
+        check = training;
+        return this;
+    }
+
+    @Override
+    public Program.Survey survey() {
+        return check;
     }
 
     private void checkAnnounced(String text) {
@@ -135,6 +148,9 @@ final class ClusterProgram implements Program.Assembler {
 
     @Override
     public String resolve(String text) {
+        if (check != null && TrainingCheck.isQuestion(text)) {
+            return check.answer(text);
+        }
         checkAnnounced(text);
         Matcher early = FOR_WORKER.matcher(text);
         if (!early.matches()) {

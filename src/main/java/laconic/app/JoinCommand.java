@@ -78,7 +78,14 @@ final class JoinCommand extends Subcommand {
             description = "On the server: begins a new run even if this command has an unfinished one.")
     private boolean anew;
 
+    @Option(
+            names = "--allow-different",
+            description =
+                    "This machine runs its own script and arguments, even if the server has others. The run warns of the difference.")
+    private boolean allowDifferent;
+
     private Consumer<String> notices;
+    private TrainingCheck check;
     private JoinMembers settings;
 
     private ClusterProgram workers;
@@ -103,7 +110,7 @@ final class JoinCommand extends Subcommand {
     private int joinByAddress() throws Exception {
         Experiment checked = experiment(List.of()); // Each machine validates its own input.
         settings = new JoinMembers(place.server(), place.tls(), place.plaintext(), notices);
-        workers = new ClusterProgram(true, false, scripts(checked));
+        prepareWorkers(checked, settings.worker());
         // Several processes on one machine may have the server's address. Binding the UDP port elects one of them.
         try (DatagramSocket elected = new DatagramSocket(null)) {
             try {
@@ -120,13 +127,13 @@ final class JoinCommand extends Subcommand {
 
     private int invite() throws Exception {
         Experiment given = experiment(List.of());
-        JoinMembers.ofEnvironment(); // Bad input is refused before the port opens.
+        prepareWorkers(given, JoinMembers.ofEnvironment()); // Bad input is refused before the port opens.
         try (JoinState state = JoinState.open(given, members, out, anew)) {
             Invitation invitation = state.invitation();
-            try (FirstSite first = new FirstSite(invitation, place.invitePort(), Integer.toString(members))) {
+            try (FirstSite first = new FirstSite(invitation, place.invitePort(), check.terms())) {
                 site = first;
                 settings = JoinMembers.in(first);
-                workers = new ClusterProgram(true, false, scripts(given)).in(first);
+                workers.in(first);
                 if (members > 1) {
                     out().println("On each other machine, run:");
                     out().println("  " + commandOfOthers(invitation.token(place.invite())));
@@ -142,6 +149,9 @@ final class JoinCommand extends Subcommand {
 
     private String commandOfOthers(Token token) {
         List<String> words = new ArrayList<>(List.of("laconic", "join", "--token", token.text()));
+        if (allowDifferent) {
+            words.add("--allow-different");
+        }
         experiment.overrides().forEach(each -> words.addAll(List.of("--set", each)));
         if (experiment.named()) {
             words.add(experiment.typed());
@@ -158,13 +168,16 @@ final class JoinCommand extends Subcommand {
         experiment(List.of()); // Bad input is refused before any wait. The number of members may still change it.
         try (JoinedSite joined = JoinedSite.open(
                 token, place.listen(), JoinMembers.ofEnvironment().joinTimeout(), notices)) {
-            members = Integer.valueOf(joined.terms());
+            TrainingDescription first = TrainingDescription.parse(joined.terms());
+            members = first.members();
             if (typed != null && !typed.equals(members)) {
                 throw new BadInputException(
                         "--members " + typed + " differs from the first machine's " + members + "; leave it out");
             }
             settings = JoinMembers.in(joined);
-            workers = new ClusterProgram(true, false, scripts(experiment(List.of()))).in(joined);
+            prepareWorkers(experiment(List.of()), settings.worker());
+            check.require(first);
+            workers.in(joined);
             return hostWorkers(ClusterMember.start(settings.worker(), Version.text(), workers), joined.refusal());
         }
     }
@@ -183,11 +196,16 @@ final class JoinCommand extends Subcommand {
         return ExperimentOptions.of(experiment.file(), overrides).readForCluster();
     }
 
+    private void prepareWorkers(Experiment checked, MemberConfig config) {
+        check = new TrainingCheck(members, checked, scripts(checked, config), allowDifferent, notices);
+        workers = new ClusterProgram(true, false, check.scripts()).checking(check);
+    }
+
     /** Allows the experiment's folder, or the script's if it lies elsewhere. For a missing script, {@code LACONIC_SCRIPTS} applies. */
-    private Scripts scripts(Experiment checked) {
+    private static Scripts scripts(Experiment checked, MemberConfig config) {
         Path script = checked.script();
-        if (script == null || !Files.exists(script) && settings.worker().scripts() != null) {
-            return settings.worker().scripts();
+        if (script == null || !Files.exists(script) && config.scripts() != null) {
+            return config.scripts();
         }
         Path folder = checked.scripts().directory();
         return Scripts.only(
@@ -204,7 +222,7 @@ final class JoinCommand extends Subcommand {
         // The script starts while the cluster forms.
         CompletableFuture<Experiment> complete = CompletableFuture.supplyAsync(
                 () -> completed(checked, state), task -> new Thread(task, "laconic-script").start());
-        ClusterProgram hubs = new ClusterProgram(false, settings.isPersistent(), null).in(site);
+        ClusterProgram hubs = new ClusterProgram(false, settings.isPersistent(), null).in(site).checking(check);
         ClusterMember hub = ClusterMember.start(settings.server(state.server()), Version.text(), hubs);
         long listens = System.nanoTime();
         Thread interruption = new Thread(() -> interrupted(hub), "laconic-leave");
@@ -306,7 +324,8 @@ final class JoinCommand extends Subcommand {
 
     private int train(Experiment complete, JoinState state) throws Exception {
         Training training = new Training(complete, state.folder(), ShowOptions.of(strict), this)
-                .withNewestModel(workers::newestModel);
+                .withNewestModel(workers::newestModel)
+                .withWarnings(check::warnings);
         ClusterSubmission.Client client = settings.client();
         String cluster = settings.seed();
         if (state.isResumed()) {

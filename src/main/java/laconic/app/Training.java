@@ -51,6 +51,7 @@ final class Training {
     private volatile Checkpoint activeCheckpoint;
     private volatile boolean interrupted;
     private volatile Supplier<Report.ModelFile> newestModel = () -> null;
+    private Supplier<List<String>> warnings = List::of;
 
     Training(Experiment experiment, RunFolder folder, ShowOptions options, Subcommand command) {
         this.experiment = experiment;
@@ -86,6 +87,12 @@ final class Training {
     /** For a command that is also a member: sets the source of the newest model after an interruption. The source may return null. */
     Training withNewestModel(Supplier<Report.ModelFile> newest) {
         newestModel = newest;
+        return this;
+    }
+
+    /** Sets the source of further warnings for the summary. It is read when the run ends. */
+    Training withWarnings(Supplier<List<String>> further) {
+        warnings = further;
         return this;
     }
 
@@ -299,6 +306,8 @@ final class Training {
                 throw e;
             } finally {
                 progress.close();
+                warnings.get()
+                        .forEach(each -> recorder.accept(new Report.Script(Report.Script.Kind.WARNING, 0, 0, 0, each)));
                 if (interrupted) {
                     recorder.interrupt(newestModel);
                 }

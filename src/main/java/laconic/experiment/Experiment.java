@@ -16,6 +16,7 @@ import laconic.node.Durable;
 import laconic.node.ModelRetention;
 import laconic.node.Stop;
 import laconic.node.gossip.CoordinatorNode;
+import laconic.process.Script;
 import laconic.process.Scripts;
 
 /** A parsed and validated experiment file; immutable. Data files are opened later, by {@link laconic.trial.Trial}. */
@@ -263,6 +264,12 @@ public final class Experiment {
                         .resolve(problem().settings().get(ProcessProblem.SCRIPT))
                         .normalize()
                 : null;
+    }
+
+    /** The script with its arguments, as a machine with these scripts finds it. */
+    public Script scriptIn(Scripts scripts) {
+        Settings problem = problem().settings();
+        return scripts.script(problem.get(ProcessProblem.SCRIPT), problem.get(ProcessProblem.ARGUMENTS));
     }
 
     public Experiment withScript(Path file) {

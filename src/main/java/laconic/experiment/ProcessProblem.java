@@ -37,7 +37,7 @@ public final class ProcessProblem {
             Kind.text("the name of a script, such as train.py", "\\S(.*\\S)?"),
             "script with laconic.sync, laconic.prepare, laconic.steps or laconic.serve; or the socket of "
                     + "a running one. On a cluster: in the members' process.scripts");
-    private static final Key<List<String>> ARGUMENTS = Key.of(
+    static final Key<List<String>> ARGUMENTS = Key.of(
             "arguments",
             Kind.listOf(Kind.text("a text", ".*")),
             List.of(),

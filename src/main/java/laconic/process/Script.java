@@ -59,6 +59,11 @@ public record Script(
         return new Script(python, file, arguments, directory, all, output);
     }
 
+    /** A copy that runs another file, in that file's directory. */
+    public Script withCommandOf(Path other, List<String> otherArguments) {
+        return new Script(python, other, otherArguments, other.getParent(), environment, output);
+    }
+
     /** A copy that runs this many processes for each worker. */
     public Script inGroupsOf(int processes) {
         return processes == 1 ? this : with(Map.of(GROUP, Integer.toString(processes)));

@@ -3,6 +3,7 @@ package laconic.process;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 
 /**
  * Resolves script names on this machine, and sets which scripts may run and with which Python. A script runs in its own directory.
@@ -12,16 +13,22 @@ import java.util.Map;
  * @param closed whether scripts outside the directory are forbidden
  * @param output the file to which the scripts' output is appended; null for a temporary file
  * @param workers the workers of this machine; empty for all
+ * @param replacement gives the script that runs in place of a named one
  */
-public record Scripts(List<String> python, Path directory, boolean closed, Path output, List<Integer> workers) {
+public record Scripts(List<String> python, Path directory, boolean closed, Path output, List<Integer> workers, UnaryOperator<Script> replacement) {
 
     public Scripts(List<String> python, Path directory, boolean closed, Path output) {
-        this(python, directory, closed, output, List.of());
+        this(python, directory, closed, output, List.of(), UnaryOperator.identity());
     }
 
     /** A copy for a machine that has only these workers, in ascending order. */
     public Scripts forWorkers(List<Integer> numbers) {
-        return new Scripts(python, directory, closed, output, numbers);
+        return new Scripts(python, directory, closed, output, numbers, replacement);
+    }
+
+    /** A copy for a machine whose own command has a say in what runs. */
+    public Scripts replacing(UnaryOperator<Script> named) {
+        return new Scripts(python, directory, closed, output, workers, named);
     }
 
     /** Allows only scripts in this directory. For names that come from other machines. */
@@ -39,7 +46,7 @@ public record Scripts(List<String> python, Path directory, boolean closed, Path 
 
     /** A copy whose scripts print to this file. */
     public Scripts printingTo(Path file) {
-        return new Scripts(python, directory, closed, file, workers);
+        return new Scripts(python, directory, closed, file, workers, replacement);
     }
 
     /** Resolves a script's name. If the directory is closed, a path that leads out of it is reduced to its file name. */
@@ -48,6 +55,6 @@ public record Scripts(List<String> python, Path directory, boolean closed, Path 
         if (closed && !file.startsWith(directory)) {
             file = directory.resolve(file.getFileName());
         }
-        return new Script(python, file, arguments, file.getParent(), Map.of(), output);
+        return replacement.apply(new Script(python, file, arguments, file.getParent(), Map.of(), output));
     }
 }

@@ -54,6 +54,11 @@ public record Program(
             return "";
         }
 
+        /** For a server: what it asks the members that host workers; null for nothing. */
+        default Survey survey() {
+            return null;
+        }
+
         /** Completes the text with facts about the model that only this machine has. May take a minute. Throws like {@link #assemble}. */
         default String resolve(String experiment) throws Exception {
             throw new UnsupportedOperationException("this machine knows no models");
@@ -63,6 +68,15 @@ public record Program(
         default void write(String experiment, List<Report> reports, Path directory) throws Exception {
             throw new UnsupportedOperationException("this machine writes no run directories");
         }
+    }
+
+    /** A server's question to each member that joins. The member's {@link Assembler#resolve} answers it. */
+    public interface Survey {
+
+        String question();
+
+        /** Must not block. {@code member} is host:port. */
+        void onAnswer(String member, String answer);
     }
 
     /** A key of the contract. Releases up to 467f363 lack it, and so do their stored runs. */

@@ -203,6 +203,10 @@ final class Membership {
                         }),
                         "server-watch");
             }
+            if (config.role() == MemberConfig.Role.SERVER && assembler.survey() != null) {
+                context.spawn(
+                        Behaviors.<SurveyActor.Command>setup(own -> new SurveyActor(own, assembler.survey())), "survey");
+            }
             switch (config.role()) {
                 case SERVER ->
                     runner = context.spawn(

@@ -1,0 +1,78 @@
+package laconic.cluster.member;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.AbstractBehavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Receive;
+import akka.actor.typed.receptionist.Receptionist;
+import java.time.Duration;
+import java.util.Set;
+import laconic.cluster.host.Program;
+import laconic.cluster.protocol.Addresses;
+import laconic.cluster.protocol.Commands;
+import laconic.cluster.protocol.Control;
+import laconic.cluster.protocol.Services;
+
+/** On a server: asks each member that hosts workers the question of a {@link Program.Survey}, until the member answers or leaves. */
+final class SurveyActor extends AbstractBehavior<SurveyActor.Command> {
+
+    sealed interface Command permits Listed, Answered {}
+
+    private record Listed(Set<ActorRef<Commands.Member>> members) implements Command {}
+
+    /** @param answer null after the time-out */
+    private record Answered(ActorRef<Commands.Member> member, Commands.Resolve answer) implements Command {}
+
+    private static final Duration RETRY = Duration.ofSeconds(3);
+
+    private final Program.Survey survey;
+    private Set<ActorRef<Commands.Member>> members = Set.of();
+
+    SurveyActor(ActorContext<Command> context, Program.Survey survey) {
+        super(context);
+        this.survey = survey;
+        context.getSystem()
+                .receptionist()
+                .tell(Receptionist.subscribe(
+                        Services.WORKERS,
+                        context.messageAdapter(
+                                Receptionist.Listing.class,
+                                listing -> new Listed(listing.getServiceInstances(Services.WORKERS)))));
+    }
+
+    @Override
+    public Receive<Command> createReceive() {
+        return newReceiveBuilder()
+                .onMessage(Listed.class, this::onListed)
+                .onMessage(Answered.class, this::onAnswered)
+                .build();
+    }
+
+    private Behavior<Command> onListed(Listed listed) {
+        listed.members.stream().filter(member -> !members.contains(member)).forEach(this::ask);
+        members = listed.members;
+        return this;
+    }
+
+    private void ask(ActorRef<Commands.Member> member) {
+        getContext()
+                .ask(
+                        Commands.Resolve.class,
+                        member,
+                        RETRY,
+                        reply -> new Control.Resolve(survey.question(), reply),
+                        (answer, e) -> new Answered(member, answer));
+    }
+
+    private Behavior<Command> onAnswered(Answered answered) {
+        if (answered.answer instanceof Control.Resolved resolved) {
+            if (resolved.completed()) { // Earlier releases and members of laconic node decline.
+                survey.onAnswer(Addresses.name(answered.member), resolved.text());
+            }
+        } else if (members.contains(answered.member)) {
+            ask(answered.member);
+        }
+        return this;
+    }
+}
