@@ -222,7 +222,9 @@ final class JoinCommand extends Subcommand {
         // The script starts while the cluster forms.
         CompletableFuture<Experiment> complete = CompletableFuture.supplyAsync(
                 () -> completed(checked, state), task -> new Thread(task, "laconic-script").start());
-        ClusterProgram hubs = new ClusterProgram(false, settings.isPersistent(), null).in(site).checking(check);
+        ClusterProgram hubs = new ClusterProgram(false, settings.isPersistent(), null)
+                .in(site)
+                .checking(check);
         ClusterMember hub = ClusterMember.start(settings.server(state.server()), Version.text(), hubs);
         long listens = System.nanoTime();
         Thread interruption = new Thread(() -> interrupted(hub), "laconic-leave");

@@ -121,9 +121,10 @@ final class JoinMembers {
         binding = everywhere ? "akka.remote.artery.bind.hostname = \"0.0.0.0\"\n" : "";
         // By default a member that starts before its server retries only after 5 s.
         worker = read(
-                "worker",
-                seed(),
-                binding + "host = " + ConfigUtil.quoteString(host) + "\nakka.cluster.seed-node-timeout = 500ms");
+                        "worker",
+                        seed(),
+                        binding + "host = " + ConfigUtil.quoteString(host) + "\nakka.cluster.seed-node-timeout = 500ms")
+                .forOneRun();
     }
 
     private MemberConfig read(String role, String seed, String more) {

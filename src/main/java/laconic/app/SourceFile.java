@@ -30,8 +30,8 @@ record SourceFile(String name, String digest, String lines) {
     private static final int FILES_MAX = 500;
 
     /** Matches {@code import NAMES}, and {@code from DOTS MODULE import NAMES}. */
-    private static final Pattern IMPORT = Pattern.compile(
-            "(?m)^[ \\t]*(?:from[ \\t]+(\\.*)([\\w.]*)[ \\t]+)?import\\b[ \\t]*(\\([^)]*|.*)");
+    private static final Pattern IMPORT =
+            Pattern.compile("(?m)^[ \\t]*(?:from[ \\t]+(\\.*)([\\w.]*)[ \\t]+)?import\\b[ \\t]*(\\([^)]*|.*)");
 
     private static final Pattern NAME = Pattern.compile("(?:^|[(,])\\s*(\\w[\\w.]*)");
 

@@ -22,7 +22,8 @@ import laconic.process.Script;
  * @param sources the script, then the files that it imports; empty without a script's file
  * @param settings the rest of the experiment, by key
  */
-record TrainingDescription(int members, List<SourceFile> sources, List<String> arguments, Map<String, String> settings) {
+record TrainingDescription(
+        int members, List<SourceFile> sources, List<String> arguments, Map<String, String> settings) {
 
     /** The name follows the file's name. */
     private static final Set<String> LEFT_OUT = Set.of("name", "problem.script", "problem.arguments");
@@ -49,7 +50,8 @@ record TrainingDescription(int members, List<SourceFile> sources, List<String> a
             return JSON.readValue(text, TrainingDescription.class);
         } catch (JsonProcessingException e) {
             throw new BadInputException(
-                    "the server describes its training in an unknown form: install the same release on all machines", e);
+                    "the server describes its training in an unknown form: install the same release on all machines",
+                    e);
         }
     }
 
@@ -95,8 +97,8 @@ record TrainingDescription(int members, List<SourceFile> sources, List<String> a
         return union(own, servers).stream()
                 .filter(name -> own.containsKey(name) != servers.containsKey(name))
                 .findFirst()
-                .map(name -> "the script's folder differs: " + name + " is "
-                        + (own.containsKey(name) ? "not" : "only") + " on the server");
+                .map(name -> "the script's folder differs: " + name + " is " + (own.containsKey(name) ? "not" : "only")
+                        + " on the server");
     }
 
     private Map<String, SourceFile> imports() {

@@ -15,7 +15,13 @@ import java.util.function.UnaryOperator;
  * @param workers the workers of this machine; empty for all
  * @param replacement gives the script that runs in place of a named one
  */
-public record Scripts(List<String> python, Path directory, boolean closed, Path output, List<Integer> workers, UnaryOperator<Script> replacement) {
+public record Scripts(
+        List<String> python,
+        Path directory,
+        boolean closed,
+        Path output,
+        List<Integer> workers,
+        UnaryOperator<Script> replacement) {
 
     public Scripts(List<String> python, Path directory, boolean closed, Path output) {
         this(python, directory, closed, output, List.of(), UnaryOperator.identity());

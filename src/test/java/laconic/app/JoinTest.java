@@ -163,6 +163,33 @@ class JoinTest {
         assertThat(directory.resolve("here/summary.json")).content().doesNotContain("devices = ");
     }
 
+    @Tag("long")
+    @Test
+    void aMachineWithATokenRunsOtherArgumentsOnlyIfItAllowsThem() throws Exception {
+        PythonScripts.assumePython("torch");
+        String script = "import sys\nopen('arguments.txt', 'w').write(sys.argv[1])\n" + LOOP;
+        Files.writeString(directory.resolve("train.py"), script);
+        Files.writeString(Files.createDirectory(directory.resolve("other")).resolve("copy.py"), script);
+
+        String printed = start(Map.of("PORT", Integer.toString(port)), List.of("bash", "-c", """
+                exec 3< <(exec laconic join --invite 127.0.0.1:$PORT --members 2 --out run train.py first 2>first.txt)
+                first=$!
+                trap 'kill $first 2>/dev/null' EXIT
+                read -r _ <&3 && read -r _ _ _ token _ <&3
+                laconic join --token "$token" other/copy.py second
+                echo "exit code $?"
+                laconic join --token "$token" --allow-different other/copy.py second && wait $first
+                """));
+
+        String difference = "the script's argument 1 differs: it is \"second\", but \"first\" on the server; ";
+        assertThat(printed)
+                .containsSubsequence(difference + "all machines", "exit code 2", "warning: " + difference + "with");
+        assertThat(directory.resolve("first.txt")).content().contains(difference);
+        assertThat(directory.resolve("run/summary.json")).content().contains("argument 1 differs");
+        assertThat(directory.resolve("arguments.txt")).hasContent("first");
+        assertThat(directory.resolve("other/arguments.txt")).hasContent("second");
+    }
+
     @Test
     void aStrictRunFailsIfItsLossRises() throws Exception {
         Path file = Files.writeString(

@@ -10,11 +10,16 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import laconic.cluster.host.Program;
+import laconic.cluster.member.JoinDiagnosis.Finding;
 import laconic.cluster.protocol.Addresses;
 import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.protocol.Commands;
@@ -39,7 +44,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ClusterMember {
 
-    /** After this time a member that has not joined logs the likely causes. */
+    /** A member that has not joined looks for the causes at this interval, and logs each once. */
     private static final Duration DIAGNOSE_AFTER = Duration.ofSeconds(5);
 
     /** Multiplies {@code join-timeout} for a member that the cluster already knows. */
@@ -165,6 +170,7 @@ public final class ClusterMember {
         Duration limit = config.joinTimeout();
         Duration next = limit.compareTo(DIAGNOSE_AFTER) < 0 ? limit : DIAGNOSE_AFTER;
         boolean known = false;
+        Set<Finding> logged = new HashSet<>();
         while (!membership.joins(next)) {
             if (dismissal.isDone()) {
                 throw new ClusterException(
@@ -182,12 +188,22 @@ public final class ClusterMember {
                 throw new ClusterException(
                         ClusterException.NOT_FINISHED,
                         "no cluster let this member in within " + most.toSeconds() + " s; "
-                                + String.join("; ", membership.obstacles()));
+                                + membership.obstacles(true).stream()
+                                        .map(Finding::text)
+                                        .collect(Collectors.joining("; ")));
             }
             if (!removed) {
-                membership.obstacles().forEach(LOG::warn);
+                membership.obstacles(false).stream().filter(logged::add).forEach(ClusterMember::log);
             }
-            next = waited.compareTo(limit) < 0 ? limit.minus(waited) : limit;
+            next = Collections.min(List.of(DIAGNOSE_AFTER, most.minus(waited)));
+        }
+    }
+
+    private static void log(Finding finding) {
+        if (finding.isFault()) {
+            LOG.warn(finding.text());
+        } else {
+            LOG.info(finding.text());
         }
     }
 

@@ -324,6 +324,13 @@ public record MemberConfig(
                 new NodeMetrics.Limits(metrics.get(NODES_MAX).intValue(), metrics.get(LINK)));
     }
 
+    /** A copy for a member of {@code laconic join}. */
+    public MemberConfig forOneRun() {
+        Config marked = akka.withFallback(ConfigFactory.parseMap(Map.of(AkkaSettings.ONE_RUN, true)));
+        return new MemberConfig(
+                role, host, port, seeds, joinTimeout, membersTimeout, metrics, recovery, scripts, marked, site);
+    }
+
     /** TLS and plaintext settings override the file's {@code akka} section, which overrides all other derived settings. */
     private static Config akka(Settings settings) {
         String host = settings.get(HOST);

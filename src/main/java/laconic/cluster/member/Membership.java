@@ -33,6 +33,7 @@ import java.util.stream.StreamSupport;
 import laconic.cluster.client.ClientSystem;
 import laconic.cluster.host.CountedMailbox;
 import laconic.cluster.host.Program;
+import laconic.cluster.member.JoinDiagnosis.Finding;
 import laconic.cluster.protocol.Addresses;
 import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.protocol.Commands;
@@ -75,6 +76,7 @@ final class Membership {
     /** The own names of servers that were addressed by an alias. */
     private final Set<String> names = new ConcurrentSkipListSet<>();
 
+    private final JoinDiagnosis diagnosis;
     private final ActorSystem<Void> system;
     private final Cluster cluster;
     private final CompletableFuture<Boolean> joined = new CompletableFuture<>();
@@ -100,6 +102,10 @@ final class Membership {
         seeds = config.seeds().stream()
                 .map(seed -> config.site() == null && HostAliases.isThis(seed, own) ? own : seed)
                 .toList();
+        boolean ofJoin = config.akka().hasPath(AkkaSettings.ONE_RUN);
+        // A server that has told its own name has connected back.
+        diagnosis = new JoinDiagnosis(
+                config.certificates(), seed -> ofJoin && names.isEmpty() && !HostAliases.isOfThisMachine(seed));
         system = ActorSystems.create(
                 guardian(),
                 AkkaSettings.member(
@@ -205,7 +211,8 @@ final class Membership {
             }
             if (config.role() == MemberConfig.Role.SERVER && assembler.survey() != null) {
                 context.spawn(
-                        Behaviors.<SurveyActor.Command>setup(own -> new SurveyActor(own, assembler.survey())), "survey");
+                        Behaviors.<SurveyActor.Command>setup(own -> new SurveyActor(own, assembler.survey())),
+                        "survey");
             }
             switch (config.role()) {
                 case SERVER ->
@@ -247,24 +254,27 @@ final class Membership {
         return cluster.state().getMembers().iterator().hasNext();
     }
 
-    /** Probable reasons why it cannot join. */
-    List<String> obstacles() {
+    /** Probable reasons why it has not joined. {@code isLast} is whether it gives up now. */
+    List<Finding> obstacles(boolean isLast) {
         if (remembers() && !isKnown() && seeds.equals(List.of(config.host() + ":" + config.port()))) {
-            return List.of("this server looks for its former members before it begins a cluster");
+            return List.of(Finding.waiting("this server looks for its former members before it begins a cluster"));
         }
         if (config.site() != null && !isKnown()) {
-            return List.of(
+            return List.of(Finding.waiting(
                     config.site().isConnected(seeds.get(0))
                             ? "the server has not let this member in yet"
-                            : "the first machine does not answer");
+                            : "the first machine does not answer"));
         }
-        Stream<String> found = isKnown()
+        String own = Addresses.hostPort(cluster.selfAddress());
+        Stream<Finding> found = isKnown()
                 ? Stream.of(JoinDiagnosis.unreachable(cluster.state()))
-                : rendezvous == null ? JoinDiagnosis.at(seeds, config.certificates()) : Stream.of(rendezvous.found());
-        return Stream.concat(
-                        found,
-                        names.isEmpty() ? JoinDiagnosis.load() : names.stream().map(JoinDiagnosis::otherName))
-                .toList();
+                : rendezvous == null
+                        ? seeds.stream().map(seed -> diagnosis.probe(seed, own, System.nanoTime(), isLast))
+                        : Stream.of(Finding.waiting(rendezvous.found()));
+        Stream<Finding> further = isLast && names.isEmpty()
+                ? JoinDiagnosis.load()
+                : names.stream().map(JoinDiagnosis::otherName);
+        return Stream.concat(found, further).toList();
     }
 
     /** Whether it is in a cluster that has a server, and takes part in a run where its file asks for that. */
