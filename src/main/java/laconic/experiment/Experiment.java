@@ -17,6 +17,7 @@ import laconic.node.ModelRetention;
 import laconic.node.Stop;
 import laconic.node.gossip.CoordinatorNode;
 import laconic.node.slice.SliceLayout;
+import laconic.process.Script;
 import laconic.process.Scripts;
 
 /** A parsed and validated experiment file; immutable. Data files are opened later, by {@link laconic.trial.Trial}. */
@@ -271,6 +272,12 @@ public final class Experiment {
                         .resolve(problem().settings().get(ProcessProblem.SCRIPT))
                         .normalize()
                 : null;
+    }
+
+    /** The script with its arguments, as a machine with these scripts finds it. */
+    public Script scriptIn(Scripts scripts) {
+        Settings problem = problem().settings();
+        return scripts.script(problem.get(ProcessProblem.SCRIPT), problem.get(ProcessProblem.ARGUMENTS));
     }
 
     public Experiment withScript(Path file) {
