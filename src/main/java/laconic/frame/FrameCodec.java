@@ -13,7 +13,8 @@ import laconic.node.SliceMessage;
  * Encodes the nodes' messages as checksummed binary frames, and decodes them. Each value has one byte string, and no other string decodes.
  *
  * <p>A frame is: version and kind (one byte), hub − sender (varint), the fields, CRC-32C over the seal and all of it. The seal is the
- * session's number; from version 2 on it is that number xor the node's key, between the hub and a node. Numbers that follow from others
+ * session's number; from version 2 on it is that number xor the node's key, between the hub and a node. From version 3 on it
+ * is that number xor the key of their members, between two other nodes. Numbers that follow from others
  * most of the time are written as differences: versions and acknowledged rounds from the message's round, increments' rounds likewise. In a
  * steady run a frame has at most 28 bytes besides its payloads (hub below 2^14 nodes, two streams, a million rounds).
  */
@@ -23,7 +24,6 @@ public final class FrameCodec {
     public static final int NODES_MAX = 4_000;
 
     private static final int NOBODY = -1;
-    private static final int KEYED = 2;
     private static final int KIND_BITS = 5;
     private static final Kind[] KINDS = Kind.values();
 
@@ -70,7 +70,10 @@ public final class FrameCodec {
     private final int hub;
     private final long[] keys;
     private final AtomicLong segmented = new AtomicLong();
-    private volatile int version = FrameVersions.OURS.newest();
+    /** What a frame's first byte names. */
+    private volatile int version = FrameVersions.KEYED;
+    /** See {@link NodeKeys#pairs}; empty below version 3. */
+    private volatile List<Long> pairs = List.of();
 
     /**
      * @param session the run's number on its cluster, random
@@ -80,26 +83,38 @@ public final class FrameCodec {
         this(session, hub, node -> 0);
     }
 
-    /** @param keys of the nodes below the hub, as far as they are known here; 0 of others */
+    /** @param keys of the nodes and the hub, as far as they are known here; 0 of others */
     public FrameCodec(long session, int hub, IntToLongFunction keys) {
         this.session = session;
         this.hub = hub;
         this.keys = new long[hub + 1];
-        for (int node = 0; node < hub; node++) {
+        for (int node = 0; node <= hub; node++) {
             this.keys[node] = keys.applyAsLong(node);
         }
     }
 
     /** From now on this version is spoken and understood, and no other. */
     public void speak(int agreed) {
-        version = agreed;
+        speak(agreed, List.of());
     }
 
-    /** What the checksum of a frame between these two covers besides the frame. */
-    private long seal(int from, int to) {
-        int node = Math.min(from, to);
-        boolean keyed = version >= KEYED && Math.max(from, to) == hub && node >= 0;
-        return keyed ? session ^ keys[node] : session;
+    /** The same for a member, with the keys of {@link NodeKeys#pairs}. */
+    public void speak(int agreed, List<Long> pairKeys) {
+        version = Math.min(agreed, FrameVersions.KEYED);
+        pairs = List.copyOf(pairKeys);
+    }
+
+    /** What the checksum of a frame between a node here and another node covers besides the frame. */
+    private long seal(int here, int other) {
+        int node = Math.min(here, other);
+        if (version < FrameVersions.KEYED || node < 0) {
+            return session;
+        }
+        if (Math.max(here, other) == hub) {
+            return session ^ keys[node];
+        }
+        List<Long> shared = pairs;
+        return shared.isEmpty() ? session : session ^ shared.get(other);
     }
 
     /** A message to the hub. */
@@ -256,7 +271,7 @@ public final class FrameCodec {
      * @return null if more segments are due
      */
     public Envelope decode(int to, CompositeBuffer frame, Segments segments) throws DecodeException {
-        return decode(new FrameReader(seal(announcedSender(frame), to), frame), segments, NOBODY);
+        return decode(new FrameReader(seal(to, announcedSender(frame)), frame), segments, NOBODY);
     }
 
     /** @param sender of the segments that are read; {@link #NOBODY} for a frame */

@@ -187,7 +187,7 @@ public final class RemoteCalls {
             }
         } else if (message instanceof Message.Reply reply) {
             if (!isHub || reply.peer() == plan.hub()) {
-                onReply(reply, out);
+                onReply(isHub ? from : reply.peer(), reply, out);
             } else if (reply.peer() < plan.n()) {
                 out.send(
                         reply.peer(),
@@ -234,9 +234,9 @@ public final class RemoteCalls {
         out.send(isHub ? caller.node : plan.hub(), new Message.Reply(caller.id, peer, length, offset, piece));
     }
 
-    private void onReply(Message.Reply reply, Outbox out) {
+    private void onReply(int author, Message.Reply reply, Outbox out) {
         Outgoing call = outgoing.get(reply.id());
-        if (call == null) {
+        if (call == null || call.callee != author) {
             return;
         }
         call.lastReplyNanos = out.nanos();

@@ -420,9 +420,10 @@ class FrameCodecTest {
         assertThat(three.decode(3, hub.encode(HUB, 3, join)).message()).isEqualTo(join);
         assertThatThrownBy(() -> hub.decode(three.encode(4, join))).hasMessageContaining("wrong checksum");
         assertThatThrownBy(() -> three.decode(3, hub.encode(HUB, 4, join))).hasMessageContaining("wrong checksum");
+        assertThatThrownBy(() -> hub.decode(three.encode(HUB, join))).hasMessageContaining("wrong checksum");
         FrameCodec four = new FrameCodec(SESSION, HUB, node -> node == 4 ? keys.applyAsLong(4) : 0);
         assertThat(four.decode(4, three.encode(3, 4, join)).from())
-                .as("peers share the session's seal")
+                .as("in version 2 peers share the session's seal")
                 .isEqualTo(3);
         assertThat(keys.applyAsLong(3))
                 .isEqualTo(keys.applyAsLong(3))

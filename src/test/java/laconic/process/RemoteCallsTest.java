@@ -99,6 +99,23 @@ class RemoteCallsTest {
     }
 
     @Test
+    void onlyTheCalleeAnswersACall() {
+        for (int[] pair : new int[][] {{0, HUB}, {HUB, 0}}) {
+            begin(CompletableFuture.completedFuture(new byte[] {1}));
+            CompletableFuture<byte[]> call = nodes.get(pair[0]).call(pair[1], "state", new byte[0]);
+            flush(pair[0]);
+            long id = ((Message.Call) envelopes.get(0).message).id();
+
+            nodes.get(HUB).onMessage(1, new Message.Reply(id, pair[0], 1, 0, new byte[] {9}), boxes.get(HUB));
+            boxes.get(HUB).sent.forEach(it -> nodes.get(it.to()).onMessage(HUB, it.message(), boxes.get(it.to())));
+
+            assertThat(call).isNotDone();
+            run(3, 0, new Random(1));
+            assertThat(call.getNow(null)).containsExactly(1);
+        }
+    }
+
+    @Test
     void aWorkerThatIsLostHasNoResult() {
         begin(new CompletableFuture<>());
         CompletableFuture<byte[]> ofWorker = nodes.get(0).call(1, "state", new byte[0]);

@@ -121,6 +121,9 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
     private final StepTimer timer;
     private final FaultInjector injector;
     private final List<Runnable> held = new ArrayList<>();
+    /** What other nodes have sent before this one has begun. The keys that open it come with the beginning. */
+    private final List<TransportMessage> early = new ArrayList<>();
+
     private boolean paused;
     private boolean begun;
     private long began;
@@ -188,6 +191,8 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
             injector.pauses().forEach(pause -> tellAfter(pause.atNanos() - nanos(), new Resume(pause.backNanos())));
         }
         node.onStart(this);
+        early.forEach(this::receive);
+        early.clear();
     }
 
     /** Pauses until a moment; after it, handles the events that have arrived meanwhile. */
@@ -217,6 +222,10 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
     }
 
     private void receive(TransportMessage message) {
+        if (!begun && hosting.number() != hosting.hub()) {
+            early.add(message);
+            return;
+        }
         try {
             FrameCodec.Envelope envelope = router.receive(message);
             if (envelope != null && envelope.message() == null) {

@@ -106,7 +106,7 @@ public final class Router {
     /**
      * Returns the message or report that these bytes complete, or null.
      *
-     * @throws DecodeException if they complete a frame that is not of this run
+     * @throws DecodeException if they complete a frame that is not of this run, or that its sender may not send
      */
     FrameCodec.Envelope receive(TransportMessage message) throws DecodeException {
         meter.received(message.size());
@@ -124,6 +124,9 @@ public final class Router {
             remote[credit.from()].onCredit(credit);
         }
         FrameCodec.Envelope envelope = frame == null ? null : codec.decode(self, frame, segments);
+        if (envelope != null && envelope.from() != hub && !maySend(envelope)) {
+            throw new DecodeException("node " + envelope.from() + " has sent what only another node may send");
+        }
         if (envelope != null && message instanceof TransportMessage.Frame && isRemote(envelope.from())) {
             remote[envelope.from()].offerPort();
         }
@@ -132,6 +135,13 @@ public final class Router {
                         || isFrom(envelope.from(), direct.site())
                 ? envelope
                 : null;
+    }
+
+    /** Whether a worker or peer may send this. It knows other workers only in runs with slices or gossip. */
+    private boolean maySend(FrameCodec.Envelope envelope) {
+        return self == hub
+                ? SenderRules.toHub(envelope)
+                : isRemote(envelope.from()) && SenderRules.toWorker(envelope.message());
     }
 
     /** Whether a site hosts the node that a frame names as its sender. So no site speaks for another, whatever keys it has. */

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -25,6 +26,7 @@ import laconic.cluster.protocol.Commands;
 import laconic.cluster.protocol.Control;
 import laconic.cluster.protocol.Services;
 import laconic.cluster.rules.Placement;
+import laconic.cluster.rules.Roster;
 import laconic.cluster.web.LivePage;
 import laconic.cluster.wire.AkkaSettings;
 import laconic.frame.FrameCodec;
@@ -152,9 +154,11 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
                 })
                 .onMessage(
                         Control.Hosted.class,
+                        it -> areAt(it.member(), it.nodes()),
                         it -> place(() -> placement.hosted(it.member(), it.process(), it.nodes(), it.wires())))
                 .onMessage(
                         Control.Held.class,
+                        it -> areAt(it.member(), it.nodes()),
                         it -> place(() -> placement.held(it.member(), it.process(), it.nodes(), it.wires())))
                 .onMessage(Control.Begun.class, it -> place(() -> placement.begun(it.member(), it.table())))
                 .onMessage(
@@ -210,13 +214,7 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
                 question instanceof Placement.Host host
                         ? request(host)
                         : question instanceof Placement.Begin begin
-                                ? new Control.Begin(
-                                        plan.run().session(),
-                                        begin.process(),
-                                        begin.table(),
-                                        placement.wires().newest(),
-                                        known(),
-                                        getContext().getSelf())
+                                ? request(member, begin)
                                 : new Control.Recall(
                                         plan.run().session(), getContext().getSelf()));
     }
@@ -226,13 +224,42 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
                 plan.run().session(),
                 plan.run().experiment(),
                 host.slots(),
-                host.slots().stream().map(plan.encoding().keys()::applyAsLong).toList(),
+                keys(host.slots()),
                 host.process(),
                 host.returning(),
                 plan.run().holdsNodes(),
                 program.contract(),
                 placement.wires(),
                 getContext().getSelf());
+    }
+
+    private Control.Begin request(ActorRef<Commands.Member> member, Placement.Begin begin) {
+        int wire = placement.wires().newest();
+        boolean paired = wire >= FrameVersions.PAIRED;
+        Map<ActorRef<Commands.Member>, List<Integer>> blocks =
+                placement.tasks().stream().collect(Collectors.toMap(Roster.Task::member, Roster.Task::slots));
+        List<Integer> own = blocks.get(member);
+        return new Control.Begin(
+                plan.run().session(),
+                begin.process(),
+                begin.table(),
+                wire,
+                paired ? keys(own) : List.of(),
+                paired && program.gossip()
+                        ? plan.encoding().keys().pairs(own, List.copyOf(blocks.values()), program.n())
+                        : List.of(),
+                known(),
+                getContext().getSelf());
+    }
+
+    private List<Long> keys(List<Integer> slots) {
+        return slots.stream().map(plan.encoding().keys()::applyAsLong).toList();
+    }
+
+    /** Whether the actors are the member's own. Otherwise one member could ask for the frames of another's nodes. */
+    private static boolean areAt(ActorRef<Commands.Member> member, Map<Integer, ActorRef<Commands.Node>> nodes) {
+        return nodes.values().stream()
+                .allMatch(node -> node.path().address().equals(member.path().address()));
     }
 
     /** The nodes that a member's nodes may address: the hub, and in gossip all peers. */

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -72,6 +73,7 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
     /** The nodes of one run that are hosted here. */
     static final class Hosted {
         private final long process;
+        private final List<Long> keys;
         private final Program program;
         private final FrameCodec codec;
         private final Map<Integer, ActorRef<Commands.Node>> nodes;
@@ -79,9 +81,16 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
 
         private Hosted(Prepared prepared, FrameCodec codec, Map<Integer, ActorRef<Commands.Node>> nodes) {
             process = prepared.host.process();
+            keys = prepared.host.keys();
             program = prepared.program;
             this.codec = codec;
             this.nodes = nodes;
+        }
+
+        /** Akka does not prove who has sent a message. Only the server knows the nodes' keys. */
+        private boolean accepts(Control.Begin begin, FrameVersions wires) {
+            return (wire == 0 ? wires : wires.after(wire)).has(begin.wire())
+                    && (begin.wire() < FrameVersions.PAIRED || begin.keys().equals(keys));
         }
 
         private Set<Integer> slots() {
@@ -198,7 +207,7 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
         if (held == null) {
             recall.stage().tell(new Control.Held(self, -1, Map.of(), wires));
         } else {
-            FrameVersions supported = held.wire == 0 ? wires : new FrameVersions(held.wire, held.wire);
+            FrameVersions supported = held.wire == 0 ? wires : wires.after(held.wire);
             recall.stage().tell(new Control.Held(self, held.process, held.nodes, supported));
             LOG.info("the server is back; nodes {} continue", held.slots());
         }
@@ -305,11 +314,16 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
     }
 
     private Behavior<Commands.Member> begin(Control.Begin begin) {
+        Hosted hosted = hosting.nodes().get(begin.session());
+        if (hosted != null && hosted.process == begin.process() && !hosted.accepts(begin, wires)) {
+            LOG.warn("ignored a table of nodes: it lacks their keys, or has wire version {}", begin.wire());
+            return this;
+        }
         hosting.begin(begin.session(), begin.process(), begin.table(), begin.stage(), running -> {
             Map<Integer, ActorRef<Commands.Node>> all = new HashMap<>(begin.nodes());
             all.putAll(running.nodes);
             running.wire = begin.wire();
-            running.codec.speak(begin.wire());
+            running.codec.speak(begin.wire(), begin.pairs());
             for (ActorRef<Commands.Node> node : running.nodes.values()) {
                 node.tell(new NodeActor.Connect(all));
                 node.tell(new NodeActor.Begin());

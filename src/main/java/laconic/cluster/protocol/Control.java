@@ -172,12 +172,16 @@ public sealed interface Control {
      * @param process of the member's slots, as in {@link Host}
      * @param table the increasing version of this address table
      * @param wire the run's wire version
+     * @param keys from wire version 3 on: the keys of {@link Host} again, which show that the server has sent this message
+     * @param pairs from wire version 3 on: for each node, the key that this member shares with the node's member
      */
     record Begin(
             long session,
             long process,
             long table,
             int wire,
+            @JsonSetter(nulls = Nulls.AS_EMPTY) List<Long> keys,
+            @JsonSetter(nulls = Nulls.AS_EMPTY) List<Long> pairs,
             Map<Integer, ActorRef<Commands.Node>> nodes,
             ActorRef<Commands.Deployment> stage)
             implements Control, Commands.Member {}
@@ -189,7 +193,7 @@ public sealed interface Control {
      * Member to server: the nodes that the member holds, possibly none.
      *
      * @param process the nodes' process; arbitrary if there are no nodes
-     * @param wires the nodes' wire version, or the member's supported versions if the nodes have not started
+     * @param wires the wire versions with which the nodes can go on
      */
     record Held(
             ActorRef<Commands.Member> member,

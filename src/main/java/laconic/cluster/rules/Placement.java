@@ -255,7 +255,7 @@ public final class Placement<M, N> {
     /**
      * Handles a member's reply to a recall: the slots that it holds, possibly none.
      *
-     * @param theirs the nodes' wire version, or the member's supported versions if the nodes have not started
+     * @param theirs the wire versions with which the nodes can go on
      */
     public void held(M member, long number, Map<Integer, N> there, FrameVersions theirs) {
         boolean asked = isExpectedReply(member, Recall.class, 0);
@@ -263,7 +263,9 @@ public final class Placement<M, N> {
             open.remove(member);
         }
         if (!there.isEmpty() && !processes.containsKey(member)) { // otherwise the member has newer nodes by now
-            if (phase == Phase.RECALLING && asked && recalling.found(member, there.keySet(), terms.n)) {
+            boolean usable =
+                    phase == Phase.RECALLING && asked && !wires.and(theirs).none();
+            if (usable && recalling.found(member, there.keySet(), terms.n)) {
                 processes.put(member, number);
                 nodes.putAll(there);
                 narrow(member, theirs);
@@ -315,7 +317,8 @@ public final class Placement<M, N> {
 
     /** Handles a member's reply that it hosts the slots of this process. */
     public void hosted(M member, long number, Map<Integer, N> there, FrameVersions theirs) {
-        if (!isExpectedReply(member, Host.class, number)) {
+        if (!isExpectedReply(member, Host.class, number)
+                || !((Host) open.get(member).request).slots.containsAll(there.keySet())) {
             return;
         }
         if (wires.and(theirs).none()) {
@@ -325,6 +328,7 @@ public final class Placement<M, N> {
         open.remove(member);
         roster.confirm(member);
         nodes.putAll(there);
+        narrow(member, theirs);
         if (phase == Phase.RUNNING) {
             effects.notice(name.apply(member) + " hosts nodes " + there.keySet() + " again");
             effects.connect(there);
@@ -332,7 +336,6 @@ public final class Placement<M, N> {
             (terms.gossip ? roster.confirmedHosts() : List.of(member)).forEach(this::begin);
             reportReachable();
         } else {
-            narrow(member, theirs);
             beginIfHosted();
         }
     }
@@ -355,7 +358,7 @@ public final class Placement<M, N> {
 
     private void beginAll() {
         enter(Phase.BEGINNING, SETUP_TIMEOUT, "the members did not begin in time");
-        wires = new FrameVersions(wires.newest(), wires.newest());
+        wires = wires.after(wires.newest());
         table++;
         effects.connect(nodes);
         roster.hosts().forEach(this::begin);
@@ -365,7 +368,7 @@ public final class Placement<M, N> {
         ask(member, new Begin(process(member), table));
     }
 
-    /** The wire versions that the run can use; exactly one once it starts. */
+    /** The wire versions that the run can use. It speaks the newest. */
     public FrameVersions wires() {
         return wires;
     }

@@ -75,7 +75,7 @@ class NodeActorTest {
         }
     }
 
-    private ActorRef<Commands.Node> started(int number) {
+    private ActorRef<Commands.Node> started(int number, TransportMessage... early) {
         NodeActor.Hosting hosting = new NodeActor.Hosting(
                 number,
                 HUB,
@@ -87,6 +87,7 @@ class NodeActorTest {
                 null,
                 null);
         ActorRef<Commands.Node> actor = KIT.spawn(NodeActor.create(hosting));
+        List.of(early).forEach(actor::tell);
         actor.tell(new NodeActor.Connect(Map.of(0, actor, 1, neighbour.getRef(), HUB, hub.getRef())));
         events.expectNoMessage(Duration.ZERO);
         actor.tell(new NodeActor.Begin());
@@ -167,6 +168,17 @@ class NodeActorTest {
             assertThat(incident.kind()).isEqualTo(Report.Incident.Kind.UNDECODABLE);
             assertThat(incident.node()).isEqualTo(HUB);
         }
+    }
+
+    @Test
+    void aFrameBeforeTheBeginningWaitsForIt() {
+        Message join = new Message.Join(7);
+        started(
+                0,
+                new TransportMessage.Frame(
+                        new FrameCodec(9, HUB).encode(HUB, 0, join).toBytes()));
+        events.expectMessage(join);
+        assertThat(hub.expectMessageClass(NodeActor.Deliver.class).message()).isEqualTo(join);
     }
 
     @Test

@@ -30,6 +30,7 @@ import laconic.cluster.wire.FrameSizeChecker;
 import laconic.cluster.wire.Reassembler;
 import laconic.cluster.wire.TrafficMeter;
 import laconic.cluster.wire.TransportMessage;
+import laconic.cluster.wire.Transports;
 import laconic.frame.FrameCodec;
 import laconic.frame.FrameVersions;
 import laconic.metrics.NodeMetrics;
@@ -135,6 +136,26 @@ class BoundsTest {
         deployment.expectMessageClass(Control.Hosted.class);
     }
 
+    @Test
+    void memberThatInsistsOnVersionThreeTakesTablesOnlyWithItsKeys() {
+        Program program =
+                Programs.program(HUB, false, new TreeMap<>(), (number, process, returning, watch) -> new Idle());
+        ActorRef<Commands.Member> member = KIT.spawn(MemberActor.create(
+                Services.WORKERS,
+                text -> program,
+                metrics,
+                new LivePage("worker", "0"),
+                new FrameVersions(3, 3),
+                Members.NO_RECOVERY));
+        TestProbe<Commands.Deployment> deployment = KIT.createTestProbe();
+        member.tell(host(0, deployment));
+        deployment.expectMessageClass(Control.Hosted.class);
+        member.tell(new Control.Begin(0, 0, 9, 3, List.of(2L), List.of(), Map.of(), deployment.getRef()));
+        member.tell(new Control.Begin(0, 0, 8, 2, List.of(), List.of(), Map.of(), deployment.getRef()));
+        member.tell(new Control.Begin(0, 0, 1, 3, List.of(1L), List.of(), Map.of(), deployment.getRef()));
+        assertThat(deployment.expectMessageClass(Control.Begun.class).table()).isEqualTo(1);
+    }
+
     private static Control.Host host(long session, TestProbe<Commands.Deployment> deployment) {
         return new Control.Host(
                 session,
@@ -174,7 +195,7 @@ class BoundsTest {
                 delivered.getRef().tell(message);
             }
         };
-        Router router = new Router(HUB, HUB, codec, new TrafficMeter(HUB, HUB, metrics, 0), null, null);
+        Router router = new Router(HUB, HUB, codec, new TrafficMeter(HUB, HUB, metrics, 0), Transports.ONLY_AKKA, null);
         ActorRef<Commands.Node> hub = KIT.spawn(NodeActor.create(new NodeActor.Hosting(
                 HUB, HUB, node, router, NodeActor.StateStore.NONE, report -> {}, e -> {}, null, null)));
         for (int k = 0; k < 100_000; k++) {

@@ -62,7 +62,7 @@ class WireVersionsTest {
         start("laconic.wire.oldest = 2", "laconic.wire.newest = 1");
         assertThatThrownBy(() -> Members.run(members.seed(), 1, "mcm", report -> {}, notice -> {}))
                 .isInstanceOf(ClusterException.class)
-                .hasMessageMatching("127.0.0.1:[0-9]+ declined: wire versions differ: 1 … 1 here, 2 … 2 at the server")
+                .hasMessageMatching("127.0.0.1:[0-9]+ declined: wire versions differ: 1 … 1 here, 2 … 3 at the server")
                 .extracting(e -> ((ClusterException) e).exitCode())
                 .isEqualTo(ClusterException.BAD_INPUT);
     }
@@ -70,8 +70,8 @@ class WireVersionsTest {
     @Test
     void versionsThatThisProgramDoesNotSpeakAreBadInput() throws Exception {
         assertThat(AkkaSettings.versions(wire(2, 2))).isEqualTo(new FrameVersions(2, 2));
-        for (Config asked : List.of(wire(0, 2), wire(1, 3), wire(2, 1))) {
-            assertThatThrownBy(() -> AkkaSettings.versions(asked)).hasMessageContaining("this program speaks 1 … 2");
+        for (Config asked : List.of(wire(0, 2), wire(1, 4), wire(2, 1))) {
+            assertThatThrownBy(() -> AkkaSettings.versions(asked)).hasMessageContaining("this program speaks 1 … 3");
         }
         assertThat(new FrameVersions(1, 2).and(new FrameVersions(2, 3))).isEqualTo(new FrameVersions(2, 2));
         assertThat(new FrameVersions(1, 2).and(new FrameVersions(3, 4)).none()).isTrue();

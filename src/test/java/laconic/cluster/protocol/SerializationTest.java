@@ -91,7 +91,7 @@ class SerializationTest {
                 new Control.Recall(9, deployment),
                 new Control.Held(member, 5, nodes, new FrameVersions(2, 2)),
                 new Control.Declined(member, 5, "data differs"),
-                new Control.Begin(7, 5, 1L << 40, 2, nodes, deployment),
+                new Control.Begin(7, 5, 1L << 40, 3, List.of(-1L), List.of(5L, 6L), nodes, deployment),
                 new Control.RunStatus(7, 5, "{\"round\":7}", deployment),
                 new Control.Released(member, 5),
                 new Control.Begun(member, 8),
@@ -148,6 +148,21 @@ class SerializationTest {
                         .deserialize(cbor.writeValueAsBytes(fields), serializer, "")
                         .get())
                 .isEqualTo(new Control.Submit("x", 1, false, FrameVersions.OURS, submit.client(), ""));
+    }
+
+    @Test
+    void aTableOfAnEarlierReleaseHasNoKeys() throws Exception {
+        Control.Begin begin = new Control.Begin(7, 5, 1, 2, List.of(), List.of(), Map.of(), ref());
+        int serializer = SERIALIZATION.findSerializerFor(begin).identifier();
+        CBORMapper cbor = new CBORMapper();
+        ObjectNode fields =
+                (ObjectNode) cbor.readTree(SERIALIZATION.serialize(begin).get());
+        fields.remove(List.of("keys", "pairs"));
+
+        assertThat(SERIALIZATION
+                        .deserialize(cbor.writeValueAsBytes(fields), serializer, "")
+                        .get())
+                .isEqualTo(begin);
     }
 
     @Test

@@ -1,0 +1,39 @@
+package laconic.cluster.host;
+
+import laconic.frame.FrameCodec;
+import laconic.node.Message;
+import laconic.node.Report;
+import laconic.node.SliceMessage;
+
+/** What a worker or peer may send. A frame's seal names the sender; these rules keep the sender from taking the hub's part. */
+final class SenderRules {
+
+    private SenderRules() {}
+
+    /** Rows, models and the run's end are the hub's reports. A script's report names its own worker. */
+    static boolean toHub(FrameCodec.Envelope envelope) {
+        Report report = envelope.report();
+        return report == null
+                || report instanceof Report.Incident
+                || report instanceof Report.Script script && script.worker() == envelope.from();
+    }
+
+    /**
+     * Assignments, grants, evaluations and relayed calls come from the hub only.
+     *
+     * @param message null for a report, which the receiver would pass on as its own
+     */
+    static boolean toWorker(Message message) {
+        Message bare = message instanceof SliceMessage.Addressed addressed ? addressed.message() : message;
+        return bare instanceof Message.Downlink
+                || bare instanceof Message.Uplink
+                || bare instanceof Message.Update
+                || bare instanceof Message.Updated
+                || bare instanceof Message.Join
+                || bare instanceof Message.Welcome
+                || bare instanceof Message.Heartbeat
+                || bare instanceof Message.NodeFailure
+                || bare instanceof Message.Gossip
+                || bare instanceof SliceMessage.Ahead;
+    }
+}
