@@ -23,6 +23,7 @@ import laconic.cluster.site.JoinedSite;
 import laconic.cluster.site.Token;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
+import laconic.experiment.ExperimentKeys;
 import laconic.process.Scripts;
 import laconic.report.Version;
 import picocli.CommandLine.Command;
@@ -140,7 +141,8 @@ final class JoinCommand extends Subcommand {
                     out().flush();
                 }
                 // The automatic settings would give a slice to every worker, also behind a router.
-                return given.isAutomatic() && given.slices() == given.workers()
+                boolean hasShares = given.settings().get(ExperimentKeys.SLICE_SHARES) != null;
+                return given.isAutomatic() && given.slices() == given.workers() && !hasShares
                         ? serve(experiment(SliceShares.overrides(SliceShares.ofFirst(given.workers()))), true, state)
                         : serve(given, false, state);
             }

@@ -63,7 +63,7 @@ public final class ExperimentKeys {
             "slices",
             Kind.whole(1, SliceRules.SLICES_MAX),
             "servers that share the coordinates, each beside a worker; best one per member. 1 needs slice-shares");
-    static final Key<List<Long>> SLICE_SHARES = Key.optional(
+    public static final Key<List<Long>> SLICE_SHARES = Key.optional(
             "slice-shares",
             Kind.listOf(Kind.whole(0, Long.MAX_VALUE)),
             "one number for each worker, to which the width of its slice is proportional; 0: the worker serves no slice");

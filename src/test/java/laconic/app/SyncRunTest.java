@@ -79,7 +79,8 @@ class SyncRunTest {
             """;
 
     /** A periodic save goes by the clock. One of the very round of a kill would leave nothing to copy. */
-    private static final String NEVER_SAVES = "import laconic._loop.checkpoint; laconic._loop.checkpoint.EVERY_SECONDS = 1e9";
+    private static final String NEVER_SAVES =
+            "import laconic._loop.checkpoint; laconic._loop.checkpoint.EVERY_SECONDS = 1e9";
 
     @TempDir
     private Path directory;
@@ -106,7 +107,10 @@ class SyncRunTest {
     /** The buffer is too large to go with each round, so the JVM fetches it when stop has ended the run. */
     @Test
     void aLargeBufferOfTheFirstWorkerIsInTheFileAndInAllScripts() throws IOException {
-        Path script = script("model.register_buffer('queue', torch.zeros(300_000))", "model.queue += 1 + rank", "print('queue', model.queue.unique())");
+        Path script = script(
+                "model.register_buffer('queue', torch.zeros(300_000))",
+                "model.queue += 1 + rank",
+                "print('queue', model.queue.unique())");
 
         Cli result = train("run", script, "--set", "stop.rounds=2");
 
