@@ -169,16 +169,16 @@ class JoinTest {
         PythonScripts.assumePython("torch");
         String script = "import sys\nopen('arguments.txt', 'w').write(sys.argv[1])\n" + LOOP;
         Files.writeString(directory.resolve("train.py"), script);
-        Files.writeString(Files.createDirectory(directory.resolve("other")).resolve("copy.py"), script);
+        Files.writeString(Files.createDirectory(directory.resolve("other")).resolve("mine.py"), script);
 
         String printed = start(Map.of("PORT", Integer.toString(port)), List.of("bash", "-c", """
                 exec 3< <(exec laconic join --invite 127.0.0.1:$PORT --members 2 --out run train.py first 2>first.txt)
                 first=$!
                 trap 'kill $first 2>/dev/null' EXIT
                 read -r _ <&3 && read -r _ _ _ token _ <&3
-                laconic join --token "$token" other/copy.py second
+                laconic join --token "$token" other/mine.py second
                 echo "exit code $?"
-                laconic join --token "$token" --allow-different other/copy.py second && wait $first
+                laconic join --token "$token" --allow-different other/mine.py second && wait $first
                 """));
 
         String difference = "the script's argument 1 differs: it is \"second\", but \"first\" on the server; ";
