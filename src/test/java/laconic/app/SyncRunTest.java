@@ -113,7 +113,7 @@ class SyncRunTest {
         assertThat(result.code()).as(result.err()).isZero();
         assertThat(run.resolve("script.txt")).content().contains("queue tensor([6.])");
         assertThat(run.resolve("script-1.txt")).content().contains("queue tensor([6.])");
-        assertThat(run.resolve("model.safetensors")).size().isGreaterThan(1_200_000);
+        assertThat(Files.size(run.resolve("model.safetensors"))).isGreaterThan(1_200_000);
     }
 
     private Cli train(String command, Path script, Object... more) {
