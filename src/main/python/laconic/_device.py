@@ -14,7 +14,7 @@ from typing import Any, Callable
 import torch
 
 PINNED_BYTES = 256 << 20
-"""The most pinned memory that downloads hold. A larger fragment takes further waits, during which the GPU only copies."""
+"""The most pinned memory that a report or a merge holds. A larger report takes further waits, and a larger merge is not pinned."""
 
 
 def is_on_host(tensor: torch.Tensor) -> bool:

@@ -87,9 +87,11 @@ class Exchange:
 
     @group.runs_on_leader
     def _add(self, spans: Spans) -> None:
+        size = sum(stop - start for start, stop in spans) * self.vector.element_size()
+        pin = spans is not self.trained.whole and size <= _device.PINNED_BYTES
         for piece in self.trained.pieces(spans):
             tensor = self.trained.tensor(piece.parameter)
-            change = _device.upload(self.vector[piece.place], tensor.device, pin=spans is not self.trained.whole)
+            change = _device.upload(self.vector[piece.place], tensor.device, pin)
             if tensor.element_size() < change.element_size():
                 self._set(piece, self._exact(piece) + change)
             else:
