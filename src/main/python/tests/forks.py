@@ -11,9 +11,11 @@ import select
 import signal
 import subprocess
 import sys
+import threading
 import traceback
 from contextlib import suppress
 from pathlib import Path
+from types import SimpleNamespace
 
 TIMEOUT = 60
 """In seconds: of every wait, and of a script's life."""
@@ -47,7 +49,30 @@ class Forks:
         self._process.communicate(timeout=TIMEOUT)
 
 
+class _Follower:
+    """In place of the `Popen` with which a group's leader starts a follower."""
+
+    def __init__(self, command, env, pass_fds):
+        self._pid, self._code, self._waiting = os.fork(), None, threading.Lock()
+        if not self._pid:
+            os.environ.clear()
+            os.environ.update(env)
+            _execute(command[-1], is_worker=True)
+
+    def wait(self):
+        with self._waiting:
+            if self._code is None:
+                self._code = os.waitstatus_to_exitcode(os.waitpid(self._pid, 0)[1])
+        return self._code
+
+    def kill(self):
+        if self._code is None:
+            with suppress(ProcessLookupError):
+                os.kill(self._pid, signal.SIGKILL)
+
+
 def _serve():
+    import gpu  # noqa: F401
     import toy
 
     import laconic._loop.checkpoint
@@ -69,19 +94,27 @@ def _serve():
 
 
 def _run(script, output, variables):
+    from laconic._channel import group
+
+    os.setsid()
+    os.dup2(os.open(os.devnull, os.O_RDONLY), 0)
+    os.dup2(os.open(output, os.O_WRONLY | os.O_CREAT | os.O_APPEND), 1)
+    os.dup2(1, 2)
+    os.chdir(os.path.dirname(script))
+    os.environ.update(variables)
+    if "FORK_FOLLOWERS" in variables:
+        group.subprocess = SimpleNamespace(Popen=_Follower)
+    _execute(script, "LACONIC_SOCKET" in variables)
+
+
+def _execute(script, is_worker):
     from laconic import launch
 
     code = 1
     try:
-        os.setsid()
         signal.alarm(TIMEOUT)
-        os.dup2(os.open(os.devnull, os.O_RDONLY), 0)
-        os.dup2(os.open(output, os.O_WRONLY | os.O_CREAT | os.O_APPEND), 1)
-        os.dup2(1, 2)
-        os.chdir(os.path.dirname(script))
-        os.environ.update(variables)
         sys.argv = ["-c", script]
-        if "LACONIC_SOCKET" in variables:
+        if is_worker:
             launch.main()
         else:
             del sys.modules["laconic._loop.loop"]  # Its presence says that a script is a worker.

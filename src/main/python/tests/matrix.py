@@ -1,10 +1,12 @@
-"""Generates training scripts with a fixed seed, from interface x shape of the loop x loader x ending x fault."""
+"""Generates training scripts with a fixed seed, from all the choices of `CHOICES`."""
 
 from __future__ import annotations
 
 import random
 from textwrap import indent
 from typing import NamedTuple
+
+import torch
 
 EPOCHS = 4
 STEPS = 14
@@ -45,6 +47,13 @@ CHOICES = {
     "workers": [2, 2, 3],
     "ending": ["end", *ENDINGS],
     "fault": ["none", "resume", "restart", "return", "return_saved", "missed"],
+    "device": ["cpu", "cuda", "cuda"],
+    "type": ["float32", "bfloat16"],
+    "delay": [0, 0, 1, 2],
+    "fragments": [0, 0, 3],
+    "processes": [1, 1, 2],
+    "buffer": ["batch_norm", "codebook", "mask", "ema_in_list", "ema_in_state"],
+    "optimizer": ["torch", "torch", "master", "second_point"],
 }
 
 
@@ -58,6 +67,13 @@ class Case(NamedTuple):
     workers: int
     ending: str
     fault: str
+    device: str
+    type: str
+    delay: int
+    fragments: int
+    processes: int
+    buffer: str
+    optimizer: str
     seed: int
 
     def __str__(self):
@@ -71,6 +87,10 @@ class Case(NamedTuple):
     def averages(self):
         """Whether an epoch ends with the common model."""
         return self.shape != "no_epochs" and (self.interface == "steps" or self.shape in ("average", "two_models"))
+
+    @property
+    def has_ema(self):
+        return self.buffer.startswith("ema")
 
     @property
     def local_steps(self):
@@ -90,6 +110,12 @@ def cases(count, seed=1):
 
 
 def _possible(case):
+    if case.processes > 1:
+        case = case._replace(interface="sync", split="shuffled", workers=2, shape=case.shape.replace("two_models", "average"))
+    if case.processes > 1 and torch.__version__ < "2.1":  # Its gloo has no bfloat16.
+        case = case._replace(type="float32")
+    if case.shape == "two_models" and case.has_ema:
+        case = case._replace(buffer="codebook")
     if case.loader not in SPLITTABLE and case.split in ("contiguous", "by-label"):
         case = case._replace(split="shuffled")
     if case.loader in MADE_IN_EPOCH and case.shape in ("made_once", "no_epochs"):
@@ -109,22 +135,29 @@ def script(case):
     schedules = "schedules = [torch.optim.lr_scheduler.ExponentialLR(each, 0.9) for each in optimizers]"
     head = [
         f"n = {case.rows}",
-        "data, model = toy.numbered(n), toy.network()",
-        f"optimizers = [torch.optim.SGD(part.parameters(), 0.1, {case.momentum}) for part in {parts}]",
+        "torch.distributed.init_process_group('gloo')" if case.processes > 1 else "",
+        f"gpus = gpu.install({case.processes} * toy.rank() + toy.process())" if case.device == "cuda" else "",
+        f"data, model = toy.numbered(n), toy.network('{case.buffer}').to('{case.device}', torch.{case.type})",
+        f"net, ema = model, {'toy.ema_of(model)' if case.has_ema else None}",
+        "model = nn.parallel.DistributedDataParallel(net)" if case.processes > 1 else "",
+        f"optimizers = [toy.OPTIMIZERS['{case.optimizer}'](part.parameters(), 0.1, {case.momentum}) for part in {parts}]",
+        f"tally = {{'batches': torch.zeros(1, device='{case.device}')}}",
+        "state = {'tally': tally, 'ema': ema}" if case.buffer == "ema_in_state" else "state = {'tally': tally}",
         "" if case.loader in MADE_IN_EPOCH or not case.has_loader else f"loader = {LOADERS[case.loader]}",
         "evaluate = lambda: {'loss': toy.loss(model, torch.randint(n, (8,)))}",
     ]
-    models = "list(model)" if two else "model"
+    models = "list(model)" if two else "{'net': model, 'ema': ema}" if case.buffer == "ema_in_list" else "model"
     loader = LOADERS[case.loader] if case.loader in MADE_IN_EPOCH else "loader"
-    batches = f"run.shard({loader})" if sync else f"laconic.steps({models}, {loader}, evaluate=evaluate)"
+    batches = f"run.shard({loader})" if sync else f"laconic.steps({models}, {loader}, evaluate=evaluate, state=state)"
     body = _loop(case, batches)
     (body if "inside" in case.schedule else head).insert(0 if "inside" in case.schedule else len(head), schedules)
     if sync:
-        body = _block(f"with laconic.sync({models}, optimizers, evaluate=evaluate) as run:", *body)
+        body = _block(f"with laconic.sync({models}, optimizers, evaluate=evaluate, state=state) as run:", *body)
     if case.shape == "nested" or case.shape == "no_epochs" and case.seed % 2:
         body = _block("def main():", *_block("try:", *_block("with torch.enable_grad():", *body)), "except KeyError:", "    pass")
         body.append("main()")
-    return "\n".join(filter(None, [*head, *body, "toy.record(final=model.state_dict())\n"]))
+    used = "toy.record(gpus=sorted(gpus.used))" if case.device == "cuda" else ""
+    return "\n".join(filter(None, [*head, *body, used, "toy.record(final=toy.state(net, ema), tally=tally)\n"]))
 
 
 def _loop(case, batches):
@@ -135,10 +168,11 @@ def _loop(case, batches):
         advance if case.schedule.startswith("step") else "",
         f"if {last}: {ENDINGS[case.ending]}" if ENDINGS[case.ending] else "",
     ]
+    begin = [f"tally['batches'] += torch.ones(1, device='{case.device}')", "toy.follow(ema, model)" if case.has_ema else ""]
     if not case.has_loader:
-        return _block(f"for _ in range(run.step, {STEPS}):", "toy.backward(model, optimizers[0], torch.randint(n, (4,)))", *step)
+        return _block(f"for _ in range(run.step, {STEPS}):", *begin, "toy.backward(model, optimizers[0], torch.randint(n, (4,)))", *step)
     if case.shape == "no_epochs":
-        return _block(f"for batch in {batches}:", "toy.backward(model, optimizers[0], batch)", *step)
+        return _block(f"for batch in {batches}:", *begin, "toy.backward(model, optimizers[0], batch)", *step)
     steps = "i % 2 == 1" if case.shape == "accumulation" else "True"
     return [
         f"batches = {batches}" if case.shape == "made_once" else "",
@@ -148,11 +182,12 @@ def _loop(case, batches):
             "i = None",
             *_block(
                 f"for i, batch in enumerate({'batches' if case.shape == 'made_once' else batches}):",
+                *begin,
                 f"toy.backward(model, optimizers[0], batch, epoch, {steps})",
                 *_block(f"if {steps}:", *step),
             ),
             "run.average()" if case.averages and case.interface == "sync" else "",
-            "if i is not None: toy.record(common=model.state_dict())" if case.averages else "",
+            "if i is not None: toy.record(common=toy.state(net, ema))" if case.averages else "",
             advance if case.schedule.startswith("epoch") else "",
         ),
     ]

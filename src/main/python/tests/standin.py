@@ -1,11 +1,13 @@
 """A fake JVM for real worker processes: it averages their models, and relays the calls between workers.
 
-Calls are served one at a time, when no worker computes. So a run is deterministic.
+Calls are served one at a time, when no worker computes. So a run is deterministic. With a delay or fragments the workers merge
+each answer into their own models, as `LoopVector` in the Java sources describes.
 """
 
 from __future__ import annotations
 
 import json
+import math
 import os
 import signal
 import socket
@@ -21,7 +23,10 @@ from laconic import tensorfile
 RANGE = 5
 """So small that every model has several ranges, and most parameters are cut."""
 
-IMPORTS = "import os, sys, torch, laconic, toy\nfrom torch import nn\nfrom torch.utils.data import *\n"
+SENT = 0.75
+"""With fragments, the share of a worker's displacement that counts. The rest is its residual, as after a compression."""
+
+IMPORTS = "import os, sys, torch, laconic, gpu, toy\nfrom torch import nn\nfrom torch.utils.data import *\n"
 
 
 class Worker:
@@ -30,6 +35,7 @@ class Worker:
     def __init__(self, run, rank, returning):
         self.run, self.rank, self.returning = run, rank, returning
         self.pending, self.call, self.answer = False, None, None
+        self.base = None  # of a loop that merges: the next merge adds the common model minus this vector
         self._folder = tempfile.TemporaryDirectory(dir="/tmp")  # A socket's path must be short.
         self.file = f"{self._folder.name}/vectors"
         variables = {
@@ -47,6 +53,7 @@ class Worker:
         self._listener.listen()
         self._listener.settimeout(TIMEOUT)
         variables = {f"LACONIC_{name}": str(value) for name, value in variables.items()}
+        variables.update({"FORK_FOLLOWERS": "1"} if run.forks_followers else {})
         self.pid = run.forks.start(run.script, run.folder / f"output-{rank}", variables)
 
     def connect(self):
@@ -81,10 +88,25 @@ class Worker:
             self.first[where] = slot
         self.send({})
 
-    def exchange_fields(self):
-        """Of a loop that waits for each answer, and reports its displacement."""
-        spans = {"changed": [], "report": [[0, len(self.vector)]], "fragments": 1}
-        return {"vector": self.vector.filename, "delay": 0, "merge": False, "residual": False, **spans}
+    def prepare(self):
+        """Writes the change that the loop must merge, and returns the fields of a request for steps."""
+        run, merges = self.run, self.base is not None
+        spans = sorted({run.span(round) for round in range(self.round, len(run.rounds))}) if merges else []
+        for start, stop in spans:
+            self.vector[start:stop] = run.x[start:stop] - self.base[start:stop]
+        self.base, self.round = run.x.copy() if run.merges else None, len(run.rounds)
+        fields = {"changed": spans, "report": [run.span(self.round)], "fragments": run.fragments or 1}
+        return {"vector": self.vector.filename, "delay": run.delay, "merge": merges, "residual": run.fragments > 0, **fields}
+
+    def displacement(self):
+        """What counts of the loop's report."""
+        if not self.run.merges:
+            return np.array(self.vector)
+        span, x = slice(*self.run.span(self.round)), self.run.x
+        counted = np.zeros_like(x)
+        counted[span] = (x[span] - self.vector[span]) * (SENT if self.run.fragments else 1)
+        self.base[span] = x[span] - counted[span] if self.run.fragments else self.vector[span]
+        return counted
 
     def end(self, kill=False):
         """Disconnects, and returns the exit code."""
@@ -101,8 +123,10 @@ class Worker:
 class Run:
     """A run of one script. It is over after `finish` or `disconnect`."""
 
-    def __init__(self, forks, folder, script, workers=2, local_steps=2, processes=1, **begin):
-        self.processes = processes
+    def __init__(self, forks, folder, script, workers=2, local_steps=2, processes=1, forks_followers=False, delay=0, fragments=0, **begin):
+        """forks_followers: whether a group's leader forks them, which saves their imports. fragments: 0 for none and no residual."""
+        self.processes, self.forks_followers, self.delay, self.fragments = processes, forks_followers, delay, fragments
+        self.merges = bool(delay or fragments)
         self.forks, self.folder, self.count, self.local_steps = forks, folder, workers, local_steps
         self.begin = {"protocol": 1, "seed": 7, "workers": workers, "split": "shuffled", "steps": True, **begin}
         self.script = folder / "train.py"
@@ -110,14 +134,23 @@ class Run:
         self.workers, self.codes, self.errors, self.description = {}, {}, {}, {}
         self.warnings, self.understood, self.answers = [], [], []
         self.rounds = []  # for each round and worker that took part, what its script recorded
+        self.statuses = {rank: [] for rank in range(workers)}  # what each worker has told with each report
         self.x = None
+        self._early = {}  # by worker, the records of a round that it has not reported yet
+        self._kept = {}  # those that its last saved state includes
         self._values, self._buffers, self._replies, self._read = {}, {}, {}, {}
+
+    def span(self, round):
+        """The coordinates that a round reports."""
+        count, size = self.fragments or 1, len(self.x)
+        return round % count * size // count, (round % count + 1) * size // count
 
     def start(self, *ranks, returning=False):
         new = [Worker(self, rank, returning) for rank in ranks or range(self.count)]
         self.workers.update({worker.rank: worker for worker in new})
         for worker in new:
             worker.connect()
+            self._early.setdefault(worker.rank, []).extend([{"restarted": True}] * (returning and self.merges))
         answers = self._exchange({worker: {"do": "begin", **self.begin, "vectors": worker.file} for worker in new})
         self.description.update(answers)
         for worker in new if not self.errors else ():
@@ -135,13 +168,13 @@ class Run:
             pending = [worker for rank, worker in sorted(self.workers.items()) if rank not in without]
             request = {"do": "steps", "round": len(self.rounds), "count": self.local_steps, **fields}
             answers = self._exchange(
-                {each: {**each.exchange_fields(), **request, "worker": each.rank, "returning": each.returning} for each in pending}
+                {each: {**each.prepare(), **request, "worker": each.rank, "returning": each.returning} for each in pending}
             )
             took = [worker for worker in pending if "left" not in answers[worker.rank]]
             if self.errors or not took:
                 break
-            self.x = self.x - np.mean([np.array(worker.vector) for worker in took], axis=0)
-            self.rounds.append({worker.rank: self.new_records(worker.rank) for worker in took})
+            self.x = self.x - np.mean([worker.displacement() for worker in took], axis=0)
+            self.rounds.append({worker.rank: self.new_records(worker.rank, len(self.rounds)) for worker in took})
             self.answers.append(answers)
         return self
 
@@ -151,7 +184,10 @@ class Run:
         mean = self._mean(len(self.rounds))
         if (b"?look" if do == "look" else b"?export") in mean and do != "keep":
             mean = self._whole_mean()
-        return self._exchange({worker: {"do": do, **fields} for worker in pending}, mean)
+        answers = self._exchange({worker: {"do": do, **fields} for worker in pending}, mean)
+        if do == "keep":
+            self._kept.update({worker.rank: (len(self.rounds), list(self._unread(worker.rank))) for worker in pending})
+        return answers
 
     def _whole_mean(self):
         """Asks the scripts for the buffers that they have not published."""
@@ -181,20 +217,36 @@ class Run:
         for rank in ranks or list(self.workers):
             self.workers.pop(rank).end(kill=True)
             self.new_records(rank)  # of a round that is lost
+            round, kept = self._kept.get(rank, (None, []))
+            self._early[rank] = list(kept) if round == len(self.rounds) and self.delay else []
 
     def resume(self, lost=0):
         """Writes a checkpoint, dies so many rounds later, and starts again from the checkpoint."""
         self.request("keep")
         x, rounds = self.x, list(self.rounds)
-        self.train(lost).kill()
-        self.x, self.rounds, self._values, self._buffers, self._replies = x, rounds, {}, {}, {}
-        return self.start()
+        bases = {rank: (worker.base.copy(), worker.round) for rank, worker in self.workers.items() if worker.base is not None}
+        self.train(lost)
+        self.x, self.rounds = x, rounds
+        self.kill()
+        self._values, self._buffers, self._replies = {}, {}, {}
+        self.start()
+        for rank, saved in bases.items():
+            self.workers[rank].base, self.workers[rank].round = saved
+        return self
 
-    def new_records(self, rank):
+    def _unread(self, rank):
         path = self.folder / f"records-{rank}"
-        lines = path.read_text().splitlines() if path.exists() else []
+        lines = path.read_text().split("\n")[:-1] if path.exists() else []
         new, self._read[rank] = lines[self._read.get(rank, 0) :], len(lines)
-        return list(map(json.loads, new))
+        self._early.setdefault(rank, []).extend(map(json.loads, new))
+        return self._early[rank]
+
+    def new_records(self, rank, round=math.inf):
+        """Up to the end of a round. A loop with a delay may have begun the next one."""
+        unread = self._unread(rank)
+        end = next((at for at, each in enumerate(unread) if each.get("round", 0) > round), len(unread))
+        self._early[rank] = unread[end:]
+        return unread[:end]
 
     def records(self, rank, field):
         """All of a worker's records that have a field, after the run's end."""
@@ -212,6 +264,8 @@ class Run:
             self._buffers.setdefault(rank, {})[fields["round"]] = data
         elif "publish" in fields:
             self._values[rank, fields["publish"]] = json.loads(data)
+        elif "trained" in fields:
+            self.statuses[rank].append(fields)
         for kind, texts in ("warning", self.warnings), ("understood", self.understood):
             texts.extend([fields[kind]] if kind in fields else [])
 

@@ -5,8 +5,10 @@ MATRIX_CASES and MATRIX_SEED in the environment draw other cases.
 
 from __future__ import annotations
 
+import json
 import os
 import random
+import re
 from collections import Counter
 from itertools import chain, groupby
 
@@ -25,13 +27,15 @@ CASES = matrix.cases(int(os.environ.get("MATRIX_CASES", "32")), int(os.environ.g
 @pytest.mark.parametrize("case", CASES, ids=str)
 def test_a_script_trains_as_plain_local_sgd_would(case, new_run):
     def started():
-        return new_run(matrix.script(case), workers=case.workers, local_steps=case.local_steps, split=case.split).start()
+        settings = {name: getattr(case, name) for name in ("workers", "local_steps", "split", "delay", "fragments", "processes")}
+        return new_run(matrix.script(case), forks_followers=True, **settings).start()
 
     whole = ended(case, started())
+    assert bool(whole.errors) == (case.ending == "error")
     check_rows(case, whole)
     check_rounds(case, whole)
     check_learning_rates(case, whole)
-    check_ending(case, whole, replayed(whole, case.momentum))
+    check_ending(case, whole, reference(case, whole))
     expected = ("same update", "repeats its own part")
     assert [each for each in whole.warnings if not any(part in each for part in expected)] == []
     if case.fault == "none":
@@ -39,14 +43,38 @@ def test_a_script_trains_as_plain_local_sgd_would(case, new_run):
     run, victim = started(), case.seed % case.workers
     disturb(case, run, victim, random.Random(case.seed).randint(1, max(1, len(whole.rounds) // 2 - 1)))
     ended(case, run)
-    if case.fault in ("resume", "restart"):
-        for field in "rows", "noise", "lr", "final":
+    if case.fault == "restart" and run.merges:  # The new process begins at the common model.
+        assert all(run.values(field) == whole.values(field) for field in ("rows", "noise", "lr", "tally"))
+        check_ending(case, run, reference(case, run, buffers=False), buffers=False)
+    elif case.fault in ("resume", "restart"):
+        for field in "rows", "noise", "lr", "tally", "final":
             assert run.values(field) == whole.values(field)
         assert all(np.array_equal(run.model[name], whole.model[name]) for name in whole.model)
         assert run.codes == whole.codes and set(run.warnings) <= set(whole.warnings)
     else:
         check_clock(case, run, whole, victim)
-        check_ending(case, run, replayed(run, buffers=False), buffers=False)
+        is_known = case.optimizer == "torch" or case.fault == "missed" and not case.has_loader
+        check_ending(case, run, reference(case, run, buffers=False) if is_known else None, buffers=False)
+
+
+def reference(case, run, buffers=True):
+    kinds = {"buffer": case.buffer, "dtype": getattr(torch, case.type), "optimizer": case.optimizer}
+    return replayed(run, case.momentum, buffers, counts_batches=case.interface == "steps", **kinds)
+
+
+def of_processes(case, run, field):
+    """For each process of all workers, a field of each batch."""
+    batches = [[[each, *each["followers"]] for each in run.records(rank, "rows")] for rank in range(case.workers)]
+    return [[group[process][field] for group in own] for own in batches for process in range(case.processes)]
+
+
+def last_records(case, run, field):
+    """For each process of all workers, the values of a field that the script records behind its training."""
+    for rank, values in enumerate(run.values(field)):
+        yield values
+        if case.processes > 1:
+            records = map(json.loads, (run.folder / f"follower-{rank}").read_text().splitlines())
+            yield [each[field] for each in records if field in each]
 
 
 def ended(case, run):
@@ -96,9 +124,10 @@ def batches_per_pass(case):
 
 
 def check_rows(case, run):
-    seen = run.values("rows")
+    seen, noises = of_processes(case, run, "rows"), of_processes(case, run, "noise")
+    case = case._replace(workers=len(seen))
     assert len(set(map(len, seen))) == 1
-    assert len({noise for own in run.values("noise") for noise in own[1:]}) == case.workers * (len(seen[0]) - 1)
+    assert len({noise for own in noises for noise in own[1:]}) == case.workers * (len(seen[0]) - 1)
     if not case.has_loader:
         assert seen[0][1:] != seen[1][1:] and (case.ending != "end" or len(seen[0]) == matrix.STEPS)
         return
@@ -125,12 +154,17 @@ def check_rows(case, run):
 
 def check_rounds(case, run):
     """A round has `local.steps` steps, or ends with an epoch that is averaged."""
-    counted = [each["epoch"] for each in run.records(0, "rows") if each["steps"] or case.interface == "steps"]
+    batches = [each for each in run.records(0, "rows") if each["round"] < len(run.rounds) or not each["ahead"]]
+    counted = [each["epoch"] for each in batches if each["steps"] or case.interface == "steps"]
     expected = []
     for _, steps in groupby(counted, lambda epoch: case.averages and epoch):
         full, rest = divmod(len(list(steps)), case.local_steps)
         expected += [case.local_steps] * full + [rest] * (rest > 0)
     taken = [sum("rows" in each and (each["steps"] or case.interface == "steps") for each in own[0]) for own in run.rounds]
+    ahead = [sum(each.get("ahead", 0) and (each["steps"] or case.interface == "steps") for each in own[0]) for own in run.rounds]
+    begins_anew = [not number or any("common" in each for each in own[0]) for number, own in enumerate(run.rounds)]
+    assert ahead == [0 if anew else min(steps, case.delay) for steps, anew in zip(taken, begins_anew)]
+    taken = list(filter(None, taken)) if case.fragments else taken  # Rounds without steps complete a turn.
     assert taken == expected or case.ending == "error" and taken == expected[:-1]
 
 
@@ -142,15 +176,31 @@ def check_learning_rates(case, run):
 
 
 def check_ending(case, run, expected, buffers=True):
-    assert_close(run.model, expected, buffers)
+    """expected: None if the reference cannot know the model, as when a worker has copied a peer's copy of the weights."""
+    model = {name.removeprefix("net."): values for name, values in run.model.items()}
+    if case.optimizer != "torch" and (case.ending == "error" or case.delay and case.ending in ("stop", "hang_up")):
+        buffers = False  # The file has the buffers that the scripts hold by then, with steps that no round has reported.
+    if expected:
+        assert_close(model, {name: each for name, each in expected.items() if in_file(case, name)}, buffers)
     assert run.codes == dict.fromkeys(range(case.workers), {"exit": 3, "error": 1, "hang_up": 1}.get(case.ending, 0))
     assert bool(run.errors) == (case.ending == "error")
     for error in run.errors.values():
-        assert error["code"] == 1 and error["error"].startswith("ValueError: bad row (train.py, line ")
-    for finals in run.values("final"):
+        assert error["code"] == 1 and re.match(r"(.*process 1 of the worker: )?ValueError: bad row \(train.py, line ", error["error"])
+    for process, used in enumerate(last_records(case, run, "gpus")):
+        assert used == [[process]] * (case.device == "cuda" and case.ending in ("end", "stop", "break"))
+    for finals in last_records(case, run, "final"):
         assert len(finals) == (case.ending in ("end", "stop", "break"))
         for final in finals:
-            assert all(np.array_equal(final[name], run.model[name]) for name in final if "num_batches" not in name)
+            assert all(np.array_equal(final[name], model[name]) for name in model if "num_batches" not in name)
+            assert final.keys() == run.values("final")[0][0].keys() and all(
+                values == run.values("final")[0][0][name] for name, values in final.items() if "num_batches" not in name
+            )
+            if expected:
+                assert_close(final, expected, buffers)
+
+
+def in_file(case, name):
+    return case.buffer == "ema_in_list" or not name.startswith("ema.")
 
 
 def check_clock(case, run, whole, victim):
@@ -163,7 +213,7 @@ def check_clock(case, run, whole, victim):
     for rank in range(case.workers):
         remaining = iter(steps(whole.records(rank, "rows")))
         assert all(step in remaining for step in steps(run.records(rank, "rows")))
-    if case.fault != "missed":
+    if case.fault != "missed" and not run.merges:
         for now, undisturbed in zip(run.rounds, whole.rounds):
             assert all(steps(now[rank]) == steps(undisturbed[rank]) for rank in now if rank != victim or steps(now[rank]))
         absent = [number for number, now in enumerate(run.rounds) if not steps(now.get(victim, ()))]

@@ -1,0 +1,236 @@
+"""A stand-in for CUDA: after `install`, `.to("cuda:1")` gives a tensor that holds CPU values and reports that device.
+
+Such a tensor refuses what CUDA refuses. Each wait for the device is counted, and so is pinned memory. An asynchronous download
+holds NaN until its device is synchronised. The device belongs to a tensor's storage, so views and parameters share it.
+"""
+
+from __future__ import annotations
+
+import os
+import traceback
+from contextlib import contextmanager
+from functools import partial
+from types import SimpleNamespace
+from unittest import mock
+
+import torch
+from torch.multiprocessing.reductions import StorageWeakRef
+from torch.overrides import TorchFunctionMode
+
+COUNT = 8
+HOST = torch.device("cpu")
+
+READS = {"item", "tolist", "equal", "allclose", "is_nonzero", "nonzero", "masked_select", "unique"}
+READS |= {f"__{name}__" for name in ("bool", "int", "float", "index", "format", "repr", "contains")}
+"""Calls whose result the host needs, or its size."""
+
+DRAWS = {"rand", "randn", "randint", "randperm"}
+UNCHECKED = {"_has_compatible_shallow_copy_type", "data", "view_as", "expand_as", "reshape_as", "_parse_to", "device"}
+"""Calls that take any two devices."""
+
+
+class Gpus(TorchFunctionMode):
+    """All stand-in devices of a process. It sees each call of torch, but not the calls inside that call."""
+
+    def __init__(self):
+        super().__init__()
+        self.current = 0
+        self.used = set()  # the indexes of the devices that have held a tensor
+        self.now = self.queued = 0.0  # a clock, and the seconds of work by which the next wait advances it
+        self._storages = {}  # A weak reference keeps a storage's address from being used again.
+        self._downloads, self._pinned = [], []
+        self._generators = [torch.Generator() for _ in range(COUNT)]
+        self.take_counts()
+
+    def take_counts(self):
+        """Since the last call: the place of each wait, the bytes downloaded, and the most bytes pinned for each direction."""
+        counts = getattr(self, "_counts", None)
+        self._counts = {"waits": [], "downloaded": 0, "pinned_down": 0, "pinned_up": 0}
+        return counts
+
+    def synchronize(self, device=None):
+        device = self._named(device)
+        caller = next(each for each in reversed(traceback.extract_stack(limit=12)) if each.filename != __file__)
+        self._counts["waits"].append(f"{os.path.basename(caller.filename)} {caller.name}")
+        self.now, self.queued = self.now + self.queued, 0.0
+        with torch._C.DisableTorchFunction():
+            for _, target, values in [each for each in self._downloads if each[0] == device]:
+                target.data.copy_(values)
+        self._downloads = [each for each in self._downloads if each[0] != device]
+        self._pinned = [each for each in self._pinned if each[0] == "pinned_down" or not each[2].expired()]
+
+    def _named(self, device):
+        device = torch.device("cuda", device) if isinstance(device, int) else torch.device(device or "cuda")
+        if device.type == "cuda" and (device.index or 0) >= COUNT:
+            raise RuntimeError("CUDA error: invalid device ordinal")
+        return torch.device("cuda", self.current) if device == torch.device("cuda") else device
+
+    def _device(self, tensor):
+        return self._storages.get(tensor.untyped_storage()._cdata, [HOST])[0] if tensor.layout == torch.strided else HOST
+
+    def _place(self, storage, device):
+        if device.type == "cuda":
+            self._storages[storage._cdata] = device, StorageWeakRef(storage)
+            self.used.add(device.index)
+        return storage
+
+    def _pin(self, tensor, direction):
+        """An upload may use its memory until the next wait. A download's is free with its tensor."""
+        self._pinned = [each for each in self._pinned if each[0] == "pinned_up" or not each[2].expired()]
+        self._pinned.append((direction, tensor.numel() * tensor.element_size(), StorageWeakRef(tensor.untyped_storage())))
+        self._counts[direction] = max(self._counts[direction], sum(size for kind, size, _ in self._pinned if kind == direction))
+        return tensor
+
+    def __torch_function__(self, function, types, args=(), kwargs=None):
+        name, kwargs = getattr(function, "__name__", ""), dict(kwargs or {})
+        if name == "__get__":
+            return self._attribute(function, args[0])
+        name = function.__self__.__name__ if name == "__set__" else name
+        if name in ("to", "cpu", "cuda", "type_as"):
+            return self._to(name, *args, **kwargs)
+        if name == "pin_memory":
+            if self._device(args[0]) != HOST:
+                raise RuntimeError("only dense CPU tensors can be pinned")
+            return self._pin(args[0].clone(), "pinned_up")
+        if name in UNCHECKED:
+            return function(*args, **kwargs)
+        tensors = _tensors([*args, *kwargs.values()])
+        if name in ("copy_", "__setitem__") and len(tensors) == 2 and tensors[1] is args[-1 if name != "copy_" else 1]:
+            self._count_copy(tensors[1], self._device(tensors[0]), waits=not kwargs.get("non_blocking"))
+            return function(*args, **kwargs)
+        device = self._common_device(name, tensors)
+        if device != HOST and name in ("numpy", "__array__"):
+            raise TypeError(f"can't convert {device} device type tensor to numpy")
+        masks = name in ("__getitem__", "__setitem__") and any(each.dtype == torch.bool for each in _tensors([args[1]]))
+        if device != HOST and (name in READS or masks):
+            self.synchronize(device)
+        if kwargs.get("device") is not None:
+            device = self._named(kwargs["device"])
+            kwargs["device"] = HOST if device.type == "cuda" else device
+            if device.type == "cuda" and name in ("tensor", "as_tensor"):
+                return self._to("to", function(*args, **kwargs), device, copy=bool(tensors))
+            if device.type == "cuda" and name in DRAWS:
+                kwargs["generator"] = self._generators[device.index]
+        result = function(*args, **kwargs)
+        for each in _tensors([result]) if device != HOST else ():
+            if not any(each is given for given in tensors):
+                self._place(each.untyped_storage(), device)
+        return result
+
+    def _attribute(self, getter, tensor):
+        name, device = getattr(getter.__self__, "__name__", ""), self._device(tensor)
+        if device != HOST and name in ("device", "is_cuda", "is_cpu"):
+            return {"device": device, "is_cuda": True, "is_cpu": False}[name]
+        value = getter(tensor)
+        if isinstance(value, torch.Tensor) and value.layout == torch.strided:  # Autograd makes a gradient unseen.
+            self._place(value.untyped_storage(), device)
+        return value
+
+    def _common_device(self, name, tensors):
+        devices = [self._device(each) for each in tensors]
+        device = next((each for each in devices if each != HOST), HOST)
+        writes = name.endswith("_") and not name.endswith("__") or name in ("__iadd__", "__isub__", "__imul__")
+        for at, (tensor, own) in enumerate(zip(tensors, devices)):
+            is_number = not tensor.dim() and name not in ("cat", "stack") and not (writes and at == 0)
+            if own == HOST != device and at and name in ("__getitem__", "__setitem__"):
+                self.synchronize(device)
+            elif own != device and not (own == HOST and is_number):
+                raise RuntimeError(f"Expected all tensors to be on the same device, but {name} found {device} and {own}")
+        return device
+
+    def _to(self, name, tensor, *args, copy=False, **kwargs):
+        if name in ("cpu", "cuda"):
+            args = [HOST if name == "cpu" else self._named(args[0] if args else kwargs.pop("device", None))]
+        elif args and isinstance(args[0], torch.Tensor):
+            args = [self._device(args[0]), args[0].dtype, *args[1:]]
+        device, dtype, asynchronous, layout = torch._C._nn._parse_to(*args, **kwargs)
+        source = self._device(tensor)
+        device = self._named(device or source)
+        result = tensor.to(
+            HOST if device.type == "cuda" else device, dtype, copy=copy or device != source, memory_format=layout or torch.preserve_format
+        )
+        self._place(result.untyped_storage(), device)
+        if device == HOST != source and asynchronous:
+            self._counts["downloaded"] += result.numel() * result.element_size()
+            self._downloads.append((source, result, result.clone()))
+            self._pin(result, "pinned_down").data.fill_(float("nan") if result.is_floating_point() else 77)
+        else:
+            self._count_copy(tensor, device, waits=not asynchronous)
+        return result
+
+    def _count_copy(self, tensor, device, waits):
+        """A download into memory that is not pinned always waits."""
+        source = self._device(tensor)
+        if device == HOST != source:
+            self._counts["downloaded"] += tensor.numel() * tensor.element_size()
+            self.synchronize(source)
+        elif source == HOST and device.type == "cuda" and waits:
+            self.synchronize(device)
+
+    def location(self, storage):
+        """For `torch.save`."""
+        if storage._cdata not in self._storages:
+            return None
+        self.synchronize(self._storages[storage._cdata][0])
+        return str(self._storages[storage._cdata][0])
+
+    def restored(self, storage, location):
+        """For `torch.load`."""
+        return self._place(storage, self._named(location)) if location.startswith("cuda") else None
+
+    def functions(self):
+        """Those of `torch.cuda`."""
+
+        def set_rng_state(state, device=None):
+            if state.device != HOST:
+                raise TypeError("RNG state must be a torch.ByteTensor")
+            self._generators[self._named(device).index].set_state(state)
+
+        return {
+            "is_available": lambda: True,
+            "is_initialized": lambda: True,
+            "is_current_stream_capturing": lambda: False,
+            "device_count": lambda: COUNT,
+            "current_device": lambda: self.current,
+            "set_device": lambda device: setattr(self, "current", self._named(device).index),
+            "synchronize": self.synchronize,
+            "current_stream": lambda device=None: SimpleNamespace(synchronize=partial(self.synchronize, device)),
+            "get_device_name": lambda device=None: "Stand-in",
+            "get_device_properties": lambda device: SimpleNamespace(name="Stand-in", uuid=f"GPU-{self._named(device).index}"),
+            "mem_get_info": lambda device=None: (1 << 30, 2 << 30),
+            "manual_seed_all": lambda seed: [each.manual_seed(seed) for each in self._generators],
+            "get_rng_state": lambda device=None: self._generators[self._named(device).index].get_state(),
+            "set_rng_state": set_rng_state,
+        }
+
+
+def _tensors(values):
+    found = []
+    for each in values:
+        if isinstance(each, torch.Tensor):
+            found.append(each)
+        elif isinstance(each, (list, tuple)):
+            found += _tensors(each)
+    return found
+
+
+@contextmanager
+def installed(current=0):
+    """Gives this thread the devices for a `with` block."""
+    gpus, registry = Gpus(), torch.serialization._package_registry
+    gpus.current = current
+    with mock.patch.multiple(torch.cuda, **gpus.functions()), gpus:
+        registry.insert(0, (0, gpus.location, gpus.restored))
+        try:
+            yield gpus
+        finally:
+            del registry[0]
+
+
+_for_ever = []
+
+
+def install(current=0):
+    """Gives a script the devices until its process ends."""
+    _for_ever.append(installed(current))
+    return _for_ever[-1].__enter__()

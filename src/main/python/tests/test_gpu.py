@@ -1,0 +1,191 @@
+"""Tests of what differs on a GPU, on the stand-in device of `gpu`. `test_matrix` compares whole runs on it with plain PyTorch."""
+
+from __future__ import annotations
+
+import io
+import json
+
+import numpy as np
+import pytest
+from client import Client
+from nets import module, net, torch
+
+# isort: split
+import gpu
+from plain import assert_close, replayed
+from scripts import script
+
+
+@pytest.fixture
+def gpus():
+    with gpu.installed() as installed:
+        yield installed
+
+
+@pytest.mark.parametrize(
+    "refused",
+    [
+        lambda x: x.numpy(),
+        lambda x: np.asarray(x[1:]),
+        lambda x: x + torch.ones(3),
+        lambda x: x.add_(x.to("cuda:2")),
+        lambda x: torch.zeros(()).add_(x.sum()),
+        lambda x: torch.stack([x.sum(), torch.zeros(())]),
+        lambda x: torch.ones(3)[x.long()],
+        lambda x: torch.nn.Linear(3, 1)(x),
+        lambda x: x.pin_memory(),
+    ],
+)
+def test_the_stand_in_refuses_what_cuda_refuses(gpus, refused):
+    x = torch.ones(3).to("cuda:1")
+    assert (x * torch.tensor(2.0)).copy_(torch.ones(3)).device == torch.device("cuda:1")
+    with pytest.raises((TypeError, RuntimeError), match="numpy|same device|pinned"):
+        refused(x)
+
+
+def test_the_stand_in_counts_each_wait_and_downloads_only_by_then(gpus):
+    x = torch.ones(3, device="cuda:1")
+    later = x.to("cpu", non_blocking=True)
+    torch.cuda.synchronize("cuda:0")
+    assert later.isnan().all()
+    assert [x.sum().item(), bool(x.any()), x.tolist(), x.cpu().tolist(), later.tolist()] == [3, True, *[[1, 1, 1]] * 3]
+    x.copy_(later)
+    counts = gpus.take_counts()
+    assert len(counts.pop("waits")) == 6 and counts == {"downloaded": 24, "pinned_down": 12, "pinned_up": 0}
+
+
+def test_the_stand_in_loads_a_tensor_where_it_was_saved(gpus):
+    file = io.BytesIO()
+    torch.save([torch.ones(3, device="cuda:1"), torch.ones(3)], file)
+    assert [str(each.device) for each in torch.load(io.BytesIO(file.getvalue()))] == ["cuda:1", "cpu"]
+
+
+STEADY = """
+    import json, time
+    from types import SimpleNamespace
+    from laconic._channel.channel import Channel
+    from laconic._loop import round_timer
+
+    if "WORLD_SIZE" in os.environ:
+        torch.distributed.init_process_group("gloo")
+    gpus = gpu.install(toy.process())
+    round_timer.time = SimpleNamespace(monotonic=lambda: gpus.now)
+    Channel.has_line = lambda *_: {in_time}  # whether each answer is there before its merge
+    {before}
+
+    base = nn.Sequential(*(nn.Linear(4, 4) for _ in range(10))).requires_grad_(False)
+    head = nn.Sequential(nn.Linear(4, 512), nn.Linear(512, 512), nn.Linear(512, 3))
+    net = nn.Sequential(base, nn.BatchNorm1d(4), head).to("cuda", torch.{dtype})
+    ema, inputs = toy.ema_of(net), toy.INPUTS.to("cuda", torch.{dtype})
+    model = nn.parallel.DistributedDataParallel(net) if torch.distributed.is_initialized() else net
+    optimizer = torch.optim.AdamW([p for p in model.parameters() if p.requires_grad])
+    with laconic.sync(model, optimizer, state={{"ema": ema}}) as run:
+        for row in run.shard(range(0, 4000)):
+            if run.step % 4 == 2:
+                print(json.dumps(gpus.take_counts()), file=open(f"counts-{{run.rank}}", "a"), flush=True)
+            loss = model(inputs[row % 60 : row % 60 + 4]).square().mean()
+            loss.backward()
+            toy.step(optimizer)
+            toy.follow(ema, net)
+            gpus.queued += 0.25
+            laconic.log(loss=loss)
+"""
+
+SMALL_BYTES = 4096
+"""More than batch norm's statistics, the logged losses, and the checksums and samples of a round."""
+
+
+def steady(new_run, before="", in_time=True, dtype="float32", **settings):
+    """Twelve rounds of four steps, with a frozen base, batch norm and an EMA of over 1 MB."""
+    text = STEADY.format(before=before, in_time=in_time, dtype=dtype)
+    run = new_run(text, local_steps=4, forks_followers=True, **settings).start().train(12).finish()
+    assert not run.errors and set(run.codes.values()) == {0}
+    return run
+
+
+def last_counts(run):
+    """Of each process's last four rounds. The first turns also check the script."""
+    files = sorted(run.folder.glob("counts-*"))
+    assert len(files) == run.count * run.processes
+    return [json.loads(line) for file in files for line in file.read_text().splitlines()[8:12]]
+
+
+@pytest.mark.parametrize("processes", [1, 2])
+@pytest.mark.parametrize("delay, fragments", [(0, 0), (1, 0), (1, 3)])
+def test_a_round_synchronises_once_and_pins_only_its_fragment(new_run, delay, fragments, processes):
+    run = steady(new_run, delay=delay, fragments=fragments, processes=processes)
+    fragment = 4 * len(run.x) / (fragments or 1)
+    assert 4 * len(run.x) > 1 << 20
+    for counts in last_counts(run):
+        assert counts["waits"] == ["_device.py synchronize"]
+        assert max(counts["downloaded"], counts["pinned_down"], counts["pinned_up"]) <= fragment + SMALL_BYTES
+    assert [status["trained"] for status in run.statuses[0][8:12]] == [1.0] * 4
+    assert [status["waited"] for status in run.statuses[0][8:12]] == [0.0] * 4
+    assert all(0 < answers[0]["loss"] < 100 for answers in run.answers)
+
+
+def test_a_round_of_bfloat16_synchronises_once(new_run):
+    run = steady(new_run, dtype="bfloat16", delay=1, fragments=3, before="toy.follow = lambda *_: None")
+    assert all(len(each["waits"]) == 1 and each["pinned_down"] <= 4 * len(run.x) / 3 + SMALL_BYTES for each in last_counts(run))
+
+
+def test_the_steps_that_a_gpu_takes_while_an_answer_is_late_count_as_training(new_run):
+    late = """
+    from laconic._loop.connection import Connection
+    def receive(self, receive=Connection.receive):
+        gpus.now, gpus.queued = gpus.now + 2, max(0, gpus.queued - 2)
+        return receive(self)
+    Connection.receive = receive
+    """
+    run = steady(new_run, before=late.strip(), in_time=False, delay=1, workers=1)
+    assert [(status["trained"], status["waited"]) for status in run.statuses[0][8:12]] == [(1.0, 2.0)] * 4
+
+
+def test_a_model_larger_than_the_limit_pins_only_the_limit(new_run):
+    limit = "from laconic import _device; _device.PINNED_BYTES = 1 << 20"
+    run = steady(new_run, before=limit, delay=1, workers=1)
+    assert all(max(each["pinned_down"], each["pinned_up"]) <= 1 << 20 for each in last_counts(run))
+
+
+ON_GPU = "gpu.install()\nmodel.to('cuda')\n"
+
+
+@pytest.mark.parametrize("delay", [0, 1])
+def test_a_run_fails_its_comparison_without_the_synchronisation_before_a_report(finished, delay):
+    run = finished(script(ON_GPU), delay=delay)
+    assert_close(run.model, replayed(run, 0.9))
+    run = finished(script(ON_GPU + "from laconic import _device\n_device.synchronize = lambda devices: None"), delay=delay)
+    assert np.isnan(run.x).any()
+    with pytest.raises(AssertionError, match="nan"):
+        assert_close(run.model, replayed(run, 0.9))
+
+
+def test_the_description_names_the_gpu(new_run):
+    run = new_run(script("gpu.install(toy.rank() + 2)\nmodel.to('cuda')")).start()
+    assert [(each["device"], each["device_id"]) for each in run.description.values()] == [
+        ("cuda:2 (Stand-in)", "GPU-2"),
+        ("cuda:3 (Stand-in)", "GPU-3"),
+    ]
+
+
+def served(folder, device, steps):
+    """The replies and vectors of a served module after two rounds."""
+    folder.mkdir()
+    model = net(torch.nn.BatchNorm1d(8))
+    optimizer = torch.optim.AdamW(model.parameters(), foreach=True) if steps else None
+    client = Client(lambda: module(model, device=device, optimizer=optimizer), folder, steps=steps)
+    replies = []
+    for round in range(2):
+        replies.append(client.request("steps" if steps else "gradient", worker=0, round=round, **{"count": 3} if steps else {}))
+        client.x -= client.g
+    replies.append(client.request("look", part="test", rows=100))
+    client.request("export", path=str(folder / "model"))
+    assert {each.device.type for each in model.state_dict().values()} == {device}
+    return replies, client.x.tolist(), client.s.tolist(), (folder / "model").read_bytes()
+
+
+@pytest.mark.parametrize("steps", [False, True])
+def test_a_served_module_computes_on_a_gpu_what_it_computes_on_the_cpu(tmp_path, steps):
+    expected = served(tmp_path / "cpu", "cpu", steps)
+    with gpu.installed():
+        assert served(tmp_path / "gpu", "cuda", steps) == expected
