@@ -174,7 +174,8 @@ class Exchange:
 
     def saved(self) -> dict[str, Any]:
         """A copy of the model, for a checkpoint."""
-        return {"parameters": [_device.to_host(tensor, copy=True) for tensor in self.trained.tensors()], "lost": dict(self._rounding_errors)}
+        lost = {index: _device.to_host(errors, copy=True) for index, errors in self._rounding_errors.items()}
+        return {"parameters": [_device.to_host(tensor, copy=True) for tensor in self.trained.tensors()], "lost": lost}
 
     def restore(self, saved: dict[str, Any]) -> None:
         for tensor, value in zip(self.trained.tensors(), saved["parameters"]):
