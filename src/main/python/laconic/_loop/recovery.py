@@ -5,6 +5,7 @@ A worker loads its own saved state if that is of the current round. Otherwise it
 
 from __future__ import annotations
 
+import copy
 import os
 from collections.abc import Mapping
 from dataclasses import asdict
@@ -54,20 +55,24 @@ class Recovery:
         peers.topics["moments"] = self._state_for_peer
 
     def _saved(self) -> SavedState:
-        buffers, named = self._buffers, self._objects.named
-        in_states = [name for name in buffers.mirrors if name in named or name.rpartition(".")[0] in named]
+        buffers = self._buffers
         return {
             "round": self._connection.round,
             "taken": self._rounds.taken if self._rounds.delay else 0,
             "unsent": self._rounds.unsent,
             "position": asdict(self._position),
             "states": checkpoint.states_of(self._objects.all),
-            "buffers": buffers.values(buffers.without(buffers.changed, in_states)),
+            "buffers": buffers.values(buffers.without(buffers.changed, self._mirrors_in_states())),
             "copies": self._copies.saved(self._objects.optimizers) if self._copies else None,
             "requires_grad": [p.requires_grad for p in self._objects.tensors],
             "averaging": self._meetings.is_averaging,
             "drawn": self.rng_states or generators.states(),
         }
+
+    def _mirrors_in_states(self) -> dict[str, str]:
+        """For each mirror that is saved with an object of the script's `state`, the name of that object."""
+        owners = {name: name if name in self._objects.named else name.rpartition(".")[0] for name in self._buffers.mirrors}
+        return {name: owner for name, owner in owners.items() if owner in self._objects.named}
 
     def _has_current_state(self) -> bool:
         return self._connection.joined and not self.target
@@ -150,6 +155,7 @@ class Recovery:
             self._meetings.publish(self._connection.round)
             self._meetings.average()
             self._restored["averaging"] = False
+            self._keep_averaged_mirrors()
         elif not self._rounds.delay:
             self._rounds.merge()
 
@@ -201,7 +207,6 @@ class Recovery:
         self._position.step, self._position.verdicts = target.step, target.verdicts
         self._buffers.restore(saved.get("buffers", {}))
         self.reload_states(search=False)
-        self._buffers.look_now()
         self._buffer_rounds.publish(self._connection.round, "meeting" if saved.get("averaging") else "round", {})
         if saved.get("drawn"):
             generators.restore(saved["drawn"])
@@ -213,8 +218,14 @@ class Recovery:
         self._meetings.restored_step = self.target.step
         if self._restored.get("averaging"):
             self._buffer_rounds.load_for_meeting()
+            self._keep_averaged_mirrors()
         elif not self._rounds.ahead:
             self._buffer_rounds.load_for_round()
+
+    def _keep_averaged_mirrors(self) -> None:
+        """Else `reload_states` would replace the mean of an EMA by the saved worker's own."""
+        owners = {name: self._objects.named[name] for name in self._mirrors_in_states().values()}
+        self._restored["states"] = {**self._restored["states"], **copy.deepcopy(checkpoint.states_of(owners))}
 
     def load_new_objects(self) -> None:
         """Loads the saved state of a scheduler that the script has created inside the block."""
@@ -233,6 +244,7 @@ class Recovery:
         if self._restored.get("copies"):
             self._copies.restore(self._restored["copies"], objects.optimizers)
         checkpoint.finish_schedules(objects.schedulers, self.target)
+        self._buffers.look_now()  # Else a meeting would take another round to report the reloaded EMA.
         if failed:
             self._connection.warn(f"Worker {self._connection.sharing.worker} has no saved state that fits {short_list(failed)}.")
 
