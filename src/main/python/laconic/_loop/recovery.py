@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import copy
 import os
+import pickle
 from collections.abc import Mapping
 from dataclasses import asdict
 from typing import Any, Callable
@@ -90,10 +91,11 @@ class Recovery:
 
     def save_beside_checkpoint(self, with_model: bool = True) -> None:
         """with_model: false if the checkpoint has only the common model."""
+        drawn = group.current.gather(pickle.dumps(self.rng_states or generators.states()))  # A pipe would share a tensor's memory.
         if self.consolidate():
             model = self._rounds.saved() if with_model else None
             waiting = {"averaging": self._meetings.is_averaging, "unfrozen": self._buffer_rounds.unfrozen}
-            own = {"round": self._connection.round, "model": model and {**model, **waiting}}
+            own = {"round": self._connection.round, "model": model and {**model, **waiting}, "followers_drawn": drawn[1:]}
             self._files.save_beside_checkpoint({**self._saved(), **own})
             self._save_again = own if self._position.unfinished == "epoch" else None
 
@@ -108,7 +110,7 @@ class Recovery:
         resuming = self.target and self._restored["round"] == self._connection.round  # as when all workers restart
         if self._connection.left or not (self._has_current_state() or resuming):
             return {"left": True} if self._connection.left else None
-        saved: SavedState = {**(self._restored if resuming else self._saved()), "drawn": None, "model": None}
+        saved: SavedState = {**(self._restored if resuming else self._saved()), "drawn": None, "followers_drawn": [], "model": None}
         if not request["moments"] and not saved.get("copies"):  # Copies of the weights are in the moments.
             saved["without_moments"] = names = [name for name in self._objects.optimizers if name in saved["states"]]
             saved["states"] = {**saved["states"], **{name: {**saved["states"][name], "state": {}} for name in names}}
@@ -202,7 +204,10 @@ class Recovery:
         return finished
 
     def _restore(self, saved: SavedState) -> None:
-        self._restored = saved = {**saved, "drawn": None} if group.current.process else saved  # The states are the leader's.
+        if group.current.process:
+            drawn = saved.get("followers_drawn", [])[group.current.process - 1 :]
+            saved = {**saved, "drawn": pickle.loads(drawn[0]) if drawn else None}
+        self._restored = saved
         self.target = target = checkpoint.position_of(saved)
         self._position.step, self._position.verdicts = target.step, target.verdicts
         self._buffers.restore(saved.get("buffers", {}))
