@@ -123,7 +123,8 @@ class Meetings:
     def _was_restored_beyond(self, other: Status, steps: set[Any]) -> bool:
         """steps: at which workers wait here."""
         restored = other.get("restored")
-        return restored is not None and "since" not in other and (restored in steps or other.get("pass", []) > self._pass())
+        waits_there = "since" in other and other.get("step") == restored  # Else it may already wait at its next meeting.
+        return restored is not None and (restored in steps and not waits_there or other.get("pass", []) > self._pass())
 
     def gather(self, value: Any) -> list[Any]:
         """Each worker's value; None for a worker that is not at this place. Call it after `average`."""
