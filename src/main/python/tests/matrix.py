@@ -110,12 +110,12 @@ def cases(count, seed=1):
 
 
 def _possible(case):
+    if case.delay and case.ending in ("break", "exit", "error") and case.fault not in ("none", "resume", "restart"):
+        case = case._replace(ending="end")  # The victim may leave out the step at which the script ends.
     if case.processes > 1:
         case = case._replace(interface="sync", split="shuffled", workers=2, shape=case.shape.replace("two_models", "average"))
     if case.processes > 1 and torch.__version__ < "2.1":  # Its gloo has no bfloat16.
         case = case._replace(type="float32")
-    if case.ending == "error" and case.delay and case.fault not in ("none", "resume", "restart"):
-        case = case._replace(ending="exit")  # A peer that has failed during its delay has no state to give.
     if case.shape == "two_models" and case.has_ema:
         case = case._replace(buffer="codebook")
     if case.loader not in SPLITTABLE and case.split in ("contiguous", "by-label"):

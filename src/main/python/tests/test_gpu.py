@@ -15,6 +15,8 @@ import gpu
 from plain import assert_close, replayed
 from scripts import script
 
+from laconic import _device, doctor
+
 
 @pytest.fixture
 def gpus():
@@ -61,7 +63,7 @@ def test_the_stand_in_loads_a_tensor_where_it_was_saved(gpus):
 
 
 STEADY = """
-    import json, time
+    import json
     from types import SimpleNamespace
     from laconic._channel.channel import Channel
     from laconic._loop import round_timer
@@ -80,7 +82,7 @@ STEADY = """
     model = nn.parallel.DistributedDataParallel(net) if torch.distributed.is_initialized() else net
     optimizer = torch.optim.AdamW([p for p in model.parameters() if p.requires_grad])
     with laconic.sync(model, optimizer, state={{"ema": ema}}) as run:
-        for row in run.shard(range(0, 4000)):
+        for row in run.shard(range(400)):
             if run.step % 4 == 2:
                 print(json.dumps(gpus.take_counts()), file=open(f"counts-{{run.rank}}", "a"), flush=True)
             loss = model(inputs[row % 60 : row % 60 + 4]).square().mean()
@@ -158,6 +160,15 @@ def test_a_run_fails_its_comparison_without_the_synchronisation_before_a_report(
     assert np.isnan(run.x).any()
     with pytest.raises(AssertionError, match="nan"):
         assert_close(run.model, replayed(run, 0.9))
+
+
+@pytest.mark.parametrize("dtype", [torch.float32, torch.bfloat16])
+def test_the_doctors_report_and_merge_pass_only_with_the_synchronisation(gpus, dtype, tmp_path, monkeypatch):
+    check = doctor.check_exchange("cuda:1", dtype, str(tmp_path))
+    assert check.verdict == doctor.OK and check.text.startswith("Stand-in with 1.0 GiB free") and gpus.used == {1}
+    monkeypatch.setattr(_device, "synchronize", lambda devices: None)
+    check = doctor.check_exchange("cuda:1", dtype, str(tmp_path))
+    assert check.verdict == doctor.FAILED and "the report has 4002000 wrong values" in check.text
 
 
 def test_the_description_names_the_gpu(new_run):

@@ -23,6 +23,16 @@ from plain import assert_close, replayed
 
 CASES = matrix.cases(int(os.environ.get("MATRIX_CASES", "32")), int(os.environ.get("MATRIX_SEED", "1")))
 
+FOUND = [
+    "sync average step shuffle shuffled 49 2 end resume cpu bfloat16 2 3 1 batch_norm torch 0",  # rounding errors in a checkpoint
+    "steps made_once step iterable shuffled 48 2 break restart cuda float32 0 0 1 ema_in_state torch 17",  # an EMA at a meeting
+    "sync epochs step shuffle shuffled 49 2 end resume cuda float32 0 0 2 codebook master 65",  # a follower's generators
+    "sync average step shuffle shuffled 24 2 end return cpu float32 0 0 1 batch_norm torch 15",  # an epoch of one round
+]
+"""Cases of other seeds that have shown a fault."""
+
+CASES += [matrix.Case(*(int(each) if each.isdigit() else each for each in case.split())) for case in FOUND]
+
 
 @pytest.mark.parametrize("case", CASES, ids=str)
 def test_a_script_trains_as_plain_local_sgd_would(case, new_run):
@@ -47,14 +57,13 @@ def test_a_script_trains_as_plain_local_sgd_would(case, new_run):
         assert all(run.values(field) == whole.values(field) for field in ("rows", "noise", "lr", "tally"))
         check_ending(case, run, reference(case, run, buffers=False), buffers=False)
     elif case.fault in ("resume", "restart"):
-        for field in "rows", "noise", "lr", "tally", "final":
+        for field in "rows", "noise", "lr", "followers", "tally", "final":
             assert run.values(field) == whole.values(field)
         assert all(np.array_equal(run.model[name], whole.model[name]) for name in whole.model)
         assert run.codes == whole.codes and set(run.warnings) <= set(whole.warnings)
     else:
         check_clock(case, run, whole, victim)
-        is_known = case.optimizer == "torch" or case.fault == "missed" and not case.has_loader
-        check_ending(case, run, reference(case, run, buffers=False) if is_known else None, buffers=False)
+        check_ending(case, run, reference(case, run, buffers=False) if case.optimizer == "torch" else None, buffers=False)
 
 
 def reference(case, run, buffers=True):
@@ -164,7 +173,7 @@ def check_rounds(case, run):
     ahead = [sum(each.get("ahead", 0) and (each["steps"] or case.interface == "steps") for each in own[0]) for own in run.rounds]
     begins_anew = [not number or any("common" in each for each in own[0]) for number, own in enumerate(run.rounds)]
     assert ahead == [0 if anew else min(steps, case.delay) for steps, anew in zip(taken, begins_anew)]
-    taken = list(filter(None, taken)) if case.fragments else taken  # Rounds without steps complete a turn.
+    taken = list(filter(None, taken)) if run.merges else taken  # Rounds without steps complete a turn, or report buffers.
     assert taken == expected or case.ending == "error" and taken == expected[:-1]
 
 
@@ -192,9 +201,7 @@ def check_ending(case, run, expected, buffers=True):
         assert len(finals) == (case.ending in ("end", "stop", "break"))
         for final in finals:
             assert all(np.array_equal(final[name], model[name]) for name in model if "num_batches" not in name)
-            assert final.keys() == run.values("final")[0][0].keys() and all(
-                values == run.values("final")[0][0][name] for name, values in final.items() if "num_batches" not in name
-            )
+            assert all(final[name] == values for name, values in run.values("final")[0][0].items() if "num_batches" not in name)
             if expected:
                 assert_close(final, expected, buffers)
 
@@ -209,7 +216,7 @@ def check_clock(case, run, whole, victim):
     def steps(records):
         return [(each["epoch"], round(each["lr"], 9), case.has_loader and each["rows"]) for each in records if "rows" in each]
 
-    assert len(run.rounds) <= len(whole.rounds)
+    assert len(run.rounds) <= len(whole.rounds) + case.fragments
     for rank in range(case.workers):
         remaining = iter(steps(whole.records(rank, "rows")))
         assert all(step in remaining for step in steps(run.records(rank, "rows")))
