@@ -44,7 +44,7 @@ class Worker:
             "LOCAL_RANK": rank,
             "WORKERS": run.count,
             "SEED": run.begin["seed"],
-            "RANGE": RANGE,
+            "RANGE": run.range,
             "PROCESSES": run.processes,
             "LOOP_STATE": run.folder / f"worker-{rank}.state",
         }
@@ -126,7 +126,7 @@ class Run:
     def __init__(self, forks, folder, script, workers=2, local_steps=2, processes=1, forks_followers=False, delay=0, fragments=0, **begin):
         """forks_followers: whether a group's leader forks them, which saves their imports. fragments: 0 for none and no residual."""
         self.processes, self.forks_followers, self.delay, self.fragments = processes, forks_followers, delay, fragments
-        self.merges = bool(delay or fragments)
+        self.merges, self.range = bool(delay or fragments), RANGE
         self.forks, self.folder, self.count, self.local_steps = forks, folder, workers, local_steps
         self.begin = {"protocol": 1, "seed": 7, "workers": workers, "split": "shuffled", "steps": True, **begin}
         self.script = folder / "train.py"

@@ -100,7 +100,9 @@ SMALL_BYTES = 4096
 def steady(new_run, before="", in_time=True, dtype="float32", **settings):
     """Twelve rounds of four steps, with a frozen base, batch norm and an EMA of over 1 MB."""
     text = STEADY.format(before=before, in_time=in_time, dtype=dtype)
-    run = new_run(text, local_steps=4, forks_followers=True, **settings).start().train(12).finish()
+    run = new_run(text, local_steps=4, forks_followers=True, **settings)
+    run.range = 1 << 17
+    run.start().train(12).finish()
     assert not run.errors and set(run.codes.values()) == {0}
     return run
 
@@ -185,10 +187,10 @@ def served(folder, device, steps):
     model = net(torch.nn.BatchNorm1d(8))
     optimizer = torch.optim.AdamW(model.parameters(), foreach=True) if steps else None
     client = Client(lambda: module(model, device=device, optimizer=optimizer), folder, steps=steps)
-    replies = []
+    replies, x = [], client.x.copy()
     for round in range(2):
         replies.append(client.request("steps" if steps else "gradient", worker=0, round=round, **{"count": 3} if steps else {}))
-        client.x -= client.g
+        client.x[:] = x = x - client.g
     replies.append(client.request("look", part="test", rows=100))
     client.request("export", path=str(folder / "model"))
     assert {each.device.type for each in model.state_dict().values()} == {device}
