@@ -87,9 +87,11 @@ class Exchange:
 
     @group.runs_on_leader
     def _add(self, spans: Spans) -> None:
+        size = sum(stop - start for start, stop in spans) * self.vector.element_size()
+        pin = spans is not self.trained.whole and size <= _device.PINNED_BYTES
         for piece in self.trained.pieces(spans):
             tensor = self.trained.tensor(piece.parameter)
-            change = _device.upload(self.vector[piece.place], tensor.device, pin=spans is not self.trained.whole)
+            change = _device.upload(self.vector[piece.place], tensor.device, pin)
             if tensor.element_size() < change.element_size():
                 self._set(piece, self._exact(piece) + change)
             else:
@@ -172,7 +174,8 @@ class Exchange:
 
     def saved(self) -> dict[str, Any]:
         """A copy of the model, for a checkpoint."""
-        return {"parameters": [_device.to_host(tensor, copy=True) for tensor in self.trained.tensors()], "lost": dict(self._rounding_errors)}
+        lost = {index: _device.to_host(errors, copy=True) for index, errors in self._rounding_errors.items()}
+        return {"parameters": [_device.to_host(tensor, copy=True) for tensor in self.trained.tensors()], "lost": lost}
 
     def restore(self, saved: dict[str, Any]) -> None:
         for tensor, value in zip(self.trained.tensors(), saved["parameters"]):
