@@ -114,8 +114,8 @@ def _possible(case):
         case = case._replace(ending="end")  # The victim may leave out the step at which the script ends.
     if case.processes > 1:
         case = case._replace(interface="sync", split="shuffled", workers=2, shape=case.shape.replace("two_models", "average"))
-    if case.processes > 1 and torch.__version__ < "2.1":  # Its gloo has no bfloat16.
-        case = case._replace(type="float32")
+    if case.processes > 1 and torch.__version__ < "2.1":  # Its gloo has neither bfloat16 nor bool.
+        case = case._replace(type="float32", buffer=case.buffer.replace("mask", "codebook"))
     if case.shape == "two_models" and case.has_ema:
         case = case._replace(buffer="codebook")
     if case.loader not in SPLITTABLE and case.split in ("contiguous", "by-label"):

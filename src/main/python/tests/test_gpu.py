@@ -33,7 +33,7 @@ def gpus():
         lambda x: x.add_(x.to("cuda:2")),
         lambda x: torch.zeros(()).add_(x.sum()),
         lambda x: torch.stack([x.sum(), torch.zeros(())]),
-        lambda x: torch.ones(3)[x.long()],
+        lambda x: torch.ones(3).index_select(0, x.long()),
         lambda x: torch.nn.Linear(3, 1)(x),
         lambda x: x.pin_memory(),
     ],
