@@ -154,7 +154,7 @@ class Run:
         answers = self._exchange({worker: {"do": "begin", **self.begin, "vectors": worker.file} for worker in new})
         self.description.update(answers)
         for worker in new if not self.errors else ():
-            worker.slots = np.memmap(worker.file, np.float32, "r+").reshape(2, -1)
+            worker.slots = np.memmap(worker.file, np.float32, "r+", shape=(2, answers[worker.rank]["range"]))
             worker.vector = np.memmap(f"{worker.file}-loop", np.float32, "w+", shape=answers[worker.rank]["dimension"])
             if self.x is None:
                 worker.first = np.zeros(len(worker.vector), np.float32)
