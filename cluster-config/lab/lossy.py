@@ -19,7 +19,7 @@ DIMENSION, ROUNDS, SECONDS = 4_000_000, 6, 30
 
 EXPERIMENT = f"""
 workers = 2, optimum = none, stop.rounds = {ROUNDS}, evaluate.every = 1, durability.mode = relaxed
-problem {{ type = quadratic, dimension = {DIMENSION}, strong-convexity = 0.1 }}
+problem {{ type = mean-estimation, dimension = {DIMENSION} }}
 method {{ type = gd, step = 0.01 }}
 """
 

@@ -33,7 +33,7 @@ class JoinByTokenTest {
     /** Its messages are large enough for the bulk connections. */
     private static final String EXPERIMENT = """
             workers = 3, optimum = none, stop.rounds = 250, evaluate.every = 5
-            problem { type = quadratic, dimension = 10000, strong-convexity = 0.1 }
+            problem { type = mean-estimation, dimension = 10000 }
             method { type = gd, step = 0.01 }
             """;
 
