@@ -26,7 +26,7 @@ optimizer = Own(model.parameters())
 with laconic.sync(model, optimizer, evaluate=lambda: {{}}) as run:
     for step in run.steps(160):
         model.zero_grad()
-        (model(torch.eye(2, dtype=model.weight.dtype)[run.rank]) - 1).square().sum().backward()
+        (model(torch.eye(2).to(model.weight)[run.rank]) - 1).square().sum().backward()
         {update}
 {after}
 toy.record(weights=model.weight[0].float())
