@@ -32,7 +32,7 @@ class JoinByTokenTest {
 
     /** Its messages are large enough for the bulk connections. */
     private static final String EXPERIMENT = """
-            workers = 3, optimum = none, stop.rounds = 250, evaluate.every = 5
+            workers = 3, optimum = none, stop.rounds = 800, evaluate.every = 5
             problem { type = mean-estimation, dimension = 10000 }
             method { type = gd, step = 0.01 }
             """;
@@ -129,7 +129,7 @@ class JoinByTokenTest {
                     .isTrue();
             assertThat(members.get(node).exitValue()).as(log(0) + log(node)).isZero();
         }
-        assertThat(RunDirectory.read(run()).summary().get("rounds")).hasToString("250");
+        assertThat(RunDirectory.read(run()).summary().get("round")).hasToString("800");
         assertThat(run().resolve("checkpoint")).doesNotExist();
         assertThat(log(1) + log(2)).doesNotContain(token);
         try (Stream<Path> files = Files.walk(run()).filter(Files::isRegularFile)) {
