@@ -135,6 +135,11 @@ public final class Invariants implements NodeFactory, Consumer<Report> {
             }
 
             @Override
+            public boolean leave(Outbox out) {
+                return node.leave(out);
+            }
+
+            @Override
             public void onPeers(BitSet reachable, Outbox out) {
                 everybody = number == trial.n() ? reachable.nextClearBit(0) >= trial.n() : everybody;
                 node.onPeers(reachable, out);

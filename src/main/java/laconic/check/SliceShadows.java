@@ -15,6 +15,7 @@ import laconic.method.Oracle;
 import laconic.method.ServerMethod;
 import laconic.node.Gradients;
 import laconic.node.Report;
+import laconic.node.SliceMessage;
 import laconic.node.WatchedGradients;
 import laconic.node.server.ServerNode;
 import laconic.node.server.WorkerStreams;
@@ -129,6 +130,14 @@ final class SliceShadows implements SlicedNode.Observer {
         method.worker(0, probe);
         if (probe.locals().isEmpty()) {
             begin(slice, term).takeOver(replicas);
+        }
+    }
+
+    @Override
+    public void onInherited(int slice, int term, SliceMessage.Residual residual) {
+        Shadow shadow = shadows.get(List.of(slice, term));
+        if (shadow != null) {
+            shadow.plain.inherit(residual);
         }
     }
 

@@ -40,6 +40,9 @@ public final class Swarm {
     private final boolean sliced;
     private final boolean barrier;
     private final boolean dying;
+    /** Whether workers of the upper half come after the start, as with a range of members. */
+    private final boolean comeLate;
+
     private final String lost;
 
     public Swarm(long seed, Abilities method) {
@@ -49,6 +52,7 @@ public final class Swarm {
         sliced = method.sliced;
         barrier = !method.asynchronous || sliced || seed % 3 != 0;
         dying = method.survives;
+        comeLate = sliced && seed % 3 == 1;
         lost = "lost = " + (method.leaving && seed / 2 % 2 == 0 ? "leave" : "stand-in");
     }
 
@@ -109,9 +113,9 @@ public final class Swarm {
         double untilMs = 100 + random.nextDouble(3000);
         List<String> crashes = new ArrayList<>();
         for (int i = 0; i < n; i++) {
-            crashes("worker-" + i, dying ? random.nextInt(1 + CRASHES_MAX) : 0, crashes);
+            crashes("worker-" + i, comeLate && 2 * i >= n, dying ? random.nextInt(1 + CRASHES_MAX) : 0, crashes);
         }
-        crashes("server", !gossips && random.nextInt(3) == 0 ? 1 + random.nextInt(2) : 0, crashes);
+        crashes("server", false, !gossips && random.nextInt(3) == 0 ? 1 + random.nextInt(2) : 0, crashes);
         List<String> cuts = new ArrayList<>();
         for (int k = random.nextInt(3); k > 0; k--) {
             double at = random.nextDouble(untilMs);
@@ -155,10 +159,12 @@ public final class Swarm {
                 pick("0", "0.5", "0.9"));
     }
 
-    private void crashes(String node, int count, List<String> into) {
+    /** @param late whether the node is absent from the start */
+    private void crashes(String node, boolean late, int count, List<String> into) {
         double at = 0;
         for (int k = 0; k < count; k++) {
             at += random.nextDouble(random.nextInt(3) == 0 ? 20 : 800);
+            at = late && k == 0 ? 0 : at;
             double back = at + away();
             into.add(String.format(Locale.ROOT, "{ node = %s, at = %.6fms, back = %.6fms }", node, at, back));
             at = back + 1e-3;

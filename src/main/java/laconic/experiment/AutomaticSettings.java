@@ -45,7 +45,9 @@ final class AutomaticSettings {
                 ? Hocon.as(ExperimentKeys.WORKERS.kind(), root.get("workers")).orElse(1L)
                 : 1;
         if (workers == 1) { // Or the key is invalid; parsing reports that later.
-            return parsed(ALONE).withFallback(file.withoutPath("fragments")).root();
+            return parsed(ALONE)
+                    .withFallback(file.withoutPath("fragments").withoutPath("precision.model"))
+                    .root();
         }
         for (String key : List.of("participation.fraction", "participation.deadline", "mode")) {
             String section = key.replaceFirst("\\..*", "");
@@ -57,7 +59,8 @@ final class AutomaticSettings {
         }
         // Release 024cb729 has begun a run whose layers are known, and which has no fragments.
         boolean earlier = value(root, "problem", "layers") != null && value(root, "fragments") == null;
-        String chosen = (earlier ? "" : "fragments = auto\n")
+        boolean wide = "float64".equals(value(root, "precision", "wire"));
+        String chosen = (earlier ? "" : "fragments = auto\n" + (wide ? "" : "precision.model = float32\n"))
                 + new AutomaticChoice(1, 1, 1).method(earlier ? 1 : AutomaticChoice.outerRate((int) workers));
         boolean sliced = value(root, "slices") != null || value(root, "slice-shares") != null;
         return (sliced ? file : parsed("slices = " + workers).withFallback(file))

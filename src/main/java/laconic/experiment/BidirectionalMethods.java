@@ -174,13 +174,14 @@ final class BidirectionalMethods {
     }
 
     private static Method doubleSqueeze(Recipe r) {
-        return new DoubleSqueeze(
+        DoubleSqueeze method = new DoubleSqueeze(
                         r.n(),
                         r.sharedX0(),
                         new Optimiser.Sgd(r.givenSteps(), r.momentum(), r.nesterov()),
                         r.inFragments(UP),
                         r.inFragments(DOWN))
                 .with(r.residual());
+        return r.roundsModel() ? method.inFloat32() : method;
     }
 
     private static Method dore(Recipe r) {

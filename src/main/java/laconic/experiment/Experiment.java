@@ -254,6 +254,11 @@ public final class Experiment {
         return range == null ? 0 : range.intValue();
     }
 
+    /** Whether the model is rounded to float32 after each increment. All other state is float64. */
+    public boolean roundsModel() {
+        return settings.get(ExperimentKeys.PRECISION).get(ExperimentKeys.MODEL) == Wire.FLOAT32;
+    }
+
     /** The rounds in which every coordinate is sent once; 0 without fragments, and negative if the run chooses. */
     public int fragments() {
         Long fragments = settings.get(ExperimentKeys.FRAGMENTS);

@@ -95,9 +95,13 @@ public final class ExperimentKeys {
     public static final Key<Settings> MODE =
             Settings.section("mode", List.of(MODE_TYPE, BUFFER, STALENESS_MAX), "when a round closes");
 
-    static final Key<Wire> WIRE = Key.of(
-            "wire", Kind.choice(Wire.class), Wire.FLOAT32, "type of values in messages; state is always float64");
-    static final Key<Settings> PRECISION = Settings.section("precision", List.of(WIRE), "precision of numbers");
+    static final Key<Wire> WIRE = Key.of("wire", Kind.choice(Wire.class), Wire.FLOAT32, "type of values in messages");
+    static final Key<Wire> MODEL = Key.optional(
+            "model",
+            Kind.choice(Wire.class),
+            "with fragments: float32 rounds the model after each increment, so that a returning worker gets it in 4 bytes a parameter;"
+                    + " default float64, and float32 with the automatic settings");
+    static final Key<Settings> PRECISION = Settings.section("precision", List.of(WIRE, MODEL), "precision of numbers");
 
     static final Key<Long> EVERY = Key.of(
             "every",

@@ -38,6 +38,8 @@ public final class Recipe {
     private Settings settings;
     /** Null if every round carries the whole model. */
     private Fragments fragments;
+
+    private boolean roundsModel;
     /** The problem's first coordinate in the whole model. */
     private int offset;
     /** Zero vectors by their length, which the parts of a model share. */
@@ -71,14 +73,19 @@ public final class Recipe {
     /** This configuration with all computed values, for the part of the problem that begins at a coordinate. */
     public Recipe of(Problem part, int from) {
         Recipe recipe = new Recipe(method, settings, part, mixing, fraction, asynchronous, local, script);
-        recipe.fragments = fragments;
+        recipe.sendIn(fragments, roundsModel);
         recipe.offset = from;
         recipe.zeros = zeros;
         return recipe;
     }
 
-    /** Makes each round carry one fragment. Call it before the method is made. */
-    public void sendIn(Fragments of) {
+    /**
+     * Makes each round carry one fragment. Call it before the method is made.
+     *
+     * @param float32 whether the model is rounded to float32 after each increment
+     */
+    public void sendIn(Fragments of, boolean float32) {
+        roundsModel = float32;
         fragments = of;
     }
 
@@ -145,6 +152,10 @@ public final class Recipe {
             return DoubleSqueeze.Residual.BESIDE_MODEL;
         }
         return script.loop() ? DoubleSqueeze.Residual.IN_LOOP : DoubleSqueeze.Residual.IN_MODEL;
+    }
+
+    boolean roundsModel() {
+        return roundsModel;
     }
 
     /** The contractive compressor under a key, or the automatically chosen one, for each round's fragment. */

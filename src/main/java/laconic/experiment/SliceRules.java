@@ -5,6 +5,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import laconic.compress.Compressor;
+import laconic.compress.Wire;
 import laconic.method.DoubleSqueeze;
 import laconic.method.ServerMethod;
 
@@ -90,6 +91,12 @@ public final class SliceRules {
     private static void checkFragments(Settings experiment) {
         Long fragments = experiment.get(ExperimentKeys.FRAGMENTS);
         if (fragments == null) {
+            Settings precision = experiment.get(ExperimentKeys.PRECISION);
+            if (precision.get(ExperimentKeys.MODEL) == Wire.FLOAT32) {
+                throw precision
+                        .place(ExperimentKeys.MODEL)
+                        .refuse("= float32 needs fragments; without them leave it out");
+            }
             return;
         }
         Place place = experiment.place(ExperimentKeys.FRAGMENTS);

@@ -65,6 +65,11 @@ public record DoubleSqueeze(Optimiser.Sgd optimiser, Stream x, Stream c, Residua
         return new DoubleSqueeze(optimiser, x, c, place);
     }
 
+    /** The same with a model that is rounded to float32 after each increment. */
+    public DoubleSqueeze inFloat32() {
+        return new DoubleSqueeze(optimiser, x.inFloat32(), c, residual);
+    }
+
     @Override
     public boolean leavesResidual() {
         return residual == Residual.IN_LOOP;

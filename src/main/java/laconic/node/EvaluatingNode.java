@@ -73,6 +73,11 @@ public final class EvaluatingNode implements Node {
         return node.heldModel(rounds);
     }
 
+    @Override
+    public boolean leave(Outbox out) {
+        return node.leave(out);
+    }
+
     private void answer(Outbox out) {
         Message answer = pending.answer();
         if (answer == null) {

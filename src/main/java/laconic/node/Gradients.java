@@ -69,6 +69,16 @@ public interface Gradients extends NodeFuture {
      */
     default void beforeChange(int offset, double[] x, Span span, Payload counted) {}
 
+    /**
+     * For a worker that returns while the others train: begins the slow work before the next gradient, unless that has begun.
+     *
+     * @param round the run's present round
+     * @return whether that work is done
+     */
+    default boolean prepareReturn(long round) {
+        return true;
+    }
+
     /** The node has written a checkpoint of its model before the next gradient. A training loop then saves its own state, too. */
     default void checkpointed() {}
 

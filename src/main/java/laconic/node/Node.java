@@ -52,6 +52,15 @@ public interface Node {
         return null;
     }
 
+    /**
+     * For a worker whose machine is told to leave: hands over what the run needs of it. The host repeats the call after each event.
+     *
+     * @return whether the worker can go now
+     */
+    default boolean leave(Outbox out) {
+        return true;
+    }
+
     /** A timer that this node started has expired. */
     default void onTimer(Timer timer, Outbox out) {}
 

@@ -137,7 +137,9 @@ public sealed interface Report {
             /** A worker cannot be reached, and a round has closed without it. */
             WORKER_LOST,
             /** A worker that was lost counts again. */
-            WORKER_RETURNED;
+            WORKER_RETURNED,
+            /** A slice of the server has moved to this worker, with its residual. */
+            SLICE_MOVED;
 
             /** @deprecated use {@link #DECLINED} */
             @Deprecated

@@ -1,5 +1,6 @@
 package laconic.node;
 
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 
@@ -28,11 +29,72 @@ public sealed interface SliceMessage extends Message.OfSlices {
      *
      * @param number grows with each assignment
      * @param round the first round of new servers
+     * @param reachable the workers that take part in rounds. A worker that gets an assignment without itself is returning or leaving
      * @param processes for each worker the newest process that has sent a {@link Message.Join}; -1 for none
      * @param hosts one for each slice
+     * @param frozen the slices that are about to move. Their servers close no round
      */
-    record Assignment(long number, long round, BitSet reachable, List<Long> processes, List<Host> hosts)
-            implements SliceMessage {}
+    record Assignment(long number, long round, BitSet reachable, List<Long> processes, List<Host> hosts, BitSet frozen)
+            implements SliceMessage {
+
+        public Assignment(long number, long round, BitSet reachable, List<Long> processes, List<Host> hosts) {
+            this(number, round, reachable, processes, hosts, new BitSet());
+        }
+    }
+
+    /**
+     * Worker to hub: the worker has caught up and wants to take part, or it is leaving.
+     *
+     * @param number the worker's assignment; the hub ignores any but the newest
+     */
+    record Presence(long number, boolean takesPart) implements SliceMessage {}
+
+    /** State that travels between a worker and a slice's server beside the rounds, one piece at a time. */
+    sealed interface Transfer extends SliceMessage {}
+
+    /**
+     * Returning worker to server: asks for the next ranges of the slice.
+     *
+     * @param number grows with each request; a retry has the same
+     * @param held how many streams the last reply has covered
+     * @param versions of all the worker's replicas
+     */
+    record RangesRequest(long number, int incarnation, int held, List<Long> versions) implements Transfer {}
+
+    /** The reply: a downlink that asks for no step, with offers for the first streams only. */
+    record RangesReply(long number, Message.Downlink downlink) implements Transfer {
+
+        @Override
+        public long payloadBits() {
+            return downlink.payloadBits();
+        }
+    }
+
+    /** A slice's previous host to its server: one vector of the residual or the momentum, which the server adds to its own. */
+    record Residual(int index, float[] values) implements Transfer {
+
+        @Override
+        public long otherBytes() {
+            return (long) Float.BYTES * values.length;
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Residual that && index == that.index && Arrays.equals(values, that.values);
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * index + Arrays.hashCode(values);
+        }
+
+        public void addTo(double[] vector) {
+            Arrays.setAll(vector, j -> vector[j] + values[j]);
+        }
+    }
+
+    /** The reply: the server has added so many vectors. */
+    record ResidualReply(int count) implements Transfer {}
 
     /** Worker to hub: the worker's state of each slice, after it has applied assignment {@code number}. */
     record Status(long number, List<Holding> slices) implements SliceMessage {}

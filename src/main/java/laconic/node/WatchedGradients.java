@@ -47,6 +47,11 @@ public interface WatchedGradients extends Gradients {
     }
 
     @Override
+    default boolean prepareReturn(long round) {
+        return source().prepareReturn(round);
+    }
+
+    @Override
     default void checkpointed() {
         source().checkpointed();
     }

@@ -41,18 +41,24 @@ public sealed interface CatchUp {
      *
      * @param state shape (d)
      * @param newest the increment to fold into it; null where {@code state} is the state at {@code version} itself
+     * @param float32 whether the state travels as float32, which holds all its digits
      */
-    record Snapshot(long version, double[] state, Increment newest) implements CatchUp {
+    record Snapshot(long version, double[] state, Increment newest, boolean float32) implements CatchUp {
+
+        public Snapshot(long version, double[] state, Increment newest) {
+            this(version, state, newest, false);
+        }
 
         @Override
         public long bits() {
-            return 64L * state.length + (newest == null ? 0 : newest.bits());
+            return (float32 ? 32L : 64L) * state.length + (newest == null ? 0 : newest.bits());
         }
 
         @Override
         public boolean equals(Object other) {
             return other instanceof Snapshot that
                     && version == that.version
+                    && float32 == that.float32
                     && Arrays.equals(state, that.state)
                     && java.util.Objects.equals(newest, that.newest);
         }

@@ -64,6 +64,27 @@ public interface Fold {
         }
     }
 
+    /** Adds, and then rounds the sums to float32. So a reader without the state can get it in 4 bytes a coordinate. */
+    record Rounded(Add add) implements Fold {
+
+        @Override
+        public void move(double[] state, Payload payload, long version) {
+            add.move(state, payload, version);
+            round(state, payload.span().from(), payload.span().to());
+        }
+
+        static void round(double[] state, int from, int to) {
+            for (int j = from; j < to; j++) {
+                state[j] = (float) state[j];
+            }
+        }
+
+        @Override
+        public boolean adds() {
+            return true;
+        }
+    }
+
     /** state := payload. */
     static Fold replace() {
         return new Fold() {

@@ -71,6 +71,24 @@ public final class Outlet extends WritingReplica {
         logBits += retained.bits();
     }
 
+    /** Continues from a reader's copy. With fragments, a reader that lacks the newest increment then needs no whole state. */
+    public void takeOver(Replica reader) {
+        copy(reader);
+        Increment newest = reader.newestFragment();
+        try {
+            if (newest != null) {
+                retain(newest, decode(newest));
+            }
+        } catch (DecodeException e) {
+            throw new IllegalStateException("a replica has applied a bad increment: " + e.getMessage(), e);
+        }
+    }
+
+    /** The oldest version from which the retained increments lead to the present one. */
+    public long oldestVersion() {
+        return version() - log.size();
+    }
+
     /** Nobody asks for increments up to a version any more. */
     public void forget(long version) {
         while (log.size() > version() - version) {

@@ -1,6 +1,7 @@
 package laconic.replica;
 
 import java.lang.ref.WeakReference;
+import java.util.Arrays;
 import java.util.function.Consumer;
 import laconic.coding.DecodeException;
 import laconic.coding.StateReader;
@@ -31,6 +32,8 @@ public class Replica implements Reader {
     private final double[] now;
     /** Whether the state before the newest increment is needed. */
     private final boolean retainsBefore;
+
+    private final boolean rounds;
     /** The coordinates in which that state may differ from the present one; null for all. */
     private int[] changed = {};
     /** The earlier values of these coordinates. */
@@ -59,6 +62,7 @@ public class Replica implements Reader {
         this.address = address;
         this.randomness = randomness;
         this.retainsBefore = retainsBefore;
+        rounds = stream.fold() instanceof Fold.Rounded;
         now = stream.start();
     }
 
@@ -155,14 +159,22 @@ public class Replica implements Reader {
         }
     }
 
-    /** The method has taken the newest increment. A range drops it, unless it belongs to the state. */
+    /**
+     * The method has taken the newest increment. A range drops it, unless it belongs to the state. A fragment's few bytes stay, for
+     * {@link Outlet#takeOver}.
+     */
     public final void release() {
         if (stream.isRange()
                 && !retainsBefore
                 && (stream.way() == Stream.Way.DOWN || stream.mode() == Stream.Mode.MESSAGE)) {
             newest = null;
-            newestIncrement = null;
+            newestIncrement = stream.way() == Stream.Way.DOWN ? newestFragment() : null;
         }
+    }
+
+    /** The increment that has led to this version; null if that is unknown, or if the stream has no fragments. */
+    final Increment newestFragment() {
+        return stream.compressor() instanceof FragmentCompressor ? newestIncrement : null;
     }
 
     /** Saves the values that are about to change; null for all. */
@@ -189,9 +201,10 @@ public class Replica implements Reader {
      */
     private void move(Payload payload, int[] touched) {
         boolean anew = (version + 1) % VERSIONS_PER_RECOUNT == 0;
-        if (digestKnown && stream.fold() instanceof Fold.Add add) {
+        Fold fold = stream.fold() instanceof Fold.Rounded rounded ? rounded.add() : stream.fold();
+        if (digestKnown && fold instanceof Fold.Add add) {
             double rate = add.rate().applyAsDouble(version);
-            if (touched != null && !anew) {
+            if (touched != null && !anew && !rounds) {
                 digest += payload.move(now, rate);
                 return;
             }
@@ -214,6 +227,9 @@ public class Replica implements Reader {
                 int to = Math.min(span.from() + end, from + Formula.PART);
                 sum -= whole ? 0 : Vectors.digest(now, from, to);
                 payload.addTo(now, from, rate, from, to);
+                if (rounds) {
+                    Fold.Rounded.round(now, from, to);
+                }
                 sum += Vectors.digest(now, from, to);
             }
             return sum;
@@ -224,11 +240,16 @@ public class Replica implements Reader {
     /** The whole state, for a reader that has none. */
     public final CatchUp.Snapshot snapshot() {
         if (!retainsBefore) {
-            return new CatchUp.Snapshot(version, now.clone(), null);
+            return new CatchUp.Snapshot(version, now.clone(), null, rounds && fitsFloat32());
         }
         double[] state = new double[now.length];
         before(held -> Vectors.copy(held, state));
         return new CatchUp.Snapshot(version, state, newestIncrement);
+    }
+
+    /** False while a coordinate still has the digits of a wider start. */
+    private boolean fitsFloat32() {
+        return Arrays.stream(now).allMatch(value -> value == (float) value);
     }
 
     /** The same for messages: while one of them has it, no further copy is made. */
@@ -244,7 +265,7 @@ public class Replica implements Reader {
     /** Bits of {@link #snapshot}. */
     public final long snapshotBits() {
         long newestBits = retainsBefore && newestIncrement != null ? newestIncrement.bits() : 0;
-        return 64L * now.length + newestBits;
+        return (rounds ? 32L : 64L) * now.length + newestBits;
     }
 
     /**

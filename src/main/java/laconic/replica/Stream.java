@@ -142,6 +142,12 @@ public record Stream(
         return new Stream(name, way, copies, mode, origin, width, fold, compressor, purpose, true, range);
     }
 
+    /** The same stream, whose state is rounded to float32 after each increment. Its fold must be a {@link Fold.Add}. */
+    public Stream inFloat32() {
+        Fold rounded = new Fold.Rounded((Fold.Add) fold);
+        return new Stream(name, way, copies, mode, origin, width, rounded, compressor, purpose, retainsBefore, range);
+    }
+
     /** The same stream with its random choices at another address. */
     public Stream drawing(Purpose other) {
         return new Stream(name, way, copies, mode, origin, width, fold, compressor, other, retainsBefore, range);

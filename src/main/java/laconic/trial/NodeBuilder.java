@@ -198,7 +198,8 @@ final class NodeBuilder {
                 experiment.evaluateEvery(),
                 experiment.stop().rounds(),
                 experiment.durability(Durable.Mode.RELAXED).every(),
-                experiment.sendsModel() || !held);
+                experiment.sendsModel() || !held,
+                experiment.fragments() != 0);
     }
 
     private Node server(ServerMethod method, Plan plan, int term) {

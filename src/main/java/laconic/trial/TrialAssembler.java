@@ -126,7 +126,8 @@ final class TrialAssembler {
                 experiment.settings().get(ExperimentKeys.LOCAL),
                 new ScriptKind(loop, automatic));
         if (experiment.fragments() != 0 || experiment.isAutomatic()) {
-            recipe.sendIn(LocalConfig.rounds(experiment).fragments(problem.dimension(), automatic));
+            recipe.sendIn(
+                    LocalConfig.rounds(experiment).fragments(problem.dimension(), automatic), experiment.roundsModel());
         }
         Method method = how.entry().builder().maker().apply(recipe);
         if (ranged) {

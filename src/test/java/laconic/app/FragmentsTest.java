@@ -65,6 +65,12 @@ class FragmentsTest {
     }
 
     @Test
+    void aModelInFloat32NeedsFragments() throws IOException {
+        assertThat(run("simulate", "precision.model=float32", "fragments=null").err())
+                .contains("precision.model = float32 needs fragments");
+    }
+
+    @Test
     void survivesFaultsWithSlices() throws IOException {
         Path file = Files.writeString(directory.resolve("sliced.conf"), EXPERIMENT + "slices = 2, range = 7");
 
@@ -79,6 +85,7 @@ class FragmentsTest {
             value = {
                 "fragments=0 | a whole number from 1",
                 "fragments=auto | is for the automatic settings",
+                "precision.model=float16 | float32",
                 "method={ type = sgd } | take double-squeeze",
                 "method.up={ type = top-k, k = 3 } | which fragments do not have",
                 "method.up={ type = scaled-sign, blocks = layers } | cannot compress a fragment"

@@ -114,7 +114,29 @@ class FrameCodecTest {
                         List.of(new SliceMessage.Host(2, 1))),
                 new SliceMessage.Status(
                         7, List.of(new SliceMessage.Holding(40, true, -2), new SliceMessage.Holding(-2, false, 41))),
+                new SliceMessage.Assignment(
+                        8,
+                        3,
+                        BitSet.valueOf(new long[] {1}),
+                        List.of(-1L),
+                        List.of(new SliceMessage.Host(0, 1)),
+                        BitSet.valueOf(new long[] {1})),
                 new SliceMessage.Ahead(7, -1),
+                new SliceMessage.Presence(7, true),
+                new SliceMessage.Addressed(3, 1, new SliceMessage.RangesRequest(4, 1, 2, List.of(40L, 0L))),
+                new SliceMessage.RangesRequest(1, 0, 0, List.of(0L)),
+                new SliceMessage.RangesReply(
+                        4,
+                        new Message.Downlink(
+                                0,
+                                1,
+                                41,
+                                0,
+                                -2,
+                                List.of(new CatchUp.Snapshot(41, new double[] {0.5, -3}, null, true)),
+                                17)),
+                new SliceMessage.Residual(2, new float[] {0.1f, -2}),
+                new SliceMessage.ResidualReply(3),
                 new Message.Heartbeat(-1, 1L << 40),
                 new Message.NodeFailure(Report.Outcome.FAILED, "peer 3: ‖x‖ is not finite"));
     }
@@ -212,10 +234,11 @@ class FrameCodecTest {
     @Test
     void noKindIsForgottenAbove() {
         assertThat(messages().stream().map(Object::getClass).collect(Collectors.toSet()))
-                .isEqualTo(Stream.of(Message.class, Message.Gossip.class, SliceMessage.class)
-                        .flatMap(kinds -> Arrays.stream(kinds.getPermittedSubclasses()))
-                        .filter(kind -> !kind.isInterface())
-                        .collect(Collectors.toSet()));
+                .isEqualTo(
+                        Stream.of(Message.class, Message.Gossip.class, SliceMessage.class, SliceMessage.Transfer.class)
+                                .flatMap(kinds -> Arrays.stream(kinds.getPermittedSubclasses()))
+                                .filter(kind -> !kind.isInterface())
+                                .collect(Collectors.toSet()));
         assertThat(reports().stream().map(Object::getClass).collect(Collectors.toSet()))
                 .isEqualTo(Arrays.stream(Report.class.getPermittedSubclasses()).collect(Collectors.toSet()));
     }

@@ -200,7 +200,8 @@ class LoopVectorTest {
                     usual.evaluateEvery(),
                     usual.rounds(),
                     usual.checkpointEvery(),
-                    usual.sendsModel());
+                    usual.sendsModel(),
+                    usual.hasFragments());
             return new SlicedNode(setup, number, loops.get(number), process, returning, WorkerDisk.NONE);
         };
 

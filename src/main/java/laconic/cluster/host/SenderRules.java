@@ -34,6 +34,7 @@ final class SenderRules {
                 || bare instanceof Message.Heartbeat
                 || bare instanceof Message.NodeFailure
                 || bare instanceof Message.Gossip
+                || bare instanceof SliceMessage.Transfer
                 || bare instanceof SliceMessage.Ahead;
     }
 }

@@ -57,4 +57,9 @@ public interface RoundPolicy {
      * @param responseRate the share of rounds that a worker answers
      */
     Responders weigh(int[] workers, int[] members, IntToDoubleFunction responseRate);
+
+    /** Whether a worker that takes no part in the rounds fetches the model itself, so that a join does not bring it. */
+    default boolean returnsInBackground() {
+        return false;
+    }
 }

@@ -21,6 +21,7 @@ import laconic.node.Plan;
 import laconic.node.Report;
 import laconic.node.Row;
 import laconic.node.Schedule;
+import laconic.node.SliceMessage;
 import laconic.node.Timer;
 import laconic.replica.Replica;
 
@@ -108,6 +109,11 @@ public final class ServerNode implements Node {
         ends.adopt(replicas);
         IntStream.range(0, plan.n()).forEach(i -> uplinks.link(i).assumeCurrent());
         round.restore(Math.max(round.number(), next - 1), new BitSet());
+    }
+
+    /** The method's private vectors themselves, such as the residual. */
+    public List<double[]> vectors() {
+        return ends.vectors();
     }
 
     /** The reachable workers whose answers the open round lacks. */
@@ -379,6 +385,10 @@ public final class ServerNode implements Node {
             }
         } else if (message instanceof Message.Join join) {
             join(from, join, out);
+        } else if (message instanceof SliceMessage.RangesRequest request) {
+            if (!round.reachable().get(from)) { // Else the worker gets what it lacks with its downlinks.
+                uplinks.sendRanges(from, nextRound(), request, out);
+            }
         } else if (Hub.isAnswer(message)) {
             if (hub.onAnswer(from, message, round.evaluators(), out)) {
                 continueRun(out);
@@ -419,7 +429,9 @@ public final class ServerNode implements Node {
         hub.onJoin(worker, round.evaluators(), out);
         if (fresh && round.open().get(worker)) {
             round.awaitAgain(worker, counted);
-            ask(worker, out);
+            if (round.reachable().get(worker) || !policy.returnsInBackground()) {
+                ask(worker, out);
+            }
         }
     }
 

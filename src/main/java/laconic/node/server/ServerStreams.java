@@ -93,8 +93,8 @@ public final class ServerStreams implements ServerMethod.ServerEnds {
     public void adopt(List<Replica> replicas) {
         for (int s = 0; s < copies.length; s++) {
             for (Replica copy : copies[s]) {
-                if (copy instanceof Outlet) {
-                    copy.copy(replicas.get(s));
+                if (copy instanceof Outlet outlet) {
+                    outlet.takeOver(replicas.get(s));
                 }
             }
         }
@@ -190,6 +190,11 @@ public final class ServerStreams implements ServerMethod.ServerEnds {
     /** The copy of stream {@code s} that a worker shares. */
     public Replica shared(int s, int worker) {
         return copies[s][streams.get(s).copyOf(worker)];
+    }
+
+    /** The server's private vectors themselves, in the order in which the method has made them. */
+    public List<double[]> vectors() {
+        return vectors;
     }
 
     /** The number of the server's private vectors. */

@@ -16,6 +16,7 @@ import laconic.node.Outbox;
 import laconic.node.Plan;
 import laconic.node.Report;
 import laconic.node.Row;
+import laconic.node.SliceMessage;
 import laconic.replica.Increment;
 
 /**
@@ -176,6 +177,13 @@ final class Uplinks {
             bitCounter.resync(links[worker].needsWholeState() ? update.payloadBits() : 0);
             out.send(worker, update);
         }
+    }
+
+    /** Sends a returning worker its next ranges of the model of a round. */
+    void sendRanges(int worker, long round, SliceMessage.RangesRequest request, Outbox out) {
+        Message.Downlink ranges = links[worker].ranges(term, round, request);
+        bitCounter.resync(ranges.payloadBits());
+        out.send(worker, new SliceMessage.RangesReply(request.number(), ranges));
     }
 
     /** Answers a join. Returns true if the join is new; then the uplink of the worker's previous incarnation is discarded. */

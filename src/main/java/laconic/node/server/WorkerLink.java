@@ -10,6 +10,7 @@ import laconic.compress.Payload;
 import laconic.node.AdaptiveTimeout;
 import laconic.node.Message;
 import laconic.node.RetryBounds;
+import laconic.node.SliceMessage;
 import laconic.replica.CatchUp;
 import laconic.replica.Outlet;
 import laconic.replica.Replica;
@@ -24,6 +25,9 @@ final class WorkerLink {
     private static final int ROUNDS_REMEMBERED = Long.SIZE;
     private static final double MIN_RATE = 0.1;
     private static final int ALWAYS_LATE_MIN_ROUNDS = 16;
+
+    /** Other messages on the server's link wait behind a reply to a returning worker. */
+    private static final long REPLY_BITS = 8 << 20;
 
     private final int worker;
     private final ServerStreams ends;
@@ -160,9 +164,13 @@ final class WorkerLink {
         repeatedBits = 0;
     }
 
-    /** Assumes that the worker has the server's versions. If it does not, it will join. */
+    /** Assumes that the worker lacks at most the increments that the server retains. If it lacks more, it will join. */
     void assumeCurrent() {
-        Arrays.setAll(acknowledged, s -> ends.shared(s, worker).version());
+        Arrays.setAll(
+                acknowledged,
+                s -> ends.shared(s, worker) instanceof Outlet outlet
+                        ? outlet.oldestVersion()
+                        : ends.shared(s, worker).version());
         System.arraycopy(acknowledged, 0, sent, 0, sent.length);
     }
 
@@ -279,6 +287,38 @@ final class WorkerLink {
         updated = false;
         updating = true;
         return update;
+    }
+
+    /**
+     * Answers a worker that catches up beside the rounds. The offers keep the streams that it holds up to date. They add further streams,
+     * up to the first whole range or {@link #REPLY_BITS}.
+     */
+    Message.Downlink ranges(int term, long round, SliceMessage.RangesRequest request) {
+        List<CatchUp> offers = new ArrayList<>();
+        long digest = 0;
+        if (request.incarnation() == incarnation && request.versions().size() == sent.length) {
+            needsState = false;
+            replyOutstanding = false;
+            updated = false;
+            Arrays.setAll(
+                    acknowledged,
+                    s -> Math.min(
+                            request.versions().get(s), ends.shared(s, worker).version()));
+            System.arraycopy(acknowledged, 0, sent, 0, sent.length);
+            long added = 0;
+            for (int s = 0;
+                    s < sent.length && (added < REPLY_BITS || !(ends.shared(s, worker) instanceof Outlet));
+                    s++) {
+                Replica replica = ends.shared(s, worker);
+                CatchUp offer = replica instanceof Outlet outlet
+                        ? outlet.since(acknowledged[s])
+                        : new CatchUp.Replay(replica.version(), List.of());
+                added += offer instanceof CatchUp.Snapshot ? REPLY_BITS : s < request.held() ? 0 : offer.bits();
+                offers.add(offer);
+                digest = Message.Downlink.digest(digest, replica.digest());
+            }
+        }
+        return new Message.Downlink(term, incarnation, round, 0, applied, offers, digest);
     }
 
     /** Handles the acknowledgement of an update. Returns whether the downlink was held back for it. */

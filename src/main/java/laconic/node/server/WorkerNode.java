@@ -19,6 +19,7 @@ import laconic.node.Node;
 import laconic.node.Outbox;
 import laconic.node.Plan;
 import laconic.node.Report;
+import laconic.node.SliceMessage;
 import laconic.node.StepGradients;
 import laconic.node.Timer;
 import laconic.replica.CatchUp;
@@ -50,6 +51,8 @@ public final class WorkerNode implements Node {
     private long round;
     /** The newest round whose downlink or update the replicas have. */
     private long caughtUp;
+    /** Whether only the first replicas have that round, because the worker is fetching the model range by range. */
+    private boolean partial;
 
     private Message.Uplink sent;
     /** The message with which the worker left the run; null while it takes part. */
@@ -85,6 +88,7 @@ public final class WorkerNode implements Node {
         gradients.reset();
         round = Message.Downlink.NONE;
         caughtUp = Message.Downlink.NONE;
+        partial = false;
         sent = null;
         streams = new WorkerStreams(plan, method.streams(), worker);
         half = method.worker(worker, streams);
@@ -160,13 +164,48 @@ public final class WorkerNode implements Node {
 
     /** The newest round whose downlink or update the replicas have; {@link Message.Downlink#NONE} for none. */
     public long caughtUp() {
-        return caughtUp;
+        return partial ? Message.Downlink.NONE : caughtUp;
+    }
+
+    /** Whether the replicas are of different rounds, because the worker is fetching the model. */
+    public boolean isPartial() {
+        return partial;
+    }
+
+    /** @param held how many streams the last reply has covered */
+    public SliceMessage.RangesRequest requestRanges(long number, int held) {
+        return new SliceMessage.RangesRequest(
+                number,
+                incarnation,
+                held,
+                streams.ends().stream().map(Replica::version).toList());
+    }
+
+    /** Applies the reply to {@link #requestRanges}. Returns how many streams are now of its round. */
+    public int takeRanges(Message.Downlink ranges, Outbox out) {
+        int count = ranges.offers().size();
+        if (!admits(ranges, count <= streams.ends().size(), out)) {
+            return 0;
+        }
+        if (ranges.round() == round) {
+            return streams.ends().size();
+        }
+        acknowledge(ranges);
+        if (!catchUp(ranges, out)) {
+            join(out);
+            return 0;
+        }
+        caughtUp = ranges.round();
+        return count;
     }
 
     /** Switches to a replacement server, which has started from {@code replicas}: this worker's, or another's. */
     public void changeServer(List<Replica> replicas) {
         endStep(false);
-        feed.beforeReplacing();
+        if (replicas != streams.ends()) {
+            feed.beforeReplacing();
+            partial = false;
+        }
         streams.adopt(replicas);
         term = 0;
         incarnation = 0;
@@ -193,7 +232,7 @@ public final class WorkerNode implements Node {
 
     @Override
     public Ranges heldModel(long rounds) {
-        return caughtUp == Message.Downlink.NONE || Math.max(0, caughtUp) != rounds
+        return caughtUp() == Message.Downlink.NONE || Math.max(0, caughtUp) != rounds
                 ? null
                 : new Ranges(method.modelStreams().stream()
                         .map(each -> streams.down(each).now())
@@ -276,15 +315,21 @@ public final class WorkerNode implements Node {
         }
     }
 
-    /** Whether a downlink is current and for this incarnation. If it shows that the states differ, the worker joins again. */
     private boolean admits(Message.Downlink downlink, Outbox out) {
+        return admits(downlink, downlink.offers().size() == streams.ends().size(), out);
+    }
+
+    /**
+     * Whether a downlink is current and for this incarnation. If it shows that the states differ, the worker joins again.
+     *
+     * @param fits whether it has as many offers as expected
+     */
+    private boolean admits(Message.Downlink downlink, boolean fits, Outbox out) {
         boolean behind = downlink.incarnation() < incarnation || downlink.round() < Math.max(round, caughtUp);
         if (joining || downlink.term() < term || behind && downlink.term() == term) {
             return false;
         }
-        if (behind
-                || downlink.incarnation() > incarnation
-                || downlink.offers().size() != streams.ends().size()) {
+        if (behind || downlink.incarnation() > incarnation || !fits) {
             // The downlink is for an earlier process, or the server has returned to an older state.
             term = downlink.term();
             join(out);
@@ -362,10 +407,10 @@ public final class WorkerNode implements Node {
         }
     }
 
-    /** Brings every stream to the server's version. Returns false if that fails; the worker must then join again. */
+    /** Brings every stream that has an offer to the server's version. Returns false if that fails; the worker must then join again. */
     private boolean catchUp(Message.Downlink downlink, Outbox out) {
         long digest = 0;
-        for (int s = 0; s < streams.ends().size(); s++) {
+        for (int s = 0; s < downlink.offers().size(); s++) {
             Replica end = streams.ends().get(s);
             CatchUp offer = downlink.offers().get(s);
             try {
@@ -381,7 +426,8 @@ public final class WorkerNode implements Node {
         if (digest != downlink.digest()) {
             return reportMismatch(Report.Incident.Kind.DIGEST_MISMATCH, downlink, "one of " + method.streams(), out);
         }
-        unverified = false;
+        partial = downlink.offers().size() < streams.ends().size();
+        unverified &= partial;
         return true;
     }
 

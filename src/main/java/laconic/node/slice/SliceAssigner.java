@@ -19,6 +19,10 @@ import laconic.node.SliceMessage;
 /**
  * Decides for the hub which worker serves which slice of the model. When workers join or are lost, it sends all a new
  * {@link SliceMessage.Assignment} and collects their status. A slice without a server then goes to the worker with its newest replica.
+ *
+ * <p>With {@link SliceSetup#returnsInBackground}, a worker that comes back takes no part until it says that it has caught up. A slice that
+ * is away from its preferred host then moves in two assignments: the first freezes its server, and the second follows when all workers
+ * have that server's last downlink.
  */
 final class SliceAssigner {
 
@@ -39,7 +43,12 @@ final class SliceAssigner {
     private final SliceSetup setup;
     private final int n;
     private final Listener listener;
-    private final BitSet reachable = new BitSet();
+    /** The workers that the host can reach. */
+    private final BitSet connected = new BitSet();
+    /** The workers that take no part in the rounds even if they are connected, because they have to catch up or are leaving. */
+    private final BitSet aside = new BitSet();
+
+    private final BitSet leaving = new BitSet();
     private final long[] processes;
     /** For each lost worker the round in which it was lost; -1 for the others. */
     private final long[] lostSince;
@@ -57,7 +66,7 @@ final class SliceAssigner {
         this.listener = listener;
         n = setup.plan().n();
         assignment = setup.slices().firstAssignment();
-        reachable.set(0, n);
+        connected.set(0, n);
         processes = new long[n];
         lostSince = new long[n];
         Arrays.fill(processes, -1);
@@ -73,20 +82,31 @@ final class SliceAssigner {
         assignment = setup.slices().load(in);
         known = in.number();
         in.numbers(lostSince);
+        IntStream.range(0, n).filter(i -> !assignment.reachable().get(i)).forEach(this::setAside);
     }
 
     SliceMessage.Assignment assignment() {
         return assignment;
     }
 
-    /** The caller must not modify the set. */
+    /** The workers that take part in the rounds. */
     BitSet reachable() {
+        BitSet reachable = (BitSet) connected.clone();
+        reachable.andNot(aside);
         return reachable;
+    }
+
+    private boolean takesPart(int worker) {
+        return connected.get(worker) && !aside.get(worker);
+    }
+
+    private void setAside(int worker) {
+        aside.set(worker, setup.returnsInBackground());
     }
 
     List<Report.Absent> absent() {
         return IntStream.range(0, n)
-                .filter(i -> !reachable.get(i))
+                .filter(i -> !takesPart(i))
                 .mapToObj(i -> new Report.Absent(i, lostSince[i] < 0 ? known : lostSince[i]))
                 .toList();
     }
@@ -108,9 +128,10 @@ final class SliceAssigner {
     }
 
     void onPeers(BitSet now, Outbox out) {
-        if (!now.get(0, n).equals(reachable)) {
-            reachable.clear();
-            reachable.or(now.get(0, n));
+        if (!now.get(0, n).equals(connected)) {
+            connected.clear();
+            connected.or(now.get(0, n));
+            IntStream.range(0, n).filter(i -> !connected.get(i)).forEach(this::setAside);
             poll(out);
         }
     }
@@ -119,6 +140,18 @@ final class SliceAssigner {
     void onJoin(int worker, long process, Outbox out) {
         if (process > processes[worker]) {
             processes[worker] = process;
+            leaving.clear(worker);
+            setAside(worker);
+            poll(out);
+        }
+    }
+
+    void onPresence(int worker, SliceMessage.Presence presence, Outbox out) {
+        if (presence.number() == assignment.number()
+                && connected.get(worker)
+                && presence.takesPart() != takesPart(worker)) {
+            aside.set(worker, !presence.takesPart());
+            leaving.set(worker, !presence.takesPart());
             poll(out);
         }
     }
@@ -126,27 +159,38 @@ final class SliceAssigner {
     /** Called when all slices have paused after this round. Returns whether they must wait for {@link Listener#onSettled}. */
     boolean startRebalancing(long round, Outbox out) {
         known = round;
-        balancing = IntStream.range(0, setup.slices().count()).anyMatch(this::isAway);
+        balancing = !setup.returnsInBackground() && !away().isEmpty();
         if (balancing) {
             poll(out);
         }
         return balancing;
     }
 
-    private boolean isAway(int slice) {
-        return assignment.hosts().get(slice).worker() != preferredHost(slice);
+    /** The slices that are not at their preferred hosts. */
+    private BitSet away() {
+        return IntStream.range(0, setup.slices().count())
+                .filter(s -> assignment.hosts().get(s).worker() != preferredHost(s))
+                .collect(BitSet::new, BitSet::set, BitSet::or);
     }
 
-    /** The slice's first host, if that can be reached. Otherwise the slice stays, unless it can leave a worker without a share. */
+    /** The slice's first host, if that takes part. Otherwise the slice stays, unless its host is leaving or a better one has a share. */
     private int preferredHost(int slice) {
         int first = setup.slices().host(slice);
         int present = assignment.hosts().get(slice).worker();
-        if (reachable.get(first)) {
+        if (takesPart(first)) {
             return first;
         }
-        return hasShare(present)
-                ? present
-                : reachable.stream().filter(this::hasShare).findFirst().orElse(present);
+        boolean stays = !leaving.get(present);
+        return reachable().stream()
+                .filter(i -> !stays || hasShare(i) && !hasShare(present))
+                .boxed()
+                .min(Comparator.<Integer, Boolean>comparing(i -> !hasShare(i))
+                        .thenComparingLong(i -> load(i, assignment.hosts())))
+                .orElse(present);
+    }
+
+    private static long load(int worker, List<SliceMessage.Host> hosts) {
+        return hosts.stream().filter(each -> each.worker() == worker).count();
     }
 
     private boolean hasShare(int worker) {
@@ -154,16 +198,17 @@ final class SliceAssigner {
     }
 
     private void poll(Outbox out) {
-        announce(assignment.round(), assignment.hosts(), out);
+        announce(assignment.round(), assignment.hosts(), new BitSet(), out);
     }
 
-    private void announce(long round, List<SliceMessage.Host> hosts, Outbox out) {
+    private void announce(long round, List<SliceMessage.Host> hosts, BitSet frozen, Outbox out) {
         assignment = new SliceMessage.Assignment(
                 assignment.number() + 1,
                 round,
-                (BitSet) reachable.clone(),
+                reachable(),
                 Arrays.stream(processes).boxed().toList(),
-                hosts);
+                hosts,
+                frozen);
         answers.clear();
         polling = true;
         listener.checkpoint(out);
@@ -172,13 +217,13 @@ final class SliceAssigner {
 
     /** Sends the assignment to the workers that have not answered. */
     void retry(Outbox out) {
-        reachable.stream().filter(i -> polling && !answers.containsKey(i)).forEach(i -> out.send(i, assignment));
+        connected.stream().filter(i -> polling && !answers.containsKey(i)).forEach(i -> out.send(i, assignment));
     }
 
     void onStatus(int worker, SliceMessage.Status status, Outbox out) {
-        if (polling && status.number() == assignment.number() && reachable.get(worker)) {
+        if (polling && status.number() == assignment.number() && connected.get(worker)) {
             answers.put(worker, status);
-            if (answers.size() == reachable.cardinality()) {
+            if (answers.size() == connected.cardinality()) {
                 polling = false;
                 decide(out);
             }
@@ -190,6 +235,10 @@ final class SliceAssigner {
     }
 
     private void decide(Outbox out) {
+        if (admitsAll()) {
+            poll(out);
+            return;
+        }
         long round = answers.values().stream()
                 .flatMap(status -> status.slices().stream())
                 .mapToLong(each -> Math.max(each.replicaRound(), each.serverRound()))
@@ -208,18 +257,51 @@ final class SliceAssigner {
             known = Math.max(0, round - 1);
         } else if (balancing) {
             returnToPreferredHosts(hosts, out);
+        } else if (setup.returnsInBackground() && !away().equals(assignment.frozen())) {
+            announce(assignment.round(), hosts, away(), out);
+            return;
+        } else if (!moveFrozen(hosts, round, out)) {
+            return;
         }
         balancing = false;
         if (hosts.equals(assignment.hosts())) {
             listener.onSettled(out);
         } else {
-            announce(round, hosts, out);
+            announce(round, hosts, new BitSet(), out);
         }
+    }
+
+    /** Below the quorum nobody trains, so there is nothing to catch up with. Returns whether that has admitted a worker. */
+    private boolean admitsAll() {
+        BitSet before = reachable();
+        if (before.cardinality() < setup.participation().quorumOf(n)) {
+            connected.stream().filter(i -> !leaving.get(i)).forEach(aside::clear);
+        }
+        return !before.equals(reachable());
+    }
+
+    /** Moves the frozen slices, unless a worker still lacks a last downlink. Then returns false, and waits for that worker's next status. */
+    private boolean moveFrozen(List<SliceMessage.Host> hosts, long round, Outbox out) {
+        int[] behind = reachable().stream()
+                .filter(i -> assignment.frozen().stream()
+                        .anyMatch(s -> holding(i, s).replicaRound()
+                                < holding(hosts.get(s).worker(), s).serverRound()))
+                .toArray();
+        Arrays.stream(behind).forEach(answers::remove);
+        polling = behind.length > 0;
+        if (!polling) {
+            assignment.frozen().stream().forEach(s -> {
+                String detail = "slice " + s + ", from worker " + hosts.get(s).worker();
+                move(s, preferredHost(s), hosts);
+                out.report(new Report.Incident(Report.Incident.Kind.SLICE_MOVED, preferredHost(s), round, detail));
+            });
+        }
+        return !polling;
     }
 
     private boolean isServed(int slice) {
         int host = assignment.hosts().get(slice).worker();
-        return reachable.get(host) && holding(host, slice).serverRound() != NONE;
+        return connected.get(host) && holding(host, slice).serverRound() != NONE;
     }
 
     /** Whether a quorum has answered, and one of its workers has an up-to-date replica of the slice. With sampling any live one will do. */
@@ -267,10 +349,10 @@ final class SliceAssigner {
     private int successor(int slice, List<SliceMessage.Host> hosts) {
         Comparator<Integer> order = Comparator.<Integer>comparingLong(
                         i -> -holding(i, slice).replicaRound())
+                .thenComparing(i -> !takesPart(i))
                 .thenComparing(i -> !hasShare(i))
                 .thenComparing(i -> i != setup.slices().host(slice))
-                .thenComparingLong(
-                        i -> hosts.stream().filter(each -> each.worker() == i).count());
+                .thenComparingLong(i -> load(i, hosts));
         int newest = answers.keySet().stream().min(order).orElseThrow();
         if (hasShare(newest)) {
             return newest;
@@ -287,9 +369,9 @@ final class SliceAssigner {
     private void returnToPreferredHosts(List<SliceMessage.Host> hosts, Outbox out) {
         // If the hub receives the model, the workers receive it only with the next round.
         long least = setup.sendsModel() ? known - 1 : known;
-        for (int s = 0; s < hosts.size(); s++) {
+        for (int s : away().stream().toArray()) {
             int next = preferredHost(s);
-            if (isAway(s) && holding(next, s).live() && holding(next, s).replicaRound() >= least) {
+            if (holding(next, s).live() && holding(next, s).replicaRound() >= least) {
                 move(s, next, hosts);
                 String moves = next == setup.slices().host(s) ? "returns" : "moves";
                 warn(
@@ -316,10 +398,13 @@ final class SliceAssigner {
 
     private void reportWorkers(long round, Outbox out) {
         for (int i = 0; i < n; i++) {
-            if (!reachable.get(i) && lostSince[i] < 0) {
+            if (!takesPart(i) && lostSince[i] < 0) {
                 lostSince[i] = round;
-                out.report(new Report.Incident(Report.Incident.Kind.WORKER_LOST, i, round, "it cannot be reached"));
-            } else if (reachable.get(i) && lostSince[i] >= 0) {
+                String why = leaving.get(i)
+                        ? "it was told to leave"
+                        : connected.get(i) ? "it has restarted" : "it cannot be reached";
+                out.report(new Report.Incident(Report.Incident.Kind.WORKER_LOST, i, round, why));
+            } else if (takesPart(i) && lostSince[i] >= 0) {
                 lostSince[i] = -1;
                 out.report(new Report.Incident(Report.Incident.Kind.WORKER_RETURNED, i, round, "it takes part again"));
             }

@@ -29,12 +29,20 @@ record SliceBarrier(Barrier barrier, SliceServer server) implements RoundPolicy 
     }
 
     @Override
+    public boolean returnsInBackground() {
+        return server.setup().returnsInBackground();
+    }
+
+    @Override
     public long deadline(Round round, double median) {
         return server.isHalted() ? NEVER : barrier.deadline(round, median);
     }
 
     @Override
     public Verdict verdict(Round round, boolean late) {
+        if (server.isFrozen()) {
+            return Verdict.WAIT;
+        }
         boolean overtaken = server.isOvertaken();
         if (server.isHalted()) {
             return overtaken ? Verdict.CLOSE : Verdict.WAIT;

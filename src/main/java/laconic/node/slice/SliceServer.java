@@ -12,6 +12,7 @@ import laconic.node.Plan;
 import laconic.node.RemoteEvaluation;
 import laconic.node.Report;
 import laconic.node.Schedule;
+import laconic.node.SliceMessage;
 import laconic.node.Stop;
 import laconic.node.Timer;
 import laconic.node.server.Barrier;
@@ -40,6 +41,9 @@ final class SliceServer extends ForwardingOutbox {
     /** The newest round in which a worker has reported a failure instead of a gradient. */
     private long failure = Message.Downlink.NONE;
 
+    /** How many vectors of the previous server this one has added to its own. */
+    private int inherited;
+
     SliceServer(SlicedNode owner, SliceSetup setup, int slice, int term) {
         this.owner = owner;
         this.setup = setup;
@@ -63,6 +67,15 @@ final class SliceServer extends ForwardingOutbox {
         return node;
     }
 
+    SliceSetup setup() {
+        return setup;
+    }
+
+    /** Whether the slice is about to move. */
+    boolean isFrozen() {
+        return owner.assignment().frozen().get(slice);
+    }
+
     @Override
     protected Outbox host() {
         return owner.out();
@@ -84,12 +97,26 @@ final class SliceServer extends ForwardingOutbox {
     void onMessage(int from, Message message) {
         if (message instanceof Message.EvaluationResult result) {
             onRelease(result);
+        } else if (message instanceof SliceMessage.Residual residual) {
+            inherit(residual);
+            owner.send(from, slice, new SliceMessage.ResidualReply(inherited));
         } else if (from == setup.plan().hub()) {
             halted = true;
             pendingPart = forEvaluation ? pendingPart : null;
         } else {
             failure = message instanceof Message.NodeFailure ? node.nextRound() : failure;
             node.onMessage(from, message, this);
+        }
+    }
+
+    private void inherit(SliceMessage.Residual residual) {
+        if (residual.index() != inherited || inherited == node.vectors().size()) {
+            return;
+        }
+        double[] own = node.vectors().get(inherited++);
+        if (residual.values().length == own.length) {
+            residual.addTo(own);
+            owner.observer().onInherited(slice, term, residual);
         }
     }
 

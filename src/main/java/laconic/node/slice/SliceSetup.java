@@ -12,6 +12,7 @@ import laconic.node.server.Participation;
  * @param rounds the last round
  * @param checkpointEvery the least number of rounds between a worker's checkpoints
  * @param sendsModel whether the hub receives the model for each evaluation; otherwise the workers hold it
+ * @param hasFragments whether a round carries only a part of the model
  */
 public record SliceSetup(
         Slices slices,
@@ -21,7 +22,16 @@ public record SliceSetup(
         long evaluateEvery,
         long rounds,
         long checkpointEvery,
-        boolean sendsModel) {
+        boolean sendsModel,
+        boolean hasFragments) {
+
+    /**
+     * Whether workers return beside the rounds, and slices move at once with their residuals. With fragments, the whole model takes as long
+     * as hundreds of rounds. With sampling, a slice's next host may not have its newest model.
+     */
+    boolean returnsInBackground() {
+        return hasFragments && participation.sampling().probability() == 1;
+    }
 
     /** Whether every round waits for every worker that can be reached. */
     boolean waitsForAll() {

@@ -1,6 +1,7 @@
 package laconic.node.slice;
 
 import java.util.List;
+import java.util.function.Supplier;
 import laconic.coding.DecodeException;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
@@ -31,8 +32,12 @@ final class SliceWorker extends ForwardingOutbox {
 
     private boolean left;
 
+    private final Supplier<List<Replica>> initialReplicas;
+
     /** @param returning whether this process replaces one that was lost */
-    SliceWorker(SlicedNode owner, int slice, WorkerNode node, boolean returning) {
+    SliceWorker(
+            SlicedNode owner, int slice, WorkerNode node, boolean returning, Supplier<List<Replica>> initialReplicas) {
+        this.initialReplicas = initialReplicas;
         this.owner = owner;
         this.slice = slice;
         this.node = node;
@@ -48,9 +53,9 @@ final class SliceWorker extends ForwardingOutbox {
         return owner.out();
     }
 
-    /** The newest replicas, in the order of the streams. */
+    /** The newest replicas, in the order of the streams. A new process that has fetched only some ranges has the initial ones. */
     List<Replica> replicas() {
-        return replicas == null ? node.replicas() : replicas;
+        return replicas != null ? replicas : node.isPartial() ? initialReplicas.get() : node.replicas();
     }
 
     long replicaRound() {
@@ -63,6 +68,17 @@ final class SliceWorker extends ForwardingOutbox {
 
     void onMessage(int from, Message message) {
         node.onMessage(from, message, this);
+        retainReplicas();
+    }
+
+    /** As {@link WorkerNode#takeRanges}. */
+    int takeRanges(Message.Downlink ranges) {
+        int held = node.takeRanges(ranges, this);
+        retainReplicas();
+        return held;
+    }
+
+    private void retainReplicas() {
         if (node.caughtUp() != Message.Downlink.NONE) {
             replicas = node.replicas();
             replicaRound = node.caughtUp();
@@ -108,13 +124,17 @@ final class SliceWorker extends ForwardingOutbox {
         }
     }
 
+    void toServer(Message message) {
+        owner.toServer(slice, message);
+    }
+
     @Override
     public void send(int to, Message message) {
         if (message instanceof Message.NodeFailure why && why.outcome() == Report.Outcome.STOPPED) {
             left = true;
             owner.reportEnd(why);
         } else if (!left || !(message instanceof Message.Uplink)) { // No slice may advance until the hub ends the run.
-            owner.toServer(slice, message);
+            toServer(message);
         }
     }
 

@@ -140,6 +140,7 @@ public final class SlicedHubNode implements Node {
         if (hub.finished()) {
             return;
         }
+        BitSet takingPart = assigner.reachable();
         if (message instanceof Message.Part || message instanceof SliceMessage.Addressed) {
             SliceMessage.Addressed addressed = slices.unwrap(message, from, assigner.assignment());
             if (addressed != null) {
@@ -147,6 +148,8 @@ public final class SlicedHubNode implements Node {
             }
         } else if (message instanceof SliceMessage.Status status) {
             assigner.onStatus(from, status, out);
+        } else if (message instanceof SliceMessage.Presence presence) {
+            assigner.onPresence(from, presence, out);
         } else if (message instanceof Message.Join join) {
             assigner.onJoin(from, join.nonce(), out);
             hub.onJoin(from, assigner.reachable(), out);
@@ -162,6 +165,9 @@ public final class SlicedHubNode implements Node {
             }
         } else {
             throw new IllegalStateException("a hub of slices does not expect " + message);
+        }
+        if (!takingPart.equals(assigner.reachable())) {
+            hub.onPeers(assigner.reachable(), out);
         }
         arm(out);
     }

@@ -16,16 +16,19 @@ import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 import laconic.compress.FragmentCompressor;
 import laconic.math.Ranges;
+import laconic.method.ServerMethod;
 import laconic.node.Gradients;
 import laconic.node.Message;
 import laconic.node.Node;
 import laconic.node.Outbox;
+import laconic.node.Plan;
 import laconic.node.Report;
 import laconic.node.SliceMessage;
 import laconic.node.Timer;
 import laconic.node.WorkerDisk;
 import laconic.node.server.ServerNode;
 import laconic.node.server.WorkerNode;
+import laconic.node.server.WorkerStreams;
 import laconic.replica.Replica;
 
 /**
@@ -39,6 +42,8 @@ public final class SlicedNode implements Node {
 
         /** Called when a server replaces a lost one, before it opens a round. */
         default void onTakeOver(int slice, int term, List<Replica> replicas) {}
+
+        default void onInherited(int slice, int term, SliceMessage.Residual residual) {}
 
         default void onReport(int slice, int term, ServerNode server, Report report) {}
     }
@@ -58,6 +63,18 @@ public final class SlicedNode implements Node {
     private final List<SliceWorker> sendingOrder;
 
     private final SortedMap<Integer, SliceServer> servers = new TreeMap<>();
+
+    /** One for each slice while this worker returns in the background; else none. */
+    private final List<ModelFetch> fetches = new ArrayList<>();
+
+    /** By the slices that have left this node with a residual. */
+    private final SortedMap<Integer, ResidualHandover> handovers = new TreeMap<>();
+
+    private boolean leaving;
+    /** The assignment for which this worker has last told the hub that it is ready, or leaving. */
+    private long presenceSent = -1;
+
+    private SliceMessage.Status statusSent;
 
     /** Messages between a worker and a server of this node. */
     private final ArrayDeque<Runnable> local = new ArrayDeque<>();
@@ -99,9 +116,11 @@ public final class SlicedNode implements Node {
             }
         });
         for (int s = 0; s < slices.count(); s++) {
-            WorkerNode node = new WorkerNode(
-                    slices.methods().get(s), setup.plans().apply(s), self, gradient.of(s), process, returning);
-            workers.add(new SliceWorker(this, s, node, returning));
+            ServerMethod method = slices.methods().get(s);
+            Plan plan = setup.plans().apply(s);
+            WorkerNode node = new WorkerNode(method, plan, self, gradient.of(s), process, returning);
+            workers.add(new SliceWorker(
+                    this, s, node, returning, () -> new WorkerStreams(plan, method.streams(), self).ends()));
         }
         sendingOrder = new ArrayList<>(workers);
         if (slices.methods().get(0).streams().get(0).compressor() instanceof FragmentCompressor) {
@@ -217,13 +236,26 @@ public final class SlicedNode implements Node {
 
     private void deliver(int from, Message received) {
         Message bare = received instanceof SliceMessage.Addressed it ? it.message() : received;
-        boolean down =
-                bare instanceof Message.Downlink || bare instanceof Message.Update || bare instanceof Message.Welcome;
+        boolean down = bare instanceof Message.Downlink
+                || bare instanceof Message.Update
+                || bare instanceof Message.Welcome
+                || bare instanceof SliceMessage.RangesReply
+                || bare instanceof SliceMessage.ResidualReply;
         SliceMessage.Addressed addressed = slices.unwrap(received, down ? from : self, assignment);
-        if (addressed != null && down) {
-            workers.get(addressed.slice()).onMessage(from, bare);
-        } else if (addressed != null && servers.containsKey(addressed.slice())) {
-            servers.get(addressed.slice()).onMessage(from, bare);
+        if (addressed == null) {
+            return;
+        }
+        int slice = addressed.slice();
+        if (bare instanceof SliceMessage.RangesReply reply) {
+            if (!fetches.isEmpty()) {
+                fetches.get(slice).onReply(reply);
+            }
+        } else if (bare instanceof SliceMessage.ResidualReply reply) {
+            handovers.computeIfPresent(slice, (s, handover) -> handover.onReply(reply) ? null : handover);
+        } else if (down) {
+            workers.get(slice).onMessage(from, bare);
+        } else if (servers.containsKey(slice)) {
+            servers.get(slice).onMessage(from, bare);
         }
     }
 
@@ -237,14 +269,19 @@ public final class SlicedNode implements Node {
             change(next);
         }
         if (assigned && next.number() == assignment.number()) {
-            out.send(
-                    hub,
-                    new SliceMessage.Status(
-                            next.number(),
-                            IntStream.range(0, slices.count())
-                                    .mapToObj(this::holding)
-                                    .toList()));
+            sendStatus();
         }
+    }
+
+    private void sendStatus() {
+        statusSent = status();
+        out.send(hub, statusSent);
+    }
+
+    private SliceMessage.Status status() {
+        return new SliceMessage.Status(
+                assignment.number(),
+                IntStream.range(0, slices.count()).mapToObj(this::holding).toList());
     }
 
     private SliceMessage.Holding holding(int slice) {
@@ -258,11 +295,26 @@ public final class SlicedNode implements Node {
         int[] moved = IntStream.range(0, slices.count())
                 .filter(s -> !host(s).equals(next.hosts().get(s)))
                 .toArray();
+        SliceMessage.Assignment before = assignment;
         assignment = next;
         announcedRound = next.round();
         for (int s : moved) {
-            servers.remove(s);
+            SliceServer previous = servers.remove(s);
+            handovers.remove(s);
+            if (previous != null
+                    && before.frozen().get(s)
+                    && host(s).term() == before.hosts().get(s).term() + 1) {
+                handovers.put(
+                        s,
+                        new ResidualHandover(
+                                workers.get(s),
+                                previous.node().vectors(),
+                                setup.plan().retry()));
+            }
             workers.get(s).changeServer();
+            if (!fetches.isEmpty()) {
+                fetches.get(s).restart();
+            }
         }
         for (SliceServer server : servers.values()) {
             if (moved.length > 0) {
@@ -343,6 +395,9 @@ public final class SlicedNode implements Node {
             out.send(hub, assigned ? broken : new Message.Join(process));
         }
         servers.values().forEach(SliceServer::retry);
+        fetches.forEach(ModelFetch::retry);
+        handovers.values().forEach(ResidualHandover::retry);
+        presenceSent = -1;
         long newest = newestRound();
         if (mayDrift() && newest == newestAtRetry) {
             IntStream.concat(
@@ -371,6 +426,9 @@ public final class SlicedNode implements Node {
             // All slice workers get the gradient before any of them can receive the next round.
             sendingOrder.forEach(each -> each.proceed(gradient));
             servers.values().forEach(SliceServer::proceed);
+            if (assigned && setup.returnsInBackground()) {
+                comeOrGo();
+            }
         }
         if (gradient.isPending() && !awaitsGradient) {
             awaitsGradient = true;
@@ -380,10 +438,63 @@ public final class SlicedNode implements Node {
                 && (!assigned
                         || broken != null
                         || mayDrift()
+                        || !fetches.isEmpty()
+                        || !handovers.isEmpty()
+                        || leaving && takesPart()
                         || servers.values().stream().anyMatch(SliceServer::awaitsHub))) {
             armed = true;
             out.wakeAfter(setup.plan().retryNanos(), timer(ownTimerOwner(), new Timer(Timer.Cause.RETRY, 0)));
         }
+    }
+
+    private boolean takesPart() {
+        return assignment.reachable().get(self);
+    }
+
+    /** Advances this worker's return or departure, and the moves of slices. */
+    private void comeOrGo() {
+        if (takesPart() || leaving) {
+            fetches.clear();
+        } else if (fetches.isEmpty()) {
+            workers.forEach(
+                    each -> fetches.add(new ModelFetch(each, setup.plan().retry())));
+        }
+        long round = fetches.stream().mapToLong(ModelFetch::round).max().orElse(Message.Downlink.NONE);
+        fetches.forEach(each -> each.proceed(round));
+        handovers.values().forEach(ResidualHandover::proceed);
+        if (presenceSent != assignment.number() && (leaving ? takesPart() : isReady(round))) {
+            presenceSent = assignment.number();
+            out.send(hub, new SliceMessage.Presence(assignment.number(), !leaving));
+        }
+        if (!assignment.frozen().isEmpty()
+                && !status().equals(statusSent)) { // The hub waits for the last downlink to arrive.
+            sendStatus();
+        }
+    }
+
+    /** Whether this returning worker could take its next step at once. The gradient source prepares while the model travels. */
+    private boolean isReady(long round) {
+        return round != Message.Downlink.NONE
+                && data.prepareReturn(round)
+                && fetches.stream().allMatch(ModelFetch::isComplete);
+    }
+
+    @Override
+    public boolean leave(Outbox host) {
+        if (!assigned || !setup.returnsInBackground()) {
+            return true;
+        }
+        if (!leaving) {
+            leaving = true;
+            presenceSent = -1;
+            on(host, () -> {});
+        }
+        boolean isLast = assignment.reachable().stream().allMatch(i -> i == self);
+        return isLast || !takesPart() && servers.isEmpty() && handovers.isEmpty();
+    }
+
+    SliceMessage.Assignment assignment() {
+        return assignment;
     }
 
     void toServer(int slice, Message message) {

@@ -1,0 +1,59 @@
+package laconic.node.slice;
+
+import java.util.List;
+import laconic.math.Ranges;
+import laconic.node.AdaptiveTimeout;
+import laconic.node.RetryBounds;
+import laconic.node.SliceMessage;
+
+/**
+ * Sends the residual and the momentum of a slice that has moved to its new server, one range at a time. That server has begun with zeros,
+ * and adds what arrives. So the rounds do not wait for the transfer.
+ */
+final class ResidualHandover {
+
+    private final SliceWorker worker;
+    private final List<double[]> vectors;
+    private final AdaptiveTimeout timeout;
+    /** The vector that is sent next, or is under way. */
+    private int index;
+
+    private boolean open;
+
+    /** @param worker this node's end of the slice */
+    ResidualHandover(SliceWorker worker, List<double[]> vectors, RetryBounds retry) {
+        this.worker = worker;
+        this.vectors = vectors;
+        timeout = new AdaptiveTimeout(retry.startingAtMin());
+    }
+
+    void proceed() {
+        if (!open) {
+            open = true;
+            timeout.onRequest(worker.nanos());
+            send();
+        }
+    }
+
+    /** Returns whether the server has all vectors. */
+    boolean onReply(SliceMessage.ResidualReply reply) {
+        if (reply.count() > index) {
+            timeout.onReply(worker.nanos());
+            index = reply.count();
+            open = false;
+        }
+        return index >= vectors.size();
+    }
+
+    void retry() {
+        if (open && timeout.isExpired(worker.nanos())) {
+            timeout.onRetry(worker.nanos());
+            send();
+        }
+    }
+
+    private void send() {
+        double[] vector = vectors.get(index);
+        worker.toServer(new SliceMessage.Residual(index, Ranges.of(vector).floats(0, vector.length)));
+    }
+}

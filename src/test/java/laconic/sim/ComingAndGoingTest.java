@@ -1,0 +1,234 @@
+package laconic.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.IntToLongFunction;
+import java.util.stream.IntStream;
+import laconic.check.Invariants;
+import laconic.coding.DecodeException;
+import laconic.coding.SavedState;
+import laconic.experiment.Experiment;
+import laconic.node.Column;
+import laconic.node.Message;
+import laconic.node.Node;
+import laconic.node.NodeFactory;
+import laconic.node.Outbox;
+import laconic.node.Report;
+import laconic.node.Row;
+import laconic.node.SliceMessage;
+import laconic.node.Timer;
+import laconic.replica.CatchUp;
+import laconic.trial.Trial;
+import org.junit.jupiter.api.Test;
+
+/** Tests workers that return, come late or are told to leave, in a run with slices and fragments. {@code -Dseeds=} runs more seeds. */
+class ComingAndGoingTest {
+
+    private static final int SEEDS = Integer.getInteger("seeds", 30);
+    private static final int DIMENSION = 600;
+    private static final int RANGE = 50;
+    private static final long NEVER = Long.MAX_VALUE;
+
+    /** A round takes about 0.15 s. The model's 19 kbit take half a second on a worker's link. */
+    private static final String TEXT = """
+            workers = 3, slices = 3, fragments = 5, range = %d, precision.model = float32
+            problem { type = least-squares, data { type = synthetic, rows = 30, features = %d } }, optimum = none
+            method { type = double-squeeze, step = 0.001, up { type = block-signs }, down { type = block-signs } }
+            network { compute = 100ms, latency = 1ms, up = 40 kbit, down = 40 kbit }
+            participation.lost = leave, evaluate.every = 1000, stop.rounds = 400
+            """.formatted(RANGE, DIMENSION);
+
+    private record Delivery(long nanos, int to, Message message) {}
+
+    private final List<Delivery> deliveries = new ArrayList<>();
+    private final List<Report.Incident> incidents = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
+    /** When each worker that was told to leave could go. */
+    private final List<Long> departures = new ArrayList<>();
+
+    private Row last;
+    private Report.Finished end;
+
+    /** @param notice when the first process of a worker is told to leave */
+    private List<String> violations(IntToLongFunction notice, List<String> overrides) {
+        Trial trial = Trial.of(Experiment.parse(TEXT, "test", Path.of(""), overrides));
+        Simulation simulation = Simulation.of(trial);
+        Invariants invariants = new Invariants(
+                simulation.withRetryTimeout(trial), trial.experiment().faults());
+        NodeFactory nodes = (number, process, returning, watch) -> new Observed(
+                invariants.start(number, process, returning, watch),
+                number,
+                returning || number == trial.n() ? NEVER : notice.applyAsLong(number));
+        return invariants.violations(simulation.run(trial, nodes, report -> {
+            invariants.accept(report);
+            record(report);
+        }));
+    }
+
+    private void run(IntToLongFunction notice, String... overrides) {
+        assertThat(violations(notice, List.of(overrides))).isEmpty();
+    }
+
+    private void record(Report report) {
+        if (report instanceof Report.Incident incident) {
+            incidents.add(incident);
+        } else if (report instanceof Report.Script script) {
+            warnings.add(script.text());
+        } else if (report instanceof Report.Evaluated evaluated) {
+            last = evaluated.row();
+        } else if (report instanceof Report.Finished finished) {
+            end = finished;
+        }
+    }
+
+    private <T> List<T> received(int worker, Class<T> kind) {
+        return deliveries.stream()
+                .filter(each -> each.to == worker && kind.isInstance(each.message))
+                .map(each -> kind.cast(each.message))
+                .toList();
+    }
+
+    private List<String> moves() {
+        return incidents.stream()
+                .filter(each -> each.kind() == Report.Incident.Kind.SLICE_MOVED)
+                .map(each -> each.detail() + " to " + each.node())
+                .toList();
+    }
+
+    /** The longest time in which worker 0 got no downlink, after a moment. */
+    private double longestPauseSeconds(long afterNanos) {
+        long[] times = deliveries.stream()
+                .filter(each -> each.to == 0 && each.nanos > afterNanos && each.message instanceof Message.Downlink)
+                .mapToLong(Delivery::nanos)
+                .toArray();
+        return IntStream.range(1, times.length)
+                        .mapToLong(k -> times[k] - times[k - 1])
+                        .max()
+                        .orElseThrow()
+                / 1e9;
+    }
+
+    @Test
+    void aWorkerGetsTheModelRangeByRangeWhileTheOthersTrain() {
+        run(worker -> NEVER, "faults.crash=[{ node = worker-2, at = 2s, back = 35s }]", "fragments=1", "slices=2");
+
+        List<List<CatchUp>> states = received(2, SliceMessage.RangesReply.class).stream()
+                .map(reply -> reply.downlink().offers().stream()
+                        .filter(CatchUp.Snapshot.class::isInstance)
+                        .toList())
+                .toList();
+        assertThat(states).allSatisfy(each -> assertThat(each).hasSizeLessThan(2));
+        assertThat(states.stream()
+                        .flatMap(List::stream)
+                        .mapToLong(CatchUp::bits)
+                        .sum())
+                .isEqualTo(32L * DIMENSION);
+        assertThat(received(2, Message.Downlink.class).stream()
+                        .flatMap(each -> each.offers().stream())
+                        .filter(CatchUp.Snapshot.class::isInstance))
+                .isEmpty();
+        assertThat(longestPauseSeconds(34_000_000_000L)).isLessThan(0.4);
+        assertThat(last.count(Column.RESPONDERS)).isEqualTo(3);
+        assertThat(end.absent()).isEmpty();
+    }
+
+    @Test
+    void aReturnedWorkerTakesItsSliceBackWithTheResidual() {
+        run(worker -> NEVER, "faults.crash=[{ node = worker-2, at = 2s, back = 10s }]");
+
+        assertThat(warnings).singleElement().asString().startsWith("Slice 2 of the server was lost");
+        assertThat(moves()).containsExactly("slice 2, from worker 0 to 2");
+        assertThat(received(2, SliceMessage.Residual.class))
+                .hasSize(DIMENSION / 3 / RANGE)
+                .allSatisfy(each -> assertThat(each.values()).isNotEqualTo(new float[RANGE]));
+    }
+
+    @Test
+    void aWorkerThatIsToldToLeaveHandsOverItsSlice() {
+        run(worker -> worker == 1 ? 2_000_000_000L : NEVER, "faults.crash=[{ node = worker-1, at = 5s }]");
+
+        assertThat(departures).singleElement().satisfies(at -> assertThat(at).isLessThan(4_000_000_000L));
+        assertThat(warnings).isEmpty();
+        assertThat(moves()).containsExactly("slice 1, from worker 1 to 0");
+        assertThat(received(0, SliceMessage.Residual.class)).hasSize(DIMENSION / 3 / RANGE);
+        assertThat(incidents).extracting(Report.Incident::detail).contains("it was told to leave");
+        assertThat(longestPauseSeconds(0)).isLessThan(0.4);
+    }
+
+    /** Each worker that crashes in a seed's scenario is told to leave up to half a second before. */
+    @Test
+    void seededFaultsWithDeparturesViolateNothing() {
+        for (int seed = 1; seed <= SEEDS; seed++) {
+            List<String> overrides = new ArrayList<>(
+                    new laconic.check.Swarm(seed, new laconic.check.Swarm.Abilities(false, true, false, true, true))
+                            .overrides());
+            overrides.addAll(List.of("seed=" + seed, "range=8", "method.step=0.05", "participation.fraction=1"));
+            Experiment experiment = Experiment.parse(TEXT, "test", Path.of(""), overrides);
+            SplittableRandom random = new SplittableRandom(seed);
+            IntToLongFunction notice = worker -> experiment.faults().crashes().stream()
+                    .filter(crash -> crash.worker() == worker)
+                    .mapToLong(crash -> crash.atNanos() - random.nextLong(500_000_000))
+                    .min()
+                    .orElse(NEVER);
+
+            assertThat(violations(notice, overrides)).as("seed %d", seed).isEmpty();
+        }
+        assertThat(departures).isNotEmpty();
+        assertThat(moves()).isNotEmpty();
+    }
+
+    /** Records a node's messages, and tells the node to leave. */
+    private final class Observed implements Node {
+
+        private final Node node;
+        private final int number;
+        private long notice;
+
+        Observed(Node node, int number, long notice) {
+            this.node = node;
+            this.number = number;
+            this.notice = notice;
+        }
+
+        private void leaveIfDue(Outbox out) {
+            if (out.nanos() >= notice && node.leave(out)) {
+                notice = NEVER;
+                departures.add(out.nanos());
+            }
+        }
+
+        @Override
+        public void restore(SavedState snapshot, List<SavedState> entries) throws DecodeException {
+            node.restore(snapshot, entries);
+        }
+
+        @Override
+        public void onStart(Outbox out) {
+            node.onStart(out);
+        }
+
+        @Override
+        public void onMessage(int from, Message message, Outbox out) {
+            deliveries.add(new Delivery(
+                    out.nanos(), number, message instanceof SliceMessage.Addressed it ? it.message() : message));
+            node.onMessage(from, message, out);
+            leaveIfDue(out);
+        }
+
+        @Override
+        public void onTimer(Timer timer, Outbox out) {
+            node.onTimer(timer, out);
+            leaveIfDue(out);
+        }
+
+        @Override
+        public void onPeers(BitSet reachable, Outbox out) {
+            node.onPeers(reachable, out);
+        }
+    }
+}
