@@ -110,7 +110,7 @@ public final class Calibration implements RoundSettings {
         if (chooser == null
                 && ++silentRounds > (long) number * SILENT_ROUNDS
                 && now - calledNanos >= number * SILENT_NANOS) {
-            lead(number, times.round());
+            lead(worker, times.round());
         }
         if (chooser != null
                 && number == leader
@@ -122,11 +122,16 @@ public final class Calibration implements RoundSettings {
         }
     }
 
-    private void lead(int number, long round) {
+    /** Later in a run the others have large messages, and must change before the first measurement. */
+    private void lead(Worker worker, long round) {
         chooser = new Chooser(sliceLength);
-        leader = number;
+        leader = worker.number();
         change(newestRound + NOTICE_ROUNDS, AutomaticChoice.smallest(1, sliceLength));
         measuredFrom = Math.max(round, schedule.lastKey());
+        if (round > 0) {
+            measuredFrom = Math.max(measuredFrom, round + 1 + NOTICE_ROUNDS);
+            callAll(worker, measuredFrom, 0);
+        }
     }
 
     private void measure(Worker worker, long from, long to) {

@@ -5,6 +5,9 @@ package laconic.process.calibration;
  *
  * <p>The smallest messages show the fixed costs. Larger ones follow, each no larger than the last one proves harmless, until the costs
  * suggest nothing better. That is the choice. If link or step then change for good, the search begins again.
+ *
+ * <p>A meeting of the workers takes a whole turn, which begins anew when the fragments change. So no search begins during a meeting, and an
+ * open search goes on only to get away from small messages.
  */
 final class Chooser {
 
@@ -18,6 +21,12 @@ final class Chooser {
 
     /** Another choice must lower the lateness by this factor to be worth a trial. */
     private static final double BETTER = 1.07;
+
+    /** During a meeting a trial must shorten the turn by this factor. */
+    private static final double FEWER_FRAGMENTS = 1.5;
+
+    /** The seconds of a step until a worker has taken one. */
+    private static final double ASSUMED_STEP = 1;
 
     /** A choice is worth a new search, and is announced, if its lateness differs by this factor. */
     private static final double UNLIKE = 1.15;
@@ -64,10 +73,8 @@ final class Chooser {
             return watch(measured);
         }
         step = Double.isNaN(measured.step()) ? step : measured.step();
-        if (Double.isNaN(step)) {
-            return measured.choice();
-        }
-        Measurement now = new Measurement(measured.choice(), step, measured.exchange(), measured.pause());
+        Measurement now =
+                new Measurement(measured.choice(), step, measured.exchange(), measured.pause(), measured.meeting());
         if (phase == Phase.SMALLEST) {
             phase = Phase.TRYING;
             smallest = now;
@@ -76,6 +83,9 @@ final class Chooser {
         }
         larger = now;
         AutomaticChoice proposal = proposal(now);
+        if (now.meeting() && (Double.isNaN(step) || isWorthTrying(proposal, now))) {
+            return FEWER_FRAGMENTS * proposal.fragments() <= now.choice().fragments() ? proposal : now.choice();
+        }
         if (++trials < TRIALS_MAX && isWorthTrying(proposal, now)) {
             return proposal;
         }
@@ -87,7 +97,8 @@ final class Chooser {
 
     private AutomaticChoice proposal(Measurement last) {
         double loadMax = last.choice().load() * Math.max(GROWTH_MIN, TRIAL_SECONDS / last.exchange());
-        return AutomaticChoice.of(RoundCosts.through(smallest, last, step), sliceLength, loadMax);
+        RoundCosts costs = RoundCosts.through(smallest, last, Double.isNaN(step) ? ASSUMED_STEP : step);
+        return AutomaticChoice.of(costs, sliceLength, loadMax);
     }
 
     private static boolean isWorthTrying(AutomaticChoice proposal, Measurement now) {
@@ -99,24 +110,27 @@ final class Chooser {
     }
 
     /**
-     * Rounds without steps, as in {@code run.average()}, say nothing about a change. Costs also fall without one: a run's first rounds use
-     * new memory, and code that is not compiled yet.
+     * Costs also fall without a change of link or step: a run's first rounds use new memory, and code that is not compiled yet. The better
+     * choice is then tried at once, without the smallest messages.
      */
     private AutomaticChoice watch(Measurement now) {
-        if (!Double.isNaN(now.step())) {
-            step = now.step();
-            boolean changed = now.exchangeShare() > Math.max(1, TOLERANCE * chosen.exchangeShare())
-                    || now.exchangeShare() < SHORTER * chosen.exchangeShare()
-                    || now.step() < SHORTER * chosen.step()
-                    || now.choice().lateness() > UNLIKE * proposal(now).lateness();
-            changes = changed ? changes + 1 : 0;
+        if (now.meeting() || Double.isNaN(now.step())) {
+            return now.choice();
         }
+        step = now.step();
+        AutomaticChoice proposal = proposal(now);
+        double gain = now.choice().lateness() / proposal.lateness();
+        boolean changed = now.exchangeShare() > Math.max(1, TOLERANCE * chosen.exchangeShare())
+                || now.exchangeShare() < SHORTER * chosen.exchangeShare() && gain > BETTER
+                || now.step() < SHORTER * chosen.step() && now.pauseShare() > TOLERANCE * AutomaticChoice.PAUSE_SHARE;
+        changes = changed || gain > UNLIKE ? changes + 1 : 0;
         if (changes < PERSISTENT) {
             return now.choice();
         }
-        phase = Phase.SMALLEST;
+        phase = changed ? Phase.SMALLEST : Phase.TRYING;
         larger = now;
-        return AutomaticChoice.smallest(now.choice().steps(), sliceLength);
+        trials = 0;
+        return changed ? AutomaticChoice.smallest(now.choice().steps(), sliceLength) : proposal;
     }
 
     /** The measurement of a choice that the user has yet to learn of; else null. A choice that is much like the last one is none. */

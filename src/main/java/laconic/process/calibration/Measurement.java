@@ -6,8 +6,9 @@ package laconic.process.calibration;
  * @param step of the slowest worker; NaN if no worker took a step
  * @param exchange from the last worker's report until its answer
  * @param pause for which a loop stopped in a round, to copy and merge
+ * @param meeting whether no worker took a step in its last round, as in {@code run.average()} and at the end
  */
-record Measurement(AutomaticChoice choice, double step, double exchange, double pause) {
+record Measurement(AutomaticChoice choice, double step, double exchange, double pause, boolean meeting) {
 
     /** The share of a round that its exchange took. Above 1 the loops take more steps than planned. */
     double exchangeShare() {

@@ -67,7 +67,10 @@ final class RecentTimes {
                 choice,
                 slowest(workers, times -> times.steps() == 0 ? Double.NaN : times.trained() / times.steps()),
                 exchange,
-                slowest(workers, RoundSettings.Times::pause));
+                slowest(workers, RoundSettings.Times::pause),
+                workers.stream()
+                        .allMatch(
+                                own -> own.isEmpty() || own.get(own.size() - 1).steps() == 0));
     }
 
     private static double slowest(List<List<RoundSettings.Times>> workers, ToDoubleFunction<RoundSettings.Times> of) {

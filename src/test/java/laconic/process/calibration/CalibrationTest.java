@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import laconic.compress.BlockSigns;
 import laconic.compress.Identity;
 import org.junit.jupiter.api.Test;
@@ -17,21 +17,28 @@ import org.junit.jupiter.params.provider.CsvSource;
 class CalibrationTest {
 
     private static final int PARAMETERS = 125_000_000;
-    private static final double LATENCY = 0.02;
 
     private double seconds;
+    private double latency = 0.02;
     private double rate = 100e6;
     private double step = 0.25;
     private double pausePerModel = 0.05;
     private long round;
     private double longestExchange;
     private int disagreements;
+    private int smallestRounds;
+    private boolean stepless;
+    /** An exchange takes up to this share more or less. */
+    private double jitter;
+
+    private final Random random = new Random(1);
     private final BitSet lost = new BitSet();
     private final List<String> announced = new ArrayList<>();
-    private final List<Calibration> machines = Stream.generate(
-                    () -> new Calibration(2, PARAMETERS / 2, () -> (long) (seconds * 1e9)))
-            .limit(2)
-            .toList();
+    private final List<Calibration> machines = new ArrayList<>(List.of(machine(), machine()));
+
+    private Calibration machine() {
+        return new Calibration(2, PARAMETERS / 2, () -> (long) (seconds * 1e9));
+    }
 
     private final class Worker implements RoundSettings.Worker {
 
@@ -66,21 +73,22 @@ class CalibrationTest {
 
     private double exchange(AutomaticChoice choice) {
         double bits = choice.bits() == 32 ? 32 : choice.bits() * 17 / 16.0;
-        return LATENCY + bits * PARAMETERS / choice.fragments() / rate;
+        return latency + bits * PARAMETERS / choice.fragments() / rate;
     }
 
     /** Returns the settings of the last round. Worker 0 reports earlier than worker 1, so its exchanges look longer. */
     private AutomaticChoice train(double duration) {
         AutomaticChoice choice = null;
         for (double end = seconds + duration; seconds < end; round++) {
-            choice = at(1);
+            choice = at(lost.get(1) ? 0 : 1);
             disagreements += lost.get(0) || choice.equals(at(0)) ? 0 : 1;
-            double exchange = exchange(choice);
-            int steps = Math.max(choice.steps(), (int) Math.ceil(exchange / step));
+            smallestRounds += choice.fragments() > 60_000 ? 1 : 0;
+            double exchange = exchange(choice) * (1 + jitter * (2 * random.nextDouble() - 1));
+            int steps = stepless ? 0 : Math.max(choice.steps(), (int) Math.ceil(exchange / step));
             longestExchange = Math.max(longestExchange, exchange);
-            seconds += steps * step;
-            for (int worker = 1; worker >= (lost.get(0) ? 1 : 0); worker--) {
-                double waited = worker == 0 ? step / 2 : 0;
+            seconds += Math.max(exchange, steps * step);
+            for (int worker = lost.get(1) ? 0 : 1; worker >= (lost.get(0) ? 1 : 0); worker--) {
+                double waited = worker == 0 && !lost.get(1) ? step / 2 : 0;
                 machines.get(worker)
                         .onRound(
                                 new Worker(worker),
@@ -95,9 +103,26 @@ class CalibrationTest {
         return choice;
     }
 
+    private AutomaticChoice oneRound() {
+        return train(1e-9);
+    }
+
+    /** The rounds without steps until a whole turn has had the same fragments, as in {@code run.average()}. */
+    private int roundsOfMeeting() {
+        stepless = true;
+        long began = round;
+        for (int fragments = 0, unsent = 1; unsent > 0; unsent--) {
+            int now = oneRound().fragments();
+            unsent = now == fragments ? unsent : now;
+            fragments = now;
+        }
+        stepless = false;
+        return (int) (round - began);
+    }
+
     /** The share of the time in which the link carries the model. */
     private double linkShare(AutomaticChoice choice) {
-        return (exchange(choice) - LATENCY) / (choice.steps() * step);
+        return (exchange(choice) - latency) / (choice.steps() * step);
     }
 
     @ParameterizedTest
@@ -175,6 +200,79 @@ class CalibrationTest {
 
         assertThat(train(60)).isEqualTo(before);
         assertThat(announced).hasSize(1);
+    }
+
+    /** A turn has about ten rounds. A search may have just begun, and its smallest messages take five rounds more. */
+    @Test
+    void aMeetingTakesAboutOneTurnWheneverItBegins() {
+        for (int before = 0; before < 60; before++) {
+            CalibrationTest run = new CalibrationTest();
+            run.latency = 0.25;
+            run.jitter = 0.3;
+            run.train(60);
+            run.rate = 50e6;
+            for (int each = 0; each < before; each++) {
+                run.oneRound();
+            }
+
+            assertThat(run.roundsOfMeeting()).as("after %d rounds", before).isLessThanOrEqualTo(30);
+        }
+    }
+
+    @Test
+    void aMeetingBeginsNoSearch() {
+        AutomaticChoice before = train(60);
+        smallestRounds = 0;
+        rate /= 4;
+        train(9);
+        int searched = smallestRounds;
+        stepless = true;
+
+        assertThat(train(60)).isEqualTo(before);
+        assertThat(smallestRounds).isEqualTo(searched).isZero();
+    }
+
+    @Test
+    void aLeaderThatReturnsDuringAMeetingLeavesTheSmallestMessages() {
+        train(60);
+        machines.set(0, machine());
+
+        assertThat(roundsOfMeeting()).isLessThanOrEqualTo(30);
+    }
+
+    @Test
+    void aLeaderThatReturnsFindsTheSameChoice() {
+        AutomaticChoice before = train(60);
+        machines.set(0, machine());
+
+        assertThat(train(10)).isEqualTo(before);
+    }
+
+    @Test
+    void aWorkerThatComesLaterGetsTheChoiceWithoutASearch() {
+        lost.set(1);
+        AutomaticChoice before = train(60);
+        lost.clear();
+        train(4);
+        smallestRounds = 0;
+
+        assertThat(linkShare(before)).isBetween(0.5, 0.92);
+        assertThat(train(60)).isEqualTo(before);
+        assertThat(smallestRounds).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"20e6, 0.05, 0.15", "100e6, 0.05, 0.15", "400e6, 0.05, 0.15", "100e9, 0.001, 0.9"})
+    void aSteadyLinkWithJitterGetsNoFurtherSearch(double link, double pause, double share) {
+        rate = link;
+        pausePerModel = pause;
+        jitter = share;
+        train(120);
+        smallestRounds = 0;
+
+        train(3600);
+
+        assertThat(smallestRounds).isZero();
     }
 
     @Test
