@@ -14,7 +14,7 @@ from importlib.machinery import ModuleSpec, PathFinder
 from types import ModuleType
 from typing import Any
 
-from laconic._channel import group
+from laconic._channel import group, sigterm
 from laconic._data import generators
 from laconic._loop import source
 
@@ -25,6 +25,7 @@ def main() -> None:
     del sys.argv[0]
     script = sys.argv[0]
     sys.path[0] = os.path.dirname(os.path.realpath(script))
+    sigterm.postpone()
     group.start()
     if group.current.size == 1:
         _set_ranks(script)

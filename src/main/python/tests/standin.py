@@ -38,7 +38,10 @@ class Worker:
         self.base = None  # of a loop that merges: the next merge adds the common model minus this vector
         self._folder = tempfile.TemporaryDirectory(dir="/tmp")  # A socket's path must be short.
         self.file = f"{self._folder.name}/vectors"
+        self.side = socket.socket(socket.AF_UNIX)
+        self.side.settimeout(TIMEOUT)
         variables = {
+            "DEPARTS": 1,
             "SOCKET": f"{self._folder.name}/socket",
             "RANK": rank,
             "LOCAL_RANK": rank,
@@ -108,6 +111,13 @@ class Worker:
         self.base[span] = x[span] - counted[span] if self.run.fragments else self.vector[span]
         return counted
 
+    def ask_side(self, data):
+        """Asks the thread that answers during the script's steps."""
+        self.side.sendall(struct.pack(">I", len(data)) + data)
+        with self.side.makefile("rb") as replies:
+            self.run.pieces.append(replies.read(struct.unpack(">I", replies.read(4))[0]))
+        return self.run.pieces[-1]
+
     def end(self, kill=False):
         """Disconnects, and returns the exit code."""
         if kill:
@@ -116,6 +126,7 @@ class Worker:
             self._lines.close()
             self._socket.close()
         self._listener.close()
+        self.side.close()
         self._folder.cleanup()
         return self.run.forks.wait(self.pid)
 
@@ -135,6 +146,7 @@ class Run:
         self.warnings, self.understood, self.answers = [], [], []
         self.rounds = []  # for each round and worker that took part, what its script recorded
         self.statuses = {rank: [] for rank in range(workers)}  # what each worker has told with each report
+        self.pieces, self.departed = [], set()  # the replies of all side channels; the workers that have reported all their steps
         self.x = None
         self._early = {}  # by worker, the records of a round that it has not reported yet
         self._kept = {}  # those that its last saved state includes
@@ -151,9 +163,10 @@ class Run:
         for worker in new:
             worker.connect()
             self._early.setdefault(worker.rank, []).extend([{"restarted": True}] * (returning and self.merges))
-        answers = self._exchange({worker: {"do": "begin", **self.begin, "vectors": worker.file} for worker in new})
+        answers = self._exchange({worker: {"do": "begin", **self.begin, "vectors": worker.file, "side": f"{worker.file}-side"} for worker in new})
         self.description.update(answers)
         for worker in new if not self.errors else ():
+            worker.side.connect(f"{worker.file}-side")
             worker.slots = np.memmap(worker.file, np.float32, "r+", shape=(2, answers[worker.rank]["range"]))
             worker.vector = np.memmap(f"{worker.file}-loop", np.float32, "w+", shape=answers[worker.rank]["dimension"])
             if self.x is None:
@@ -162,13 +175,16 @@ class Run:
                 self.x = worker.first
         return self
 
-    def train(self, rounds=200, without=(), **fields):
+    def train(self, rounds=200, without=(), departing=(), **fields):
         """Takes so many rounds; fewer if all scripts have left, or one has failed."""
         for _ in range(rounds if not self.errors else 0):
             pending = [worker for rank, worker in sorted(self.workers.items()) if rank not in without]
             request = {"do": "steps", "round": len(self.rounds), "count": self.local_steps, **fields}
             answers = self._exchange(
-                {each: {**each.prepare(), **request, "worker": each.rank, "returning": each.returning} for each in pending}
+                {
+                    each: {**each.prepare(), **request, "worker": each.rank, "returning": each.returning, "depart": each.rank in departing}
+                    for each in pending
+                }
             )
             took = [worker for worker in pending if "left" not in answers[worker.rank]]
             if self.errors or not took:
@@ -188,6 +204,13 @@ class Run:
         if do == "keep":
             self._kept.update({worker.rank: (len(self.rounds), list(self._unread(worker.rank))) for worker in pending})
         return answers
+
+    def prepare_return(self, rank):
+        """As `ModelProcess.prepareReturn`."""
+        if self._exchange({self.workers[rank]: {"do": "prepare", "worker": rank, "round": len(self.rounds)}})[rank].get("restart"):
+            self.kill(rank)
+            self.start(rank, returning=True).prepare_return(rank)
+        return self
 
     def _whole_mean(self):
         """Asks the scripts for the buffers that they have not published."""
@@ -264,6 +287,8 @@ class Run:
             self._buffers.setdefault(rank, {})[fields["round"]] = data
         elif "publish" in fields:
             self._values[rank, fields["publish"]] = json.loads(data)
+        elif "departed" in fields:
+            self.departed.add(rank)
         elif "trained" in fields:
             self.statuses[rank].append(fields)
         for kind, texts in ("warning", self.warnings), ("understood", self.understood):
@@ -297,6 +322,8 @@ class Run:
         if call["ask"] == "state":
             peer = self.workers.get(call["worker"])
             return peer.send({"do": "state"}, data) or peer.receive()[1] if peer else b""
+        if call["ask"] == "moments":
+            return self.workers[call["worker"]].ask_side(data) if call["worker"] in self.workers else b""
         if call["ask"] == "mean":
             return self._mean(call["round"]) if all(rank in self._buffers for rank in busy) else None
         key = call["key"]

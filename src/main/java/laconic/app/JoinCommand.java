@@ -200,7 +200,8 @@ final class JoinCommand extends Subcommand {
 
     private void prepareWorkers(Experiment checked, MemberConfig config) {
         check = new TrainingCheck(members, checked, scripts(checked, config), allowDifferent, notices);
-        workers = new ClusterProgram(true, false, check.scripts()).checking(check);
+        Scripts allowed = check.scripts();
+        workers = new ClusterProgram(true, false, allowed == null ? null : allowed.departing()).checking(check);
     }
 
     /** Allows the experiment's folder, or the script's if it lies elsewhere. For a missing script, {@code LACONIC_SCRIPTS} applies. */

@@ -66,7 +66,7 @@ final class RunText {
         PrintWriter lines = options.json() ? err : out;
         if (script.kind() == Report.Script.Kind.OUTPUT && script.worker() == 0) {
             lines.print(script.text());
-        } else if (script.namesDevices()) {
+        } else if (script.namesDevices() || script.namesArrival()) {
             if (devices.add(script.text())) { // A worker that returns names them again.
                 lines.println("  " + script.text());
             }

@@ -161,6 +161,11 @@ public sealed interface Report {
         /** Begins the {@link Kind#UNDERSTOOD} text that names the workers' devices. Earlier releases could not decode a new kind. */
         public static final String DEVICES = "devices = ";
 
+        /** Whether the text says that a late worker takes part from now on. */
+        public boolean namesArrival() {
+            return kind == Kind.UNDERSTOOD && text.startsWith("Worker ");
+        }
+
         public boolean namesDevices() {
             return kind == Kind.UNDERSTOOD && text.startsWith(DEVICES);
         }

@@ -12,6 +12,7 @@ import java.util.Map;
 import laconic.process.channel.JsonChannel;
 import laconic.process.channel.ProcessGoneException;
 import laconic.process.channel.ProcessSource;
+import laconic.process.channel.SideChannel;
 import laconic.process.channel.Watchdog;
 import laconic.process.vector.Parameters;
 import laconic.process.vector.Precision;
@@ -24,6 +25,7 @@ final class ChannelSession {
     static final String LEFT = "(left)";
 
     private static final int PROTOCOL = 1;
+    private static final String SIDE = "side";
     private static final float[] NONE = {};
 
     private final ProcessSource source;
@@ -31,6 +33,8 @@ final class ChannelSession {
     private SharedMemory memory;
     private VectorTransfer transfer;
     private ModelDescription model;
+    /** Null for a served model, and for a package of an earlier release. */
+    private SideChannel side;
 
     private ChannelSession(ProcessSource source, SocketChannel channel, Watchdog timeout, JsonChannel.Listener listener)
             throws IOException {
@@ -64,6 +68,7 @@ final class ChannelSession {
             throw e;
         } finally {
             Files.deleteIfExists(file); // both ends have it open already
+            Files.deleteIfExists(file.resolveSibling(SIDE));
             Files.delete(privateFolder);
         }
     }
@@ -77,6 +82,7 @@ final class ChannelSession {
         begin.put("split", setup.split().name().toLowerCase(Locale.ROOT).replace('_', '-'));
         begin.put("steps", setup.steps());
         begin.put("vectors", file.toString());
+        begin.put(SIDE, file.resolveSibling(SIDE).toString());
         if (setup.alpha() != null) { // An attached process with an older Python package does not know it.
             begin.put("alpha", setup.alpha());
         }
@@ -103,6 +109,7 @@ final class ChannelSession {
                 : new VectorTransfer.Whole(
                         memory, (int) dimension, (int) Math.max(setup.range(), dimension / ScriptSetup.RANGES_MAX));
         model = ModelDescription.of(begun, precision, first ? transfer.start(this) : null);
+        side = begun.path(SIDE).asBoolean() ? new SideChannel(file.resolveSibling(SIDE)) : null;
     }
 
     JsonChannel lines() {
@@ -135,6 +142,11 @@ final class ChannelSession {
         return measured;
     }
 
+    /** As {@link SideChannel#ask}. Any thread may call this. */
+    byte[] askSide(byte[] request) {
+        return side == null ? null : side.ask(request);
+    }
+
     void saveState() throws ProcessGoneException {
         ask(Map.of("do", "keep"), JsonChannel.NO_BYTES);
     }
@@ -155,6 +167,9 @@ final class ChannelSession {
     void close(boolean atOnce) {
         try (SharedMemory mapped = memory) {
             lines.close();
+            if (side != null) {
+                side.close();
+            }
             if (source.end(atOnce)) {
                 mapped.free();
             }

@@ -9,6 +9,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 import laconic.process.calibration.RoundSettings;
 import laconic.process.vector.Parameters;
 
@@ -30,9 +31,15 @@ final class LoopProcesses implements ModelProcesses.Backend {
      *
      * @param first reused if it belongs to one of these workers, else closed
      * @param workers the workers of this JVM
+     * @param prepareVectors by worker; see {@link TrainingLoop}
      * @param automatic null if the experiment fixes the settings
      */
-    LoopProcesses(ProcessLauncher launcher, ModelProcess first, SortedSet<Integer> workers, RoundSettings automatic)
+    LoopProcesses(
+            ProcessLauncher launcher,
+            ModelProcess first,
+            SortedSet<Integer> workers,
+            IntFunction<CompletableFuture<?>> prepareVectors,
+            RoundSettings automatic)
             throws IOException {
         this.launcher = launcher;
         if (!launcher.canStart() && workers.size() > 1) {
@@ -48,7 +55,16 @@ final class LoopProcesses implements ModelProcesses.Backend {
         for (int worker : workers) {
             ProcessRank rank = new ProcessRank(workers.headSet(worker).size(), workers.size());
             ModelProcess process = worker == firstWorker ? first : launcher.loop(worker, rank, model);
-            loops.put(worker, new TrainingLoop(worker, launcher.setup(), process, model, loops::get, automatic));
+            loops.put(
+                    worker,
+                    new TrainingLoop(
+                            worker,
+                            launcher.setup(),
+                            process,
+                            model,
+                            loops::get,
+                            () -> prepareVectors.apply(worker),
+                            automatic));
         }
         forwarder.scheduleWithFixedDelay(
                 () -> loops.values().forEach(TrainingLoop::forward),

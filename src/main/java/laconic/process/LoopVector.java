@@ -85,7 +85,8 @@ final class LoopVector {
         kernels = Kernels.of(dimension);
     }
 
-    private SharedMemory memory() {
+    /** Makes the file at the first call. */
+    synchronized SharedMemory memory() {
         if (memory == null) {
             long bytes = (long) precision.bytes() * dimension;
             try {
@@ -325,7 +326,7 @@ final class LoopVector {
     }
 
     /** Removes the file. Its memory is free when both ends have dropped their mappings. */
-    void discard() {
+    synchronized void discard() {
         if (memory != null) {
             try {
                 memory.close();

@@ -47,6 +47,9 @@ public final class ModelProcess implements AutoCloseable {
 
     private static final int RESTARTS = 3;
 
+    /** After so long a caller asks another worker for its moments. */
+    private static final long PIECE_SECONDS = 60;
+
     private static final Logger LOG = LoggerFactory.getLogger("laconic.process");
 
     private final ProcessSource source;
@@ -59,12 +62,18 @@ public final class ModelProcess implements AutoCloseable {
     private final PeerRequests requests;
     private final ScriptErrors errors = new ScriptErrors();
     private final OutputTail output;
-    private ChannelSession session;
+    private final CompletableFuture<Void> departed = new CompletableFuture<>();
+    private volatile ChannelSession session;
     private int threads;
     private volatile boolean returning;
     private volatile boolean stopping;
+    private volatile boolean departing;
+    /** Whether the process has been asked for steps, and has not left the run. */
+    private volatile boolean training;
+
     private volatile LoopSettings settings;
 
+    private final CompletableFuture<Void> closing = new CompletableFuture<>();
     private volatile CompletableFuture<Void> closed;
 
     /** Fails to start if the process's model differs from {@code model}, unless that is null. */
@@ -142,13 +151,24 @@ public final class ModelProcess implements AutoCloseable {
         void run(ChannelSession session) throws ProcessGoneException;
     }
 
+    @FunctionalInterface
+    private interface Work {
+        void run() throws IOException, ProcessGoneException;
+    }
+
     private CompletableFuture<Void> withSession(Task task) {
+        return onThread(() -> {
+            if (session != null) {
+                task.run(session);
+            }
+        });
+    }
+
+    private CompletableFuture<Void> onThread(Work work) {
         Runnable guarded = () -> {
             try {
-                if (session != null) {
-                    task.run(session);
-                }
-            } catch (ProcessGoneException e) {
+                work.run();
+            } catch (IOException | ProcessGoneException e) {
                 LOG.warn(e.getMessage());
                 errors.onProcessLost(source, e.getMessage());
                 disconnect(true); // The next request starts a new process.
@@ -165,9 +185,67 @@ public final class ModelProcess implements AutoCloseable {
 
     /** The training loop's reply to another worker's request for its state; null if it has none. */
     CompletableFuture<byte[]> state(byte[] request) {
+        if (published.isAway()) {
+            return CompletableFuture.completedFuture(null);
+        }
         CompletableFuture<byte[]> state = requests.add(request);
         withSession(open -> requests.answer(open.lines())).whenComplete((done, e) -> state.complete(null));
         return state;
+    }
+
+    /** A piece of the training loop's optimizer moments; null if it gives none. It does not wait for other requests. */
+    CompletableFuture<byte[]> moments(byte[] request) {
+        ChannelSession open = session;
+        return open == null || published.isAway()
+                ? CompletableFuture.completedFuture(null)
+                : CompletableFuture.supplyAsync(() -> open.askSide(request), LoopProcesses.THREADS)
+                        .completeOnTimeout(null, PIECE_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /** The script's part of {@link TrainingLoop#prepareReturn}. After a failure the first request for steps starts a new process. */
+    CompletableFuture<Void> prepareReturn(int worker, long round) {
+        published.setAway(true);
+        return onThread(() -> {
+            if (prepare(worker, round)) {
+                disconnect(true);
+                prepare(worker, round);
+            }
+        });
+    }
+
+    /** Returns whether the script can catch up only as a new process. */
+    private boolean prepare(int worker, long round) throws IOException, ProcessGoneException {
+        if (departing || errors.isFailing() || errors.hasExitedEarly() || begun.isCompletedExceptionally()) {
+            return false;
+        }
+        if (session != null && source.canRestart() && !source.isAlive()) {
+            errors.onProcessLost(source, source.describeExit());
+            return true;
+        }
+        if (session == null) {
+            returning = true;
+            session = reopen(begun.join());
+        }
+        Map<String, Object> request = fieldsOfLoop();
+        request.putAll(Map.of("do", "prepare", "worker", worker, "round", round));
+        return session.ask(request, JsonChannel.NO_BYTES).path("restart").asBoolean();
+    }
+
+    /** As {@link TrainingLoop#depart}. */
+    CompletableFuture<Void> depart() {
+        departing = true;
+        if (!training || published.isAway() || source.canRestart() && !source.isAlive()) {
+            departed.complete(null);
+        }
+        return departed.copy();
+    }
+
+    /** Leaves the request of a departing worker without a reply until {@link #close}. An error or "left" could end the whole run. */
+    private ProcessException awaitClose() {
+        published.setAway(true);
+        departed.complete(null);
+        closing.join();
+        return closed();
     }
 
     /** Sets the handler for the training loop's requests to other workers. */
@@ -282,6 +360,9 @@ public final class ModelProcess implements AutoCloseable {
 
     private byte[] onProgress(JsonChannel.Line line, JsonChannel lines) throws IOException, ProcessGoneException {
         JsonNode fields = line.fields();
+        if (fields.has("departed") && departing) {
+            departed.complete(null);
+        }
         if (!fields.has("validated")) {
             return requests.onProgress(line, lines);
         }
@@ -299,18 +380,28 @@ public final class ModelProcess implements AutoCloseable {
                     + " numbers for a model of " + d + " with a state of " + model.state());
         }
         ScriptRequest.Steps steps = model.loop() && scriptRequest instanceof ScriptRequest.Steps ofLoop ? ofLoop : null;
+        if (steps != null && departing && (!training || errors.isFailing())) {
+            throw awaitClose();
+        }
         if (steps != null && errors.isFailing()) { // The process has stayed only to write the model.
             errors.checkRestart(RESTARTS);
             disconnect(false);
         }
         published.markBusy();
+        training |= steps != null;
         try {
             Map<String, Double> measured = askWithRetries(scriptRequest, steps != null, model, x, state, into);
             if (steps != null) {
+                training = !measured.containsKey(ChannelSession.LEFT);
+                if (departing && !training) {
+                    throw awaitClose();
+                }
                 errors.onRecovery();
                 published.finishRound(steps.round());
             }
             return measured;
+        } catch (ProcessException e) {
+            throw steps != null && departing ? awaitClose() : e;
         } finally {
             published.markIdle();
         }
@@ -325,6 +416,9 @@ public final class ModelProcess implements AutoCloseable {
             float[] into) {
         String why = "";
         for (int attempt = 0; attempt <= RESTARTS; attempt++) {
+            if (departing && session == null) {
+                throw closed();
+            }
             if (trains && errors.hasExitedEarly()) {
                 return Map.of(ChannelSession.LEFT, 1.0);
             }
@@ -336,6 +430,7 @@ public final class ModelProcess implements AutoCloseable {
                 if (session == null) {
                     returning = true;
                     session = reopen(model);
+                    training = trains;
                 }
                 return session.ask(scriptRequest, trains ? fieldsOfLoop() : Map.of(), x, state, into);
             } catch (IOException | ProcessGoneException e) {
@@ -359,6 +454,9 @@ public final class ModelProcess implements AutoCloseable {
         Map<String, Object> fields = new HashMap<>(Map.of("returning", returning));
         if (stopping) {
             fields.put("stop", true);
+        }
+        if (departing) {
+            fields.put("depart", true);
         }
         if (settings != null) {
             fields.putAll(Map.of("sampled", settings.sampled(), "first", settings.firstRound()));
@@ -394,6 +492,10 @@ public final class ModelProcess implements AutoCloseable {
         if (session != null) {
             session.close(atOnce);
             session = null;
+            training = false;
+            if (departing) {
+                departed.complete(null);
+            }
         }
     }
 
@@ -414,6 +516,8 @@ public final class ModelProcess implements AutoCloseable {
                 closed = CompletableFuture.runAsync(() -> disconnect(false), thread)
                         .thenRun(this::discard);
                 timeout.cancel();
+                closing.complete(null);
+                departed.complete(null);
                 thread.shutdown();
             }
         }

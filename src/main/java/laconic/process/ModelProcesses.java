@@ -142,7 +142,7 @@ public final class ModelProcesses implements AutoCloseable {
         if (kind == null) {
             ModelDescription model = first.begun().join();
             kind = model.loop()
-                    ? new LoopProcesses(launcher, first, workers, automatic)
+                    ? new LoopProcesses(launcher, first, workers, this::prepareVectors, automatic)
                     : new ServingProcesses(launcher, first, launcher.maxProcesses(model, workers.size(), maxProcesses));
             if (isStart == null) {
                 setStart(model.start());
@@ -190,6 +190,14 @@ public final class ModelProcesses implements AutoCloseable {
         }
         failedStart = start.isCompletedExceptionally(); // Once a caller has seen the failure, the next call retries it.
         return start;
+    }
+
+    private synchronized CompletableFuture<?> prepareVectors(int worker) {
+        LoopVector vector = vectors.get(worker);
+        return vector == null
+                ? start(worker)
+                : CompletableFuture.allOf(
+                        start(worker), CompletableFuture.runAsync(vector::memory, LoopProcesses.THREADS));
     }
 
     private void takeStart(StoredVector copy) {

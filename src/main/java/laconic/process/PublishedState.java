@@ -40,6 +40,9 @@ final class PublishedState {
     private volatile long rounds = -1;
 
     private volatile long idleSince = BUSY;
+    /** Whether the others train without this loop, and so must not wait for it. */
+    private volatile boolean away;
+
     private final AtomicReference<Times> times = new AtomicReference<>();
 
     private volatile TimeSpent position = TimeSpent.NONE;
@@ -96,6 +99,14 @@ final class PublishedState {
         return notices.poll();
     }
 
+    void setAway(boolean now) {
+        away = now;
+    }
+
+    boolean isAway() {
+        return away;
+    }
+
     void markBusy() {
         idleSince = BUSY;
     }
@@ -144,7 +155,8 @@ final class PublishedState {
     private void poll(Supplier<byte[]> value, long round, long startNanos, CompletableFuture<byte[]> result) {
         long since = idleSince;
         long now = System.nanoTime();
-        boolean expired = rounds > round || since != BUSY && Math.min(now - since, now - startNanos) > IDLE_NANOS;
+        boolean expired =
+                away || rounds > round || since != BUSY && Math.min(now - since, now - startNanos) > IDLE_NANOS;
         byte[] found = value.get();
         if (found != null || expired) {
             result.complete(found);

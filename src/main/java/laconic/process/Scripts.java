@@ -37,6 +37,11 @@ public record Scripts(
         return new Scripts(python, directory, closed, output, workers, named);
     }
 
+    /** A copy whose training loops outlive SIGTERM for a while, as {@link TrainingLoop#depart} needs it. */
+    public Scripts departing() {
+        return replacing(named -> replacement.apply(named).with(Map.of("LACONIC_DEPARTS", "1")));
+    }
+
     /** Allows only scripts in this directory. For names that come from other machines. */
     public static Scripts only(String python, Path directory) {
         return new Scripts(

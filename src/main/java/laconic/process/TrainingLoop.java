@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import laconic.node.Report;
@@ -42,6 +43,9 @@ public final class TrainingLoop implements RoundSettings.Worker {
     /** Call to a worker: returns its {@link Device} once its script has started. */
     private static final String DEVICE = "device";
 
+    /** Call to a worker: returns a piece of its optimizer's moments, even during a step. */
+    private static final String MOMENTS = "moments";
+
     /** How long an export waits for a worker that is between two rounds. */
     private static final long NEXT_ROUND_SECONDS = 30;
 
@@ -56,6 +60,7 @@ public final class TrainingLoop implements RoundSettings.Worker {
     private final Precision precision;
     private final int range;
     private final IntFunction<TrainingLoop> localLoops;
+    private final Supplier<CompletableFuture<?>> prepareVectors;
     private final KeyedValues<CompletableFuture<byte[]>> gathered = new KeyedValues<>();
     private final TreeMap<Long, CompletableFuture<byte[]>> trainingMeans = new TreeMap<>();
     private final TreeMap<Long, CompletableFuture<byte[]>> evaluationMeans = new TreeMap<>();
@@ -75,6 +80,7 @@ public final class TrainingLoop implements RoundSettings.Worker {
 
     /**
      * @param localLoops finds a worker's loop in this JVM; returns null for a remote worker
+     * @param prepareVectors fetches the run's initial model if this JVM lacks it, and makes the shared vector
      * @param automatic null if the experiment fixes the settings
      */
     TrainingLoop(
@@ -83,7 +89,9 @@ public final class TrainingLoop implements RoundSettings.Worker {
             ModelProcess process,
             ModelDescription model,
             IntFunction<TrainingLoop> localLoops,
+            Supplier<CompletableFuture<?>> prepareVectors,
             RoundSettings automatic) {
+        this.prepareVectors = prepareVectors;
         this.automatic = automatic;
         this.worker = worker;
         workers = setup.workers();
@@ -119,6 +127,30 @@ public final class TrainingLoop implements RoundSettings.Worker {
         }
     }
 
+    /**
+     * Does the slow part of a return while the others train: starts the script, fetches x⁰, reads the saved state, and copies another
+     * worker's optimizer moments if the own are missing or old. A live trainer that has missed more than a turn is started anew. Call it
+     * after {@link #joinRun}, and again after each longer absence. No other worker waits for this loop until its next request for steps.
+     *
+     * @param round the run's present round
+     * @return never fails: the first round repeats what is left undone
+     */
+    public CompletableFuture<Void> prepareReturn(long round) {
+        return CompletableFuture.allOf(process.prepareReturn(worker, round), prepareVectors.get())
+                .exceptionally(e -> null);
+    }
+
+    /**
+     * Makes the script report all its steps, and take no more. That needs further rounds: the open one, a turn, and the request of the
+     * next. So the caller must limit its wait. Afterwards the script answers rounds without steps until it is closed. If the script
+     * has died, a request for steps gets no reply until then.
+     *
+     * @return never fails; also completes if the script is dead, has finished, or has not begun
+     */
+    public CompletableFuture<Void> depart() {
+        return process.depart();
+    }
+
     private void announceDevices(List<byte[]> replies) {
         String devices = Device.describe(replies.stream().map(Device::of).toList());
         if (!devices.isEmpty()) {
@@ -137,6 +169,7 @@ public final class TrainingLoop implements RoundSettings.Worker {
     /** As {@link ModelProcess#ask}. */
     CompletableFuture<Map<String, Double>> ask(ScriptRequest scriptRequest, Parameters x, float[] state, float[] into) {
         if (scriptRequest instanceof ScriptRequest.Steps steps) {
+            published.setAway(false);
             Newest before = newest;
             newest = new Newest(steps.round(), x, new CompletableFuture<>());
             if (before != null) {
@@ -196,6 +229,7 @@ public final class TrainingLoop implements RoundSettings.Worker {
                         0);
             case "stop" -> callAll("stop").thenApply(replies -> JsonChannel.NO_BYTES);
             case "mean" -> mean(fields.get("round").longValue(), true);
+            case MOMENTS -> call(fields.get("worker").intValue(), MOMENTS, line.bytes());
             default -> call(fields.get("worker").intValue(), "state", line.bytes());
         };
     }
@@ -289,6 +323,7 @@ public final class TrainingLoop implements RoundSettings.Worker {
                 process.begun()
                         .handle((model, e) ->
                                 model == null ? null : model.device().bytes());
+            case MOMENTS -> process.moments(argument);
             case "state" -> process.state(argument);
             case "stop" ->
                 CompletableFuture.completedFuture(JsonChannel.NO_BYTES).whenComplete((none, e) -> process.askToStop());

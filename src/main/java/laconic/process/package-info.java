@@ -28,12 +28,13 @@
  * {@code ends} is whether its script ends the run. {@code steps} also carries whether the loop is {@code returning}, whether workers are
  * {@code sampled}, and the run's {@code first} round. After its last step the loop replies {@code {left: 1}}. Its errors have an exit
  * {@code code}, and it then stays alive to write the model. A line with the field {@code bytes} is followed by that many bytes: for
- * {@code look}, {@code export} and {@code end}, the mean of the workers' buffers. A loop has five more requests, and more progress lines:
+ * {@code look}, {@code export} and {@code end}, the mean of the workers' buffers. A loop has six more requests, and more progress lines:
  *
  * <pre>
  * widen {}                      → {}; only after a begin that sets float64: all vectors of the loop are float64
  * keep {}                       → {}; the loop saves its state beside a checkpoint of the run
  * state {bytes}                 → {bytes}; the state that another worker has requested
+ * prepare {worker, round}       → {restart}; a returning loop reads its state and copies moments, before its next steps
  * end {}                        → {}; the run is over, and x is its model
  * start {}                      → {}; the loop writes its parameters before any training
  *
@@ -45,9 +46,13 @@
  * {progress, understood: a sentence}, {progress, warning: a sentence}
  * {progress, publish: key, bytes}, {progress, publish: "buffers", round, bytes}
  * {progress, ask: "gather", key, round}, {progress, ask: "mean", round}, {progress, ask: "state", worker, bytes}
+ * {progress, ask: "moments", worker, bytes}; the other worker's {@link laconic.process.channel.SideChannel} replies
+ * {progress, departed}; after a {@code steps} that sets {@code depart}: the loop has reported all its steps, and takes no more
  * </pre>
  *
- * The JVM itself sends {@code state} with {@code {tensors: round}} if it needs buffers that the loop has not published; see
+ * {@code begin} names a path as {@code side}. A loop that listens there sets {@code side} in its reply.
+ *
+ * <p>The JVM itself sends {@code state} with {@code {tensors: round}} if it needs buffers that the loop has not published; see
  * {@link laconic.process.BufferMean}.
  *
  * <p>A loop maps two ranges of its {@code range} length instead of whole vectors; range k uses slot k mod 2. With {@code copy} it requests a

@@ -155,7 +155,7 @@ def _accept_connection(path: str) -> socket.socket:
             os.unlink(path)  # left by a process that was killed while it waited
         mask = os.umask(0o177)
         try:
-            _bind(listener, os.path.abspath(path))
+            bind(listener, os.path.abspath(path))
         finally:
             os.umask(mask)
         listener.listen(1)
@@ -166,7 +166,7 @@ def _accept_connection(path: str) -> socket.socket:
             os.unlink(path)
 
 
-def _bind(listener: socket.socket, path: str) -> None:
+def bind(listener: socket.socket, path: str) -> None:
     """Binds to a path of any length. A socket address holds about 100 bytes, so a longer path goes through a symbolic link."""
     if len(os.fsencode(path)) <= ADDRESS_BYTES:
         listener.bind(path)

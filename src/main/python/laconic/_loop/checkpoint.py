@@ -20,6 +20,7 @@ from laconic._channel import group
 from laconic.errors import UsageError
 
 EVERY_SECONDS = 5
+QUICK_SECONDS = 1
 COST = 50
 """The pause between periodic saves is at least so many times as long as the last save."""
 
@@ -115,6 +116,7 @@ class StateFiles:
         """path: of the periodic one; None to save nothing."""
         self._path, self._warn = path, warn
         self._next = time.monotonic() + EVERY_SECONDS
+        self._seconds = 0.0  # of the last periodic save
 
     def newest(self, round: int, devices: Sequence[torch.device]) -> SavedState | None:
         """The last state up to a round, else the periodic one. Deletes those beside checkpoints of later, lost rounds."""
@@ -136,10 +138,15 @@ class StateFiles:
         """Whether it is time for a periodic save."""
         return bool(self._path) and time.monotonic() >= self._next
 
+    def is_quick(self) -> bool:
+        """Whether a departing worker has time for a save. The others wait for it meanwhile."""
+        return self._seconds <= QUICK_SECONDS
+
     def save_periodically(self, saved: Callable[[], SavedState]) -> None:
         began = time.monotonic()
         self._write(saved(), str(self._path))
-        self._next = time.monotonic() + max(EVERY_SECONDS, COST * (time.monotonic() - began))
+        self._seconds = time.monotonic() - began
+        self._next = time.monotonic() + max(EVERY_SECONDS, COST * self._seconds)
 
     def save_beside_checkpoint(self, saved: SavedState) -> None:
         """Retains the previous file too, because the run's new checkpoint is not complete yet."""

@@ -41,6 +41,7 @@ class Connection:
         self.missed = False  # whether the others have gone on without this worker
         self.sampled = False  # whether only some workers take part in each round
         self.stopping = False  # whether a worker has asked all to stop early
+        self.departing = False  # whether this machine is about to go: the script takes no more steps
         self._request: Request | None = None  # the request for steps, until the loop has replied
         self._handling = False  # whether any other request is being handled
         channel.has_loop = True
@@ -72,7 +73,7 @@ class Connection:
 
     def call(self, request: dict[str, Any], data: bytes = b"") -> bytes:
         """Asks the JVM, and handles its requests while it waits. So two workers that call each other do not deadlock."""
-        if not self.next_round():  # The JVM reads only while it waits for a reply.
+        if not self._handling and not self.next_round():  # The JVM reads only while it waits for a reply.
             return b""
         self.channel.send({"progress": True, **request}, data)
         while "do" in (line := self.receive()):
@@ -85,10 +86,13 @@ class Connection:
         return self.interrupted() if line is None else line
 
     def interrupted(self) -> NoReturn:
+        if self.departing and not self.failed:
+            self.channel.disconnected = True  # in a follower too, so that no process tries to leave the run
+            raise SystemExit(0)
         raise SystemExit(1 if self.failed else "laconic: the run was interrupted or has failed, so this script ends here")
 
     def _handle(self, request: Request) -> None:
-        self._handling = True
+        outer, self._handling = self._handling, True
         with self.reporting_errors():
             reply = self.handlers[request["do"]](request) if request["do"] in self.handlers else None
             if request["do"] == "end":
@@ -96,7 +100,7 @@ class Connection:
                 self.channel.release()
                 group.current.release()
             self.channel.send(reply if isinstance(reply, dict) else {}, reply if isinstance(reply, bytes) else b"")
-        self._handling = False
+        self._handling = outer
 
     def tell(self, fields: dict[str, Any], data: bytes = b"") -> None:
         """Sends a progress line, which gets no reply."""

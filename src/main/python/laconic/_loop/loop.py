@@ -8,14 +8,14 @@ import sys
 from collections.abc import Mapping
 from contextlib import AbstractContextManager, nullcontext, suppress
 from types import FrameType
-from typing import Any, Callable
+from typing import Any, Callable, NoReturn
 
 import torch
 from torch.optim import Optimizer
 from torch.optim.optimizer import register_optimizer_step_post_hook, register_optimizer_step_pre_hook
 
 from laconic import _device
-from laconic._channel import group
+from laconic._channel import group, side_channel, sigterm
 from laconic._channel.channel import Channel, SilentChannel, open_channel
 from laconic._channel.protocol import check, memory
 from laconic._data.shard import Sharing
@@ -115,7 +115,10 @@ class Loop:
             self.script_model.check(self.interface)
             self._make_parts(self._find_tensors(caller))
         connection.started = True
-        self.channel.send({**self._description(), "ends": ends})
+        side = connection.begin.get("side")
+        if side and not group.current.process:
+            side_channel.serve(side, self.recovery.moments_for_peer)
+        self.channel.send({**self._description(), "ends": ends, "side": bool(side)})
         request = connection.next_round()
         if request:
             with self.reporting_errors():
@@ -166,6 +169,7 @@ class Loop:
             "export": self.common.export,
             "keep": lambda _: self.recovery.save_beside_checkpoint(),
             "state": self._answer_peer,
+            "prepare": self.recovery.prepare,
             "end": lambda request: self.common.load_final(request, not connection.left and self.interface != "laconic.steps"),
         }
 
@@ -216,6 +220,22 @@ class Loop:
         self._buffer_rounds.load_for_round()
         if request.get("keep"):
             self.recovery.save_beside_checkpoint(with_model=False)
+        if request.get("depart") and not self.connection.departing:
+            self.depart()
+
+    def depart(self) -> NoReturn:
+        """Reports all steps so far, and then answers rounds without steps until the JVM ends the script."""
+        connection, rounds = self.connection, self.rounds
+        connection.departing = True
+        rounds.merge()
+        self._meetings.depart()
+        while rounds.owed and not self.ended:
+            rounds.exchange_now()
+        self.recovery.save_if_quick()
+        while not self.ended:
+            connection.tell({"departed": True})
+            rounds.exchange_now()
+        connection.interrupted()
 
     def _before_optimizer(self, optimizer: Optimizer, *_: Any) -> None:
         if self.ended:
@@ -269,6 +289,8 @@ class Loop:
         """The script has no more steps. Returns when the run is over, with the run's model."""
         if not self.started:
             self.fail(UsageError(f"the script ended before it began to train with {self.interface}"))
+        if sigterm.received and not self.ended:  # Lightning stops its training at that signal.
+            self.depart()
         if not self.ended:
             self._checks.check_schedules(self.position.step)
             self._meetings.leave(needs_report=self._final_weights is not None and self._final_weights() is not None)

@@ -78,6 +78,10 @@ class Meetings:
             self._waiting = {"since": connection.round + 1, "leaves": True}
             rounds.withdraw(reports=bool(rounds.owed) and not connection.ended and not self._peers.have_finished_first())
 
+    def depart(self) -> None:
+        """From now on this worker counts as arrived at every meeting, once it has reported all its steps."""
+        self._open, self._waiting = "round", {"since": self._connection.round + self._rounds.owed, "leaves": True}
+
     def _send_owed(self, leaving: int) -> None:
         while self._rounds.owed > leaving and not self._connection.ended:
             self._rounds.exchange_now()

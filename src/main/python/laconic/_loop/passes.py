@@ -10,7 +10,7 @@ import threading
 from collections.abc import Generator
 from typing import Any
 
-from laconic._channel import group
+from laconic._channel import group, sigterm
 from laconic._data import generators
 from laconic._data.comparison import DataComparison
 from laconic._data.shard import Block, Shard, Whole, check_unshared, shard_of
@@ -117,6 +117,10 @@ class Passes:
             return next(batches, END)
         except UsageError as error:
             self._loop.fail(error)
+        except Exception:
+            if sigterm.received and threading.current_thread() is self._thread:  # The signal has killed the loader's processes.
+                self._loop.depart()
+            raise
 
     def _resumed(self, index: int) -> tuple[int | None, tuple[Any, ...] | None]:
         """The batches of a pass that were done before the restart, None for all; and the generators' states after them."""

@@ -111,7 +111,7 @@ class Peers:
     def have_finished_first(self) -> bool:
         """Whether this worker has missed rounds, and the others have finished before the open one."""
         connection, finished = self._connection, False
-        for peer in self.others if connection.missed else ():
+        for peer in self.others if connection.missed and not connection.departing else ():
             reply = self.fetch(peer, "end")
             if reply and (reply["end"] is None or reply["end"] > connection.round):
                 return False

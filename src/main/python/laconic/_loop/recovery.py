@@ -1,6 +1,7 @@
 """Resumes a restarted or lagging worker at the run's step and epoch, with its optimizers and schedulers.
 
 A worker loads its own saved state if that is of the current round. Otherwise it copies the state of another worker.
+`prepare` does the slow part of that before the worker's first round, while the others train without it.
 """
 
 from __future__ import annotations
@@ -10,13 +11,14 @@ import os
 import pickle
 from collections.abc import Mapping
 from dataclasses import asdict
+from functools import partial
 from typing import Any, Callable
 
 from laconic._channel import group
 from laconic._data import generators
 from laconic._exchange.buffers import Buffers
 from laconic._exchange.weight_copies import WeightCopies
-from laconic._loop import checkpoint
+from laconic._loop import checkpoint, moments
 from laconic._loop.buffer_rounds import BufferRounds
 from laconic._loop.checkpoint import Position, SavedState, StateFiles
 from laconic._loop.connection import Connection, Request
@@ -53,6 +55,9 @@ class Recovery:
         self._files = StateFiles(os.environ.get("LACONIC_LOOP_STATE"), connection.warn)
         self._restored: SavedState = {}
         self._save_again: SavedState | None = None
+        self._read: tuple[int, SavedState | None] | None = None  # the round for which `prepare` has read the own state, and that state
+        self._prepared: tuple[Mapping[str, Any], str] | None = None  # the moments that `prepare` has chosen, and whose they are
+        self.needs_restart = False  # whether the script can catch up only as a new process, as a trainer
         peers.topics["moments"] = self._state_for_peer
 
     def _saved(self) -> SavedState:
@@ -86,7 +91,15 @@ class Recovery:
 
     def save_periodically(self) -> None:
         due = group.current.from_leader(self._files.is_due) if self._objects.sharded else self._files.is_due()
-        if due and self.consolidate():
+        if due and not self._connection.departing:
+            self._save()
+
+    def save_if_quick(self) -> None:
+        if group.current.from_leader(self._files.is_quick):
+            self._save()
+
+    def _save(self) -> None:
+        if self.consolidate():
             self._files.save_periodically(self._saved)
 
     def save_beside_checkpoint(self, with_model: bool = True) -> None:
@@ -108,13 +121,46 @@ class Recovery:
 
     def _state_for_peer(self, request: Request) -> SavedState | None:
         resuming = self.target and self._restored["round"] == self._connection.round  # as when all workers restart
-        if self._connection.left or not (self._has_current_state() or resuming):
+        if self._connection.left or self._connection.departing or not (self._has_current_state() or resuming):
             return {"left": True} if self._connection.left else None
         saved: SavedState = {**(self._restored if resuming else self._saved()), "drawn": None, "followers_drawn": [], "model": None}
         if not request["moments"] and not saved.get("copies"):  # Copies of the weights are in the moments.
             saved["without_moments"] = names = [name for name in self._objects.optimizers if name in saved["states"]]
             saved["states"] = {**saved["states"], **{name: {**saved["states"][name], "state": {}} for name in names}}
         return saved
+
+    def moments_for_peer(self, request: bytes) -> bytes:
+        """Runs in the side channel's thread. Copies of the weights need all their bits, and the weights of the same step."""
+        if not self._has_current_state() or self._connection.left or self._copies or self._objects.sharded:
+            return b""
+        return moments.answer(self._objects.optimizers, request)
+
+    def prepare(self, request: Request) -> dict[str, Any]:
+        """Reads this worker's state, and copies a peer's moments if its own are too old. Replies whether the script must start anew."""
+        connection, round = self._connection, request["round"]
+        connection.sharing = connection.sharing._replace(worker=request["worker"])
+        if connection.left or connection.failed or round <= request.get("first", 0):
+            return {}
+        if connection.joined:
+            own, is_recent = None, round - connection.round <= RECENT_ROUNDS
+            if self.needs_restart and round - connection.round > self._rounds.fragments:
+                self._save()
+                return {"restart": True}
+        else:
+            self._use_folder(request.get("folder"))
+            own = self._files.newest(round, self._peers.devices)
+            self._read, is_recent = (round, own), bool(own and round - own["round"] <= RECENT_ROUNDS)
+        self._prepared = (own["states"], "its own") if own and is_recent else None
+        for peer in () if is_recent or self._objects.sharded else self._peers.others:
+            copied = moments.copy(partial(connection.call, {"ask": "moments", "worker": peer}), self._peers.devices)
+            if copied:
+                self._prepared = copied, f"worker {peer}'s"
+                break
+        return {}
+
+    def _use_folder(self, folder: str | None) -> None:
+        if folder:
+            self._files = StateFiles(os.path.join(folder, f"worker-{self._connection.sharing.worker}.state"), self._connection.warn)
 
     def join(self, returning: bool, folder: str | None, compare_start: Callable[[], None]) -> None:
         """Restores the state for this process's first round.
@@ -123,10 +169,12 @@ class Recovery:
         """
         connection, rounds = self._connection, self._rounds
         worker, round = connection.sharing.worker, connection.round
-        if folder:
-            self._files = StateFiles(os.path.join(folder, f"worker-{worker}.state"), connection.warn)
+        self._use_folder(folder)
         generators.seed_all(connection.sharing.seed, connection.sharing.rank, round)
-        own = self._files.newest(round, self._peers.devices) if round > connection.first_round else None
+        if self._read and self._read[0] <= round:  # Else the run has returned to a checkpoint since.
+            own = self._read[1]
+        else:
+            own = self._files.newest(round, self._peers.devices) if round > connection.first_round else None
         exact = round == connection.first_round or bool(own and own["round"] == round) or connection.sampled and not returning
         if own and exact:
             self._restore(own)
@@ -141,7 +189,7 @@ class Recovery:
                 if own
                 else f"Worker {worker} begins its training loop anew in round {round}: it has no saved state."
             )
-        connection.joined = True
+        connection.joined, self._read, self._prepared = True, None, None
         if own and own["round"] == round:
             rounds.taken, rounds.unsent = own.get("taken", 0), own.get("unsent", 0)
             if own.get("model") and not returning and rounds.restore(own["model"]):
@@ -167,7 +215,7 @@ class Recovery:
         if connection.missed and not self.target:
             connection.missed = connection.joined = False
             self._copy_peer(None if self._objects.sharded else checkpoint.states_of(self._objects.all), is_ahead)
-            connection.joined = True
+            connection.joined, self._prepared = True, None
             self._load_buffers()
 
     def _copy_peer(self, own: Mapping[str, Any] | None, is_ahead: Callable[[Position], bool]) -> bool:
@@ -177,6 +225,7 @@ class Recovery:
         """
         connection, rounds = self._connection, self._rounds
         worker, finished = connection.sharing.worker, False
+        own, whose = self._prepared or (own, "its own")
         for peer in self._peers.others:
             saved = self._peers.fetch(peer, "moments", own is None)
             finished |= bool(saved and "left" in saved)
@@ -188,11 +237,7 @@ class Recovery:
                 saved["states"][name]["state"] = own[name]["state"] if own and name in own else {}
             self._restore(saved)
             self._meetings.restored_step = self._position.step
-            moments = "its own" if "without_moments" in saved else "that worker's"
-            connection.warn(
-                f"Worker {worker} has missed steps. It continues in round {saved['round']} at step {self._position.step}, as"
-                f" worker {peer} does, with {moments} moments of the optimizer."
-            )
+            self._announce(saved["round"], peer, whose if "without_moments" in saved else "that worker's")
             # The peer has replied at the end of its round. Until that round this worker sends no change.
             while connection.round < saved["round"] <= connection.round + connection.sharing.workers and not connection.ended:
                 rounds.exchange_now()
@@ -202,6 +247,15 @@ class Recovery:
             connection.warn(f"Worker {worker} has missed the last steps: it came back when the others had finished.")
             self._meetings.leave()
         return finished
+
+    def _announce(self, round: int, peer: int, whose: str) -> None:
+        """A worker that was prepared without any state of its own is a late machine, which is no reason for a warning."""
+        worker = self._connection.sharing.worker
+        place = f"in round {round} at step {self._position.step}, as worker {peer} does, with {whose} moments of the optimizer."
+        if self._read and not self._read[1]:
+            self._connection.tell({"understood": f"Worker {worker} takes part from now on. It begins {place}"})
+        else:
+            self._connection.warn(f"Worker {worker} has missed steps. It continues {place}")
 
     def _restore(self, saved: SavedState) -> None:
         if group.current.process:

@@ -28,6 +28,8 @@ PREPARE_FIRST = "give accelerator.prepare all models and optimizers before the f
 class AccelerateMeetings(TrainerLoop):
     """Each meeting has a name, so workers that make different calls are refused."""
 
+    resumes = False
+
     def __init__(self, accelerator: Any) -> None:
         super().__init__(accelerator)
         self.in_step = False  # whether the script has a training batch, and has not called the optimizer yet

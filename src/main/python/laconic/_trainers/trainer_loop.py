@@ -33,6 +33,9 @@ Method = Callable[..., Any]
 class TrainerLoop:
     """A subclass connects one library's trainer. `state_dict` has the trainer's position after its last step."""
 
+    resumes = True
+    """Whether a new process of the script can go on from a saved position."""
+
     def __init__(self, trainer: Any) -> None:
         if "LACONIC_RANK" not in os.environ:
             raise UsageError(f"{INTERFACE} needs a script that Laconic starts: name the script in place of the socket")
@@ -98,6 +101,7 @@ class TrainerLoop:
             raise UsageError(f"a script trains once: a trainer of {INTERFACE} cannot train again")
         loop.objects.named.update(objects)
         loop.start(True, None)
+        loop.recovery.needs_restart = self.resumes
         if checkpoint and not self.restored and not loop.ended:
             self.refuse(
                 f"the trainer is to resume from {checkpoint}: leave that out, because Laconic continues a run by itself;"

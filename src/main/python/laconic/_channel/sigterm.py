@@ -1,0 +1,32 @@
+"""Keeps a script alive after SIGTERM. A shutdown sends the signal to all processes, and the JVM still needs the script's last steps."""
+
+from __future__ import annotations
+
+import os
+import signal
+import threading
+
+GRACE_SECONDS = 30
+
+received = False
+
+
+def postpone() -> None:
+    """Call it before the script begins, so that the script's own handler replaces this one."""
+    if os.environ.get("LACONIC_DEPARTS"):
+        signal.signal(signal.SIGTERM, _on_signal)
+        os.register_at_fork(after_in_child=_restore_default)  # A pool of processes ends its members by SIGTERM.
+
+
+def _on_signal(*_: object) -> None:
+    global received
+    received = True
+    signal.signal(signal.SIGCHLD, signal.SIG_DFL)  # Else torch raises an error in any line when a loader's process dies.
+    timer = threading.Timer(GRACE_SECONDS, os._exit, [128 + signal.SIGTERM])
+    timer.daemon = True
+    timer.start()
+
+
+def _restore_default() -> None:
+    if signal.getsignal(signal.SIGTERM) is _on_signal:
+        signal.signal(signal.SIGTERM, signal.SIG_DFL)

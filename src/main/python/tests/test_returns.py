@@ -1,0 +1,126 @@
+"""Tests of workers that come late, return in the background, or depart."""
+
+from __future__ import annotations
+
+import os
+import signal
+
+import numpy as np
+import pytest
+from nets import torch
+
+# isort: split
+from scripts import script
+from test_trainers import HUGGING_FACE, lightning
+
+ADAM = """
+    laconic._loop.moments.PIECE_BYTES = 40
+    optimizer = torch.optim.Adam(model.parameters())
+    step = toy.step
+    def recording(optimizer):
+        toy.record(before=[optimizer.state.get(p) for p in model.parameters()])
+        step(optimizer)
+    toy.step = recording
+"""
+
+
+def adam(interface="sync", recent=50):
+    imports = f"\n    import laconic._loop.recovery\n    laconic._loop.recovery.RECENT_ROUNDS = {recent}"
+    return script(imports + ADAM, interface=interface, epochs=3)
+
+
+def first(round, rank, field):
+    return next(each[field] for each in round[rank] if field in each)
+
+
+def rounded(values):
+    return torch.tensor(values).bfloat16().tolist()
+
+
+def assert_copied(run, round, of_round):
+    """Worker 1 begins a round with the moments with which worker 0 began an earlier one."""
+    for own, other in zip(first(run.rounds[round], 1, "before"), first(run.rounds[of_round], 0, "before")):
+        assert own == {"step": 2 * of_round, "exp_avg": rounded(other["exp_avg"]), "exp_avg_sq": rounded(other["exp_avg_sq"])}
+
+
+@pytest.mark.parametrize("interface", ["sync", "steps"])
+def test_a_late_worker_copies_the_moments_in_pieces_and_causes_no_warning(new_run, interface):
+    run = new_run(adam(interface)).start(0).train(2).start(1, returning=True).prepare_return(1).train().finish()
+    assert_copied(run, 3, 2)
+    sizes = [len(each) for each in run.pieces[1:]]
+    assert sum(sizes) == 4 * len(run.x) and max(sizes) == 40
+    assert not run.warnings and run.codes == {0: 0, 1: 0} and len(run.rounds) == 6
+    assert [each for each in run.understood if each.startswith("Worker")] == [
+        "Worker 1 takes part from now on. It begins in round 3 at step 6, as worker 0 does, with worker 0's moments of the optimizer."
+    ]
+
+
+def test_a_returning_worker_reads_its_recent_state_before_its_first_round(new_run):
+    run = new_run(adam()).start().train(1)
+    run.request("keep")
+    run.train(1).kill(1)
+    run.start(1, returning=True).prepare_return(1)
+    (run.folder / "worker-1.state-1").unlink()
+    run.train().finish()
+    assert not run.pieces and first(run.rounds[3], 1, "before") == first(run.rounds[1], 1, "before")
+
+
+def test_a_live_worker_with_old_moments_copies_a_peers(new_run):
+    run = new_run(adam(recent=0)).start().train(1).train(2, without=[1]).prepare_return(1).train().finish()
+    assert run.pieces and run.codes == {0: 0, 1: 0}
+    assert_copied(run, 5, 3)
+
+
+def test_a_worker_without_a_peer_is_prepared_all_the_same(new_run):
+    run = new_run(adam()).start(0).train(2)
+    run.kill()
+    run.start(1, returning=True).prepare_return(1).train(1).finish()
+    assert run.warnings == ["Worker 1 begins its training loop anew in round 2: it has no saved state."]
+
+
+@pytest.mark.parametrize("text", [HUGGING_FACE, lightning()], ids=["hugging_face", "lightning"])
+@pytest.mark.parametrize("late", [True, False])
+def test_a_late_or_live_trainer_goes_on_at_the_others_step(new_run, text, late):
+    run = new_run(text)
+    if late:
+        run.start(0).train(3).start(1, returning=True)
+    else:
+        run.start().train(1).train(2, without=[1])
+    run.prepare_return(1).train().finish()
+    assert run.codes == {0: 0, 1: 0} and len(run.warnings) == (not late)
+    assert [each["step"] for each in run.statuses[1] if each["steps"]][-2:] == [10, 12]
+    assert sum(each["steps"] for each in run.statuses[1]) == (4 if late else 6)
+
+
+@pytest.mark.parametrize("interface", ["sync", "steps"])
+@pytest.mark.parametrize("settings, owed", [({}, 0), ({"fragments": 3}, 2), ({"fragments": 3, "delay": 1}, 3)])
+def test_a_departing_worker_reports_a_turn_and_nobody_waits_for_it(new_run, interface, settings, owed):
+    text = script(epoch="run.average()" * (interface == "sync"), interface=interface)
+    run = new_run(text, **settings).start().train(1)
+    os.kill(run.workers[1].pid, signal.SIGTERM)
+    assert not run.train(owed, departing=[1]).departed
+    assert run.train(1, departing=[1]).departed == {1}
+    run.train(20, departing=[1])
+    assert len(run.records(0, "rows")) == 8 and len(run.records(1, "rows")) == 2 + settings.get("delay", 0)
+    assert not any("left" in answers[1] for answers in run.answers)
+    assert run.workers.pop(1).end() == 0 and run.output(1) == "" and not run.new_records(1)
+    assert torch.load(run.folder / "worker-1.state", weights_only=False)["position"]["step"] == 2 + settings.get("delay", 0)
+    assert run.train().finish().codes == {0: 0}
+
+
+def test_lightning_departs_although_it_stops_at_sigterm(new_run):
+    kill = "type('Kill', (Callback,), {'on_train_batch_start': lambda *given: toy.rank() and given[4] == 2 and os.kill(os.getpid(), 15)})()"
+    run = new_run(lightning(kill)).start().train(4)
+    assert run.departed == {1} and not any("left" in answers[1] for answers in run.answers)
+    assert np.sum([each["steps"] for each in run.statuses[1]]) == 3
+    assert run.workers.pop(1).end() == 0 and "Traceback" not in run.output(1)
+    assert run.train().finish().codes == {0: 0}
+
+
+def test_a_worker_departs_when_sigterm_has_killed_its_loaders_processes(new_run):
+    loader = "DataLoader(toy.numbered(64), 2, num_workers=1, timeout=60)"
+    run = new_run(script(loader=loader)).start().train(1)
+    os.killpg(run.workers[1].pid, signal.SIGTERM)
+    assert run.train(5).departed == {1} and not run.errors
+    assert run.workers.pop(1).end() == 0
+    assert run.train().finish().codes == {0: 0}
