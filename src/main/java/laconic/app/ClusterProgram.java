@@ -218,6 +218,12 @@ final class ClusterProgram implements Program.Assembler {
         return interrupted.orElse(null);
     }
 
+    /** As {@link Trial#depart}. */
+    CompletableFuture<Void> depart() {
+        Trial trial = hosted.get();
+        return trial == null ? CompletableFuture.completedFuture(null) : trial.depart();
+    }
+
     @Override
     public void write(String text, List<Report> reports, Path directory) throws IOException {
         try (Trial trial = trial(text, List.of())) {

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import laconic.app.terminal.ProgressLine;
@@ -45,6 +46,9 @@ final class JoinCommand extends Subcommand {
 
     /** How long a run that fails at once waits for the other machines, to notify them. */
     private static final Duration LATE_MEMBER_TIMEOUT = Duration.ofSeconds(30);
+
+    /** Kubernetes and the shortest notices of spot instances give 30 s. */
+    private static final long DEPARTURE_SECONDS = 27;
 
     private static final long POLL_MILLIS = 200;
 
@@ -393,7 +397,15 @@ final class JoinCommand extends Subcommand {
     }
 
     /** Handles a signal. Leaving in order lets the other members continue at once. */
-    private static void leave(ClusterMember member) {
+    private void leave(ClusterMember member) {
+        if (member.isReady() && !member.dismissal().isDone()) {
+            notices.accept("told to leave: sending the last steps, and handing over this machine's part of the server");
+            try {
+                workers.depart().orTimeout(DEPARTURE_SECONDS, TimeUnit.SECONDS).join();
+            } catch (CompletionException e) {
+                notices.accept("leaving after " + DEPARTURE_SECONDS + " s, although the handover is not complete");
+            }
+        }
         member.leave();
         member.await();
     }

@@ -27,6 +27,8 @@ final class LoopModel extends WorkerModel<LoopModel.Result> {
     private final LocalStepPlan plan;
     private final LoopVector vector;
     private boolean checkpointed;
+    /** Null unless the worker is returning in the background. */
+    private CompletableFuture<Void> prepared;
 
     LoopModel(ModelProcesses processes, ScriptEvaluator evaluator, int worker, LocalStepPlan plan) {
         super(processes, evaluator, worker);
@@ -44,6 +46,7 @@ final class LoopModel extends WorkerModel<LoopModel.Result> {
                 each.result().copy = Oracle.Gradient.of(displacement);
             }
         }
+        prepared = null;
         Map<String, Object> fields = new HashMap<>(vector.prepare(round, x, z));
         fields.put("delay", plan.delay());
         if (checkpointed) {
@@ -81,7 +84,18 @@ final class LoopModel extends WorkerModel<LoopModel.Result> {
 
     @Override
     CompletableFuture<?> obstacle() {
+        if (prepared != null && !prepared.isDone()) {
+            return prepared;
+        }
         return vector.pendingRequest().isDone() ? null : vector.pendingRequest();
+    }
+
+    @Override
+    public boolean prepareReturn(long round) {
+        if (prepared == null) {
+            prepared = processes.loop(worker).prepareReturn(Math.max(0, round));
+        }
+        return prepared.isDone();
     }
 
     @Override

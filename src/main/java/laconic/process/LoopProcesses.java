@@ -1,6 +1,7 @@
 package laconic.process;
 
 import java.io.IOException;
+import java.util.Collection;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
@@ -83,7 +84,7 @@ final class LoopProcesses implements ModelProcesses.Backend {
         return loops.get(worker);
     }
 
-    Iterable<TrainingLoop> loops() {
+    Collection<TrainingLoop> loops() {
         return loops.values();
     }
 

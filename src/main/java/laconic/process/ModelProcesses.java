@@ -232,6 +232,14 @@ public final class ModelProcesses implements AutoCloseable {
                 : CompletableFuture.completedFuture(null);
     }
 
+    /** As {@link TrainingLoop#depart}, for all local training loops. */
+    public CompletableFuture<Void> depart() {
+        return kind instanceof LoopProcesses all
+                ? CompletableFuture.allOf(
+                        all.loops().stream().map(TrainingLoop::depart).toArray(CompletableFuture[]::new))
+                : CompletableFuture.completedFuture(null);
+    }
+
     /** The number of workers in the whole run. */
     int workers() {
         return launcher.setup().workers();

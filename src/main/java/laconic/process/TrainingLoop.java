@@ -49,6 +49,9 @@ public final class TrainingLoop implements RoundSettings.Worker {
     /** How long an export waits for a worker that is between two rounds. */
     private static final long NEXT_ROUND_SECONDS = 30;
 
+    /** How long a departing script may take to report its steps. */
+    private static final long LAST_TURN_SECONDS = 12;
+
     /** A round's model, which the worker may overwrite. {@code replaced} completes when the next round begins. */
     private record Newest(long round, Parameters x, CompletableFuture<Void> replaced) {}
 
@@ -71,6 +74,8 @@ public final class TrainingLoop implements RoundSettings.Worker {
     private volatile long reportedNanos;
 
     private final AtomicReference<TimeSpent> unreported = new AtomicReference<>(TimeSpent.NONE);
+    private final CompletableFuture<Void> left = new CompletableFuture<>();
+    private volatile boolean leaving;
     private volatile RemoteCalls calls;
     private volatile Newest newest;
     /** The run's initial model x⁰; null until this JVM has it. */
@@ -135,20 +140,38 @@ public final class TrainingLoop implements RoundSettings.Worker {
      * @param round the run's present round
      * @return never fails: the first round repeats what is left undone
      */
-    public CompletableFuture<Void> prepareReturn(long round) {
+    CompletableFuture<Void> prepareReturn(long round) {
         return CompletableFuture.allOf(process.prepareReturn(worker, round), prepareVectors.get())
                 .exceptionally(e -> null);
     }
 
     /**
-     * Makes the script report all its steps, and take no more. That needs further rounds: the open one, a turn, and the request of the
-     * next. So the caller must limit its wait. Afterwards the script answers rounds without steps until it is closed. If the script
-     * has died, a request for steps gets no reply until then.
+     * Makes the script report all its steps, which takes a turn of rounds without steps. The node then hands over its slices. The script
+     * answers further rounds without steps until it is closed.
      *
-     * @return never fails; also completes if the script is dead, has finished, or has not begun
+     * @return completes when the worker can go; the caller must limit its wait
      */
-    public CompletableFuture<Void> depart() {
-        return process.depart();
+    CompletableFuture<Void> depart() {
+        process.depart()
+                .completeOnTimeout(null, LAST_TURN_SECONDS, TimeUnit.SECONDS)
+                .thenRun(() -> {
+                    leaving = true;
+                    if (calls == null) {
+                        onLeft();
+                    } else {
+                        calls.wake();
+                    }
+                });
+        return left.copy();
+    }
+
+    /** Whether the node is to leave, and has not finished that. */
+    public boolean isLeaving() {
+        return leaving && !left.isDone();
+    }
+
+    public void onLeft() {
+        left.complete(null);
     }
 
     private void announceDevices(List<byte[]> replies) {

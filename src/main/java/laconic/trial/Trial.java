@@ -398,6 +398,13 @@ public final class Trial implements NodeFactory {
                 : script.processes().newestModel(after);
     }
 
+    /** For a machine that is told to leave: completes when its training loops have handed over what the run needs of them. */
+    public CompletableFuture<Void> depart() {
+        return script == null
+                ? CompletableFuture.completedFuture(null)
+                : script.processes().depart();
+    }
+
     @Override
     public void releaseResources() {
         if (script != null) {

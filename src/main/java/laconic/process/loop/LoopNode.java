@@ -186,6 +186,9 @@ public final class LoopNode implements Node {
             calls.flush(out);
         }
         event.run();
+        if (loop.isLeaving() && node.leave(observedOutbox)) {
+            loop.onLeft();
+        }
         checkFinalModel.run();
         work.forEach(each -> out.wakeWhenDone(callback(each), RemoteCalls.FLUSH));
         work.clear();
