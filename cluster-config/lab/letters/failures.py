@@ -21,17 +21,18 @@ from terms import HOSTS, LINKS, STEP_SECONDS
 HERE = Path(__file__).resolve().parent
 LACONIC = os.environ.get("LACONIC", str(HERE.parents[2] / "laconic"))
 VICTIMS = {"none": [], "worker": [2], "server": [0], "all": list(range(HOSTS))}
-SOAK_EVERY_SECONDS, CUT_SECONDS, SOAK_FAULTS = 120, 30, 10
-TIME_LIMIT_SECONDS = 3600
+TIME_LIMIT_SECONDS = 2 * 3600
 
 
 class Hosts:
-    def __init__(self, text: Path, out: Path, steps: int) -> None:
-        self._out, self._times = out, out / "steps.txt"
+    def __init__(self, text: Path, out: Path, steps: int, step_seconds: float) -> None:
+        out.mkdir(parents=True)
+        subprocess.run([LACONIC, "--version"], check=True, stdout=subprocess.DEVNULL)  # compiles if needed, which the hosts cannot
+        self._out, self._times, self._seconds = out.resolve(), out.resolve() / "steps.txt", steps * step_seconds
         self._command = [LACONIC, "join", "--server", f"{network.address(0)}:2551", "--members", str(HOSTS), "--plaintext"]
-        self._command += [str(HERE / "survivor.py"), str(text), str(steps), str(self._times)]
-        self._deadline = time.monotonic() + TIME_LIMIT_SECONDS
-        self.began = time.monotonic()
+        self._command += [str(HERE / "survivor.py"), str(text.resolve()), str(steps), str(self._times), str(step_seconds)]
+        self._began = time.monotonic()
+        self._deadline = self._began + TIME_LIMIT_SECONDS
         self.processes = [self._start(rank) for rank in range(HOSTS)]
 
     def _start(self, rank: int) -> subprocess.Popen[bytes]:
@@ -45,8 +46,13 @@ class Hosts:
     def kill_and_start(self, ranks: list[int]) -> None:
         for rank in ranks:
             network.kill(network.namespace(rank))
+        self.start_again(ranks)
+
+    def start_again(self, ranks: list[int]) -> None:
+        """When the commands of these hosts have ended."""
         for rank in ranks:
-            self.processes[rank].wait()
+            self.processes[rank].wait(max(1, self._deadline - time.monotonic()))
+        for rank in ranks:
             self.processes[rank] = self._start(rank)
 
     def steps(self) -> list[tuple[int, float]]:
@@ -76,51 +82,31 @@ class Hosts:
                 disk += file.stat().st_size
         return f"{memory / 1e3:4.0f} MB, {files:3} files, {disk / 1e6:4.1f} MB on disk"
 
-
-def soak(hosts: Hosts) -> None:
-    """Host 1 is cut off, and hosts 2 and 3 are killed, in turn. So the processes of hosts 0 and 1 live through the whole run."""
-    began = time.monotonic()
-    for fault in range(SOAK_FAULTS + 1):
-        time.sleep(max(0, began + (fault + 0.3) * SOAK_EVERY_SECONDS - time.monotonic()))
-        print(f"{time.monotonic() - began:4.0f} s:", " | ".join(map(hosts.usage, (0, 1))), flush=True)
-        if fault == SOAK_FAULTS or hosts.processes[0].poll() is not None:
-            return
-        if fault % 2:
-            network.plug(1, connected=False)
-            time.sleep(CUT_SECONDS)
-            network.plug(1, connected=True)
-        else:
-            hosts.kill_and_start([2 + fault // 2 % 2])
+    def result(self, codes: list[int]) -> str:
+        taken = self.steps()
+        seconds = taken[-1][1] - taken[0][1]
+        losses = re.findall(r"test loss \S+", (self._out / "host-0.log").read_text())
+        return (
+            f"exit codes {codes}, {losses[-1] if losses else 'no test loss'}; first step after {taken[0][1] - self._began:.0f} s,"
+            f" then {seconds:.0f} s, of which {seconds - self._seconds:.0f} s were no progress"
+        )
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("text", type=Path, help="as for letters.sh")
     parser.add_argument("out", type=Path, help="a new folder for the logs and the hosts' disks")
-    parser.add_argument("fault", choices=[*VICTIMS, "soak"], help="who is killed after two fifths of the steps; soak: somebody every two minutes")
+    parser.add_argument("fault", choices=VICTIMS, help="who is killed after two fifths of the steps")
     parser.add_argument("--link", choices=LINKS, default="2", help="bits for each parameter and step (default: 2)")
-    parser.add_argument("--steps", type=int, help="by default 1000, and 7000 for soak")
+    parser.add_argument("--steps", type=int, default=1000, help="(default: 1000)")
     args = parser.parse_args()
-    steps = args.steps or (7000 if args.fault == "soak" else 1000)
-    args.out.mkdir(parents=True)
-    subprocess.run([LACONIC, "--version"], check=True, stdout=subprocess.DEVNULL)  # compiles if needed, which the hosts cannot
     with network.hosts():
         network.limit(LINKS[args.link])
-        hosts = Hosts(args.text.resolve(), args.out.resolve(), steps)
-        hosts.await_step(0)
-        if args.fault == "soak":
-            soak(hosts)
-        else:
-            hosts.await_step(2 * steps // 5)
-            hosts.kill_and_start(VICTIMS[args.fault])
+        hosts = Hosts(args.text, args.out, args.steps, STEP_SECONDS)
+        hosts.await_step(2 * args.steps // 5)
+        hosts.kill_and_start(VICTIMS[args.fault])
         codes = hosts.exit_codes()
-    taken = hosts.steps()
-    seconds = taken[-1][1] - taken[0][1]
-    losses = re.findall(r"test loss \S+", (args.out / "host-0.log").read_text())
-    print(
-        f"{args.fault}: exit codes {codes}, {losses[-1] if losses else 'no test loss'}; first step after {taken[0][1] - hosts.began:.0f} s,"
-        f" then {seconds:.0f} s, of which {seconds - steps * STEP_SECONDS:.0f} s were no progress"
-    )
+    print(f"{args.fault}: {hosts.result(codes)}")
     sys.exit(any(codes))
 
 

@@ -44,6 +44,11 @@ def plug(rank: int, connected: bool) -> None:
     _call(f"ip -n {SWITCH} link set port-{rank} {'master bridge' if connected else 'nomaster'}")
 
 
+def reset(rank: int) -> None:
+    """Breaks all connections of a host."""
+    _call(f"ip netns exec {namespace(rank)} ss -K state established")
+
+
 def _remove(name: str) -> None:
     kill(name)
     _call(f"ip netns del {name}")

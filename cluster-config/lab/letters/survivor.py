@@ -1,4 +1,4 @@
-"""The script of failures.py. Its arguments are the text, the number of steps, and a file to which rank 0 appends each step's time."""
+"""The script of failures.py. Its arguments: the text, the steps, a file to which rank 0 appends each step's time, and a step's seconds."""
 
 import os
 import sys
@@ -7,15 +7,14 @@ from pathlib import Path
 
 import laconic
 from model import Trainer
-from terms import STEP_SECONDS
 
 trainer = Trainer(Path(sys.argv[1]), 1, int(sys.argv[2]), int(os.environ["LACONIC_RANK"]))
 with laconic.sync(trainer.model, trainer.optimizer) as run, open(sys.argv[3], "a", buffering=1) as times:
-    for step in range(run.step, trainer.budget):
+    for step in run.steps(trainer.budget):
         began = time.monotonic()
         trainer.seek(step)
         trainer.backward(trainer.loss())
-        time.sleep(max(0, began + STEP_SECONDS - time.monotonic()))
+        time.sleep(max(0, began + float(sys.argv[4]) - time.monotonic()))
         trainer.update()
         if run.rank == 0:
             print(step, time.monotonic(), file=times)

@@ -1,0 +1,86 @@
+#!/usr/bin/env python3
+"""Trains the race's model on four hosts for an hour, with a failure every three minutes. It needs root and PyTorch.
+
+The failures are drawn from kill, SIGTERM, a cut of 30 s, and a reset of all connections. Each kind hits the server's host and another one.
+A host whose command has ended gets it again. With --calm nothing fails, which gives the loss to compare with.
+
+Host 1 is never killed, and the server gets SIGTERM only in the first half. So host 1 lives through the second half, and a leak shows in its
+memory, files or disk. They are printed before each failure.
+"""
+
+from __future__ import annotations
+
+import argparse
+import random
+import signal
+import sys
+import time
+from pathlib import Path
+
+import network
+from failures import Hosts
+from terms import HOSTS, LINKS
+
+KINDS = "kill", "sigterm", "cut", "reset"
+CUT_SECONDS = 30
+STEP_SECONDS = 0.5
+
+
+def draw(count: int, seed: int) -> list[tuple[str, int]]:
+    """The kind and the host of each failure."""
+    chance = random.Random(seed)
+
+    def victim(kind: str) -> int:
+        return chance.randrange(2 if kind in ("kill", "sigterm") else 1, HOSTS)
+
+    failures = [(kind, host) for kind in KINDS for host in (0, victim(kind))]
+    failures += [(kind, victim(kind)) for kind in chance.choices(KINDS, k=count - len(failures))]
+    chance.shuffle(failures)
+    failures.remove(("sigterm", 0))
+    failures.insert(chance.randrange(count // 3), ("sigterm", 0))
+    return failures
+
+
+def inject(kind: str, host: int, hosts: Hosts) -> None:
+    if kind == "kill":
+        hosts.kill_and_start([host])
+    elif kind == "sigterm":
+        hosts.processes[host].send_signal(signal.SIGTERM)
+        hosts.start_again(list(range(HOSTS)) if host == 0 else [host])  # The server dismisses all members.
+    elif kind == "cut":
+        network.plug(host, connected=False)
+        time.sleep(CUT_SECONDS)
+        network.plug(host, connected=True)
+    else:
+        network.reset(host)
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("text", type=Path, help="as for letters.sh")
+    parser.add_argument("out", type=Path, help="a new folder for the logs and the hosts' disks")
+    parser.add_argument("--calm", action="store_true", help="nothing fails")
+    parser.add_argument("--failures", type=int, default=20, choices=range(8, 1000), metavar="N", help="at least 8 (default: 20)")
+    parser.add_argument("--every", type=float, default=180, help="seconds between two failures (default: 180)")
+    parser.add_argument("--steps", type=int, default=6600, help="of half a second each (default: 6600)")
+    parser.add_argument("--seed", type=int, default=1, help="of the failures (default: 1)")
+    args = parser.parse_args()
+    with network.hosts():
+        network.limit(LINKS["2"])
+        hosts = Hosts(args.text, args.out, args.steps, STEP_SECONDS)
+        hosts.await_step(0)
+        began = time.monotonic()
+        for k, (kind, host) in enumerate([] if args.calm else draw(args.failures, args.seed)):
+            time.sleep(max(0, began + (k + 0.2) * args.every - time.monotonic()))
+            if any(process.poll() is not None for process in hosts.processes):
+                break
+            usage = " | ".join(map(hosts.usage, range(HOSTS)))
+            print(f"{time.monotonic() - began:4.0f} s, step {hosts.steps()[-1][0]:4}: {usage} | {kind} of host {host}", flush=True)
+            inject(kind, host, hosts)
+        codes = hosts.exit_codes()
+    print(hosts.result(codes))
+    sys.exit(any(codes))
+
+
+if __name__ == "__main__":
+    main()
