@@ -60,7 +60,8 @@ final class ClusterProgram implements Program.Assembler {
 
     private Optional<Report.ModelFile> interrupted;
     private volatile boolean besideServer;
-    private volatile String firstMember = "";
+    private volatile List<String> firstMembers = List.of();
+    private volatile int membersMax;
     /** Null without a token. */
     private volatile Site site;
     /** Null except in {@code laconic join}. */
@@ -107,14 +108,25 @@ final class ClusterProgram implements Program.Assembler {
         }
     }
 
-    /** Assigns worker 0 to {@code member}, which runs in the server's JVM. */
-    void assignFirstWorker(String member) {
-        firstMember = member;
+    /** Assigns the first workers to these members, of which the first runs in the server's JVM. */
+    void assignFirstWorkers(List<String> members) {
+        firstMembers = members;
     }
 
     @Override
-    public String firstMember() {
-        return firstMember;
+    public List<String> firstMembers() {
+        return firstMembers;
+    }
+
+    /** The server of {@code laconic join} refuses further members. */
+    ClusterProgram admitting(int members) {
+        membersMax = members;
+        return this;
+    }
+
+    @Override
+    public int membersMax() {
+        return membersMax;
     }
 
     /** Error messages omit the line number: it refers to the completed text, which the author has never seen. */

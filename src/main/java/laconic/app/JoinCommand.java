@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -18,6 +19,7 @@ import laconic.cluster.member.ClusterMember;
 import laconic.cluster.member.MemberConfig;
 import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.protocol.Control;
+import laconic.cluster.rules.Roster;
 import laconic.cluster.site.FirstSite;
 import laconic.cluster.site.Invitation;
 import laconic.cluster.site.JoinedSite;
@@ -50,6 +52,9 @@ final class JoinCommand extends Subcommand {
     /** Kubernetes and the shortest notices of spot instances give 30 s. */
     private static final long DEPARTURE_SECONDS = 27;
 
+    /** A run with enough members waits so long after each arrival, for machines that were started together. */
+    private static final Duration NEXT_MEMBER_TIMEOUT = Duration.ofSeconds(3);
+
     private static final long POLL_MILLIS = 200;
 
     @Mixin
@@ -65,8 +70,9 @@ final class JoinCommand extends Subcommand {
             names = "--members",
             paramLabel = "N",
             description =
-                    "Processes on all machines; the run waits for all. A machine with a token learns it from the first.")
-    private Integer members;
+                    "Processes on all machines; the run waits for all. With a range such as 2..8 it begins with two, and takes in up to"
+                            + " eight. A machine with a token learns it from the first.")
+    private String typedMembers;
 
     @Option(
             names = "--out",
@@ -89,6 +95,9 @@ final class JoinCommand extends Subcommand {
                     "This machine runs its own script and arguments, even if the server has others. The run warns of the difference.")
     private boolean allowDifferent;
 
+    /** Null until a machine with a token has learnt them. */
+    private MemberRange members;
+
     private Consumer<String> notices;
     private TrainingCheck check;
     private JoinMembers settings;
@@ -102,12 +111,10 @@ final class JoinCommand extends Subcommand {
     public Integer call() throws Exception {
         place.check();
         Token token = place.token();
-        if (members == null ? token == null : members < 1) {
-            throw new BadInputException(
-                    members == null
-                            ? "--members N is missing: the number of machines that the run waits for"
-                            : "--members " + members + " is not allowed; it must be at least 1");
+        if (typedMembers == null && token == null) {
+            throw new BadInputException("--members N is missing: the number of machines that the run waits for");
         }
+        members = typedMembers == null ? null : MemberRange.parse(typedMembers);
         notices = ProgressLine.notices(false, err());
         return token != null ? joinWith(token) : place.invite() != null ? invite() : joinByAddress();
     }
@@ -125,7 +132,7 @@ final class JoinCommand extends Subcommand {
                         ClusterMember.start(settings.worker(), Version.text(), workers), new CompletableFuture<>());
             }
             try (JoinState state = JoinState.open(checked, members, out, anew)) {
-                return serve(checked, false, state);
+                return serve(checked, members.grows() && leavesSharesOpen(checked), state);
             }
         }
     }
@@ -139,18 +146,23 @@ final class JoinCommand extends Subcommand {
                 site = first;
                 settings = JoinMembers.in(first);
                 workers.in(first);
-                if (members > 1) {
+                if (members.max() > 1) {
                     out().println("On each other machine, run:");
                     out().println("  " + commandOfOthers(invitation.token(place.invite())));
                     out().flush();
                 }
                 // The automatic settings would give a slice to every worker, also behind a router.
-                boolean hasShares = given.settings().get(ExperimentKeys.SLICE_SHARES) != null;
-                return given.isAutomatic() && given.slices() == given.workers() && !hasShares
+                return leavesSharesOpen(given)
                         ? serve(experiment(SliceShares.overrides(SliceShares.ofFirst(given.workers()))), true, state)
                         : serve(given, false, state);
             }
         }
+    }
+
+    private static boolean leavesSharesOpen(Experiment given) {
+        return given.isAutomatic()
+                && given.slices() == given.workers()
+                && given.settings().get(ExperimentKeys.SLICE_SHARES) == null;
     }
 
     private String commandOfOthers(Token token) {
@@ -169,8 +181,8 @@ final class JoinCommand extends Subcommand {
     }
 
     private int joinWith(Token token) throws Exception {
-        Integer typed = members;
-        members = typed == null ? 2 : typed;
+        MemberRange typed = members;
+        members = typed == null ? new MemberRange(2, 2) : typed;
         experiment(List.of()); // Bad input is refused before any wait. The number of members may still change it.
         try (JoinedSite joined = JoinedSite.open(
                 token, place.listen(), JoinMembers.ofEnvironment().joinTimeout(), notices)) {
@@ -192,14 +204,29 @@ final class JoinCommand extends Subcommand {
     private Experiment experiment(List<String> more) {
         List<String> overrides = new ArrayList<>();
         if (experiment.named() && ExperimentOptions.isScript(experiment.file())) {
-            overrides.add("workers=" + members);
+            overrides.add("workers=" + members.max());
         }
         if (!arguments.isEmpty()) {
             overrides.add(ExperimentOptions.scriptArguments(arguments));
         }
         overrides.addAll(experiment.overrides());
+        if (members.grows()) {
+            Experiment given =
+                    ExperimentOptions.of(experiment.file(), overrides).readForCluster();
+            overrides.addAll(members.overrides(given.workers()));
+            checkSlices(given);
+        }
         overrides.addAll(more);
         return ExperimentOptions.of(experiment.file(), overrides).readForCluster();
+    }
+
+    /** Refuses a slice whose worker may never come. */
+    private void checkSlices(Experiment given) {
+        int certain = Roster.bounds(given.workers(), members.max())[members.min()];
+        if (!leavesSharesOpen(given) && Collections.max(given.sliceLayout().hosts()) >= certain) {
+            throw new BadInputException("--members " + members + " may begin with " + certain
+                    + " workers, so only these can serve slices; give the others 0 in slice-shares");
+        }
     }
 
     private void prepareWorkers(Experiment checked, MemberConfig config) {
@@ -222,7 +249,7 @@ final class JoinCommand extends Subcommand {
     /**
      * Runs the server and this process's workers.
      *
-     * @param choosesSlices whether the slices follow the machines' links. {@code checked} then has all on this machine
+     * @param choosesSlices whether the slices follow the machines that are there, and with a token their links
      */
     private int serve(Experiment checked, boolean choosesSlices, JoinState state) throws Exception {
         workers.besideServer();
@@ -231,7 +258,8 @@ final class JoinCommand extends Subcommand {
                 () -> completed(checked, state), task -> new Thread(task, "laconic-script").start());
         ClusterProgram hubs = new ClusterProgram(false, settings.isPersistent(), null)
                 .in(site)
-                .checking(check);
+                .checking(check)
+                .admitting(members.max());
         ClusterMember hub = ClusterMember.start(settings.server(state.server()), Version.text(), hubs);
         long listens = System.nanoTime();
         Thread interruption = new Thread(() -> interrupted(hub), "laconic-leave");
@@ -241,14 +269,22 @@ final class JoinCommand extends Subcommand {
         try {
             MemberConfig beside = settings.workerBesideServer();
             own = ClusterMember.start(beside, Version.text(), workers);
-            hubs.assignFirstWorker(beside.host() + ":" + own.port());
-            Experiment placed = choosesSlices && !state.isResumed() ? withShares(checked, hub, complete) : checked;
+            hubs.assignFirstWorkers(List.of(beside.host() + ":" + own.port()));
+            if ((choosesSlices || members.grows()) && !state.isResumed()) {
+                hubs.assignFirstWorkers(awaitMembers(hub, hubs.firstMembers(), complete));
+            }
+            Experiment placed = choosesSlices && !state.isResumed() && !complete.isCompletedExceptionally()
+                    ? withShares(checked, hubs.firstMembers())
+                    : checked;
             CompletableFuture<Experiment> ready = placed == checked
                     ? complete
                     : complete.thenApplyAsync(
                             first -> completed(placed, state), task -> new Thread(task, "laconic-script").start());
-            if (placed.needsScript() && placed.localSteps() > 0 && placed.workers() == members && !state.isResumed()) {
-                startOtherScripts(hub, hubs.firstMember(), placed.textForScript(), ready);
+            if (placed.needsScript()
+                    && placed.localSteps() > 0
+                    && placed.workers() == members.max()
+                    && !state.isResumed()) {
+                startOtherScripts(hub, hubs.firstMembers(), placed.textForScript(), ready);
             }
             code = train(ready.join(), state);
         } catch (Exception e) {
@@ -271,29 +307,48 @@ final class JoinCommand extends Subcommand {
         return code;
     }
 
-    /** Waits for all machines. Returns {@code checked} if only this one can be dialled, or if its script has failed. */
-    private Experiment withShares(Experiment checked, ClusterMember hub, CompletableFuture<?> script)
+    /** The members with which the run begins, in the order of their workers. Returns early if this machine's script has failed. */
+    private List<String> awaitMembers(ClusterMember hub, List<String> first, CompletableFuture<?> script)
             throws ClusterException, InterruptedException {
         Duration timeout = settings.worker().membersTimeout();
         long began = System.nanoTime();
+        long came = began;
         int told = 0;
-        for (int here = hub.workerMembers(); here < members; here = hub.workerMembers()) {
-            if (script.isCompletedExceptionally()) {
-                return checked;
+        while (true) {
+            List<String> here = hub.workerMembers(first);
+            boolean enough = here.size() >= members.min() && here.containsAll(first);
+            if (here.size() > told) {
+                told = here.size();
+                came = System.nanoTime();
+                if (told < members.min()) {
+                    notices.accept("waiting for " + members.min() + " members, " + told + " are here");
+                }
             }
-            if (System.nanoTime() - began > timeout.toNanos()) {
+            boolean settled = here.size() >= members.max() || System.nanoTime() - came > NEXT_MEMBER_TIMEOUT.toNanos();
+            if (enough && settled || script.isCompletedExceptionally()) {
+                return enough ? here.stream().limit(members.max()).toList() : first;
+            }
+            if (!enough && System.nanoTime() - began > timeout.toNanos()) {
                 throw new ClusterException(
                         ClusterException.NOT_FINISHED,
-                        "only " + here + " of " + members + " members have come within " + timeout.toSeconds() + " s");
-            }
-            if (here > told) {
-                told = here;
-                notices.accept("waiting for " + members + " members, " + here + " are here");
+                        "only " + here.size() + " of " + members.min() + " members have come within "
+                                + timeout.toSeconds() + " s");
             }
             Thread.sleep(POLL_MILLIS);
         }
-        List<Integer> shares =
-                SliceShares.of(site.linkRates().stream().limit(members).toList(), checked.workers());
+    }
+
+    /** Gives the slices to the present members. Returns {@code checked} if that changes nothing. */
+    private Experiment withShares(Experiment checked, List<String> present) throws InterruptedException {
+        if (site == null) {
+            return present.size() == members.max()
+                    ? checked
+                    : experiment(SliceShares.overrides(
+                            SliceShares.ofPresent(present.size(), members.max(), checked.workers())));
+        }
+        List<Double> rates = new ArrayList<>(site.linkRates(present));
+        rates.addAll(Collections.nCopies(members.max() - present.size(), 0.0));
+        List<Integer> shares = SliceShares.of(rates, checked.workers());
         if (shares.equals(SliceShares.ofFirst(checked.workers()))) {
             return checked;
         }
@@ -302,10 +357,11 @@ final class JoinCommand extends Subcommand {
     }
 
     /** Starts the other members' scripts as soon as all have joined and so know their workers, unless this machine's is ready first. */
-    private void startOtherScripts(ClusterMember hub, String first, String text, CompletableFuture<?> own)
+    private void startOtherScripts(ClusterMember hub, List<String> first, String text, CompletableFuture<?> own)
             throws InterruptedException {
+        int present = Math.max(members.min(), first.size());
         while (!own.isDone()
-                && !hub.resolveOnOthers(members, first, worker -> announced(ClusterProgram.forWorker(worker, text)))) {
+                && !hub.resolveOnOthers(present, first, worker -> announced(ClusterProgram.forWorker(worker, text)))) {
             Thread.sleep(POLL_MILLIS);
         }
     }
@@ -342,19 +398,19 @@ final class JoinCommand extends Subcommand {
             return training.resumeOnCluster(
                     round -> ClusterSubmission.resume(cluster, client, session, round, notices));
         }
-        if (members > complete.workers()) {
+        if (members.max() > complete.workers()) {
             notices.accept("at most " + complete.workers() + " of the members get a worker or peer");
         }
         return training.onCluster(
                 cluster,
                 trial -> ClusterSubmission.submit(
-                        cluster, client, members, trial.experiment().text(), !settings.isPersistent(), notices));
+                        cluster, client, members.min(), trial.experiment().text(), !settings.isPersistent(), notices));
     }
 
     /** @param listens when the server began to listen */
     private void awaitLatecomers(ClusterMember hub, long listens) throws InterruptedException {
         long until = listens + LATE_MEMBER_TIMEOUT.toNanos();
-        while (hub.workerMembers() < members && System.nanoTime() < until) {
+        while (hub.workerMembers(List.of()).size() < members.min() && System.nanoTime() < until) {
             Thread.sleep(POLL_MILLIS);
         }
     }

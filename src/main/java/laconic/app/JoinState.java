@@ -55,7 +55,7 @@ final class JoinState implements AutoCloseable {
      * @param out the directory that the user has named; null for none
      * @param anew whether to start a new run although an unfinished one exists
      */
-    static JoinState open(Experiment experiment, int members, Path out, boolean anew) throws IOException {
+    static JoinState open(Experiment experiment, MemberRange members, Path out, boolean anew) throws IOException {
         Experiment anywhere = experiment.hasScript()
                 ? experiment.withScript(experiment.script().getFileName())
                 : experiment;

@@ -51,6 +51,9 @@ final class RunText {
                 + resolved.seed());
         trial.notes().forEach(note -> out.println("  " + note));
         trial.warnings().forEach(note -> out.println("  " + note));
+        if (resolved.workersMin() < trial.n()) {
+            out.println("  " + absence(resolved));
+        }
         if (Files.exists(folder.scriptOutput())) {
             out.println("  the script's output is in " + folder.scriptOutput());
             Warning.ofScript(folder.path()).forEach(each -> out.println("  " + each.text()));
@@ -59,6 +62,16 @@ final class RunText {
             out.println("  the experiment injects faults");
         }
         out.flush();
+    }
+
+    private static String absence(Experiment resolved) {
+        int least = resolved.workersMin();
+        int all = resolved.workers();
+        return least + " of the " + all + " workers suffice. "
+                + (resolved.hasLoop()
+                        ? "An absent worker's batches are skipped: with " + least + " workers an epoch trains "
+                                + Math.round(100.0 * least / all) + " % of the rows"
+                        : "An absent worker's data are left out");
     }
 
     /** Prints a script's output, but not to standard output under {@code --json}. */
@@ -130,6 +143,9 @@ final class RunText {
             out.println("  "
                     + String.join(
                             ", ", result(recorder, diverged, !loops.lines().isEmpty())));
+            if (recorder.setbacks().rowsSentence() != null) {
+                out.println("  " + recorder.setbacks().rowsSentence());
+            }
             if (recorder.mean() != null && !diverged) {
                 out.println("  " + recorder.mean().sentence());
             }

@@ -5,7 +5,8 @@ import picocli.CommandLine.Option;
 /** The command-line options that control what a run prints. */
 class ShowOptions {
 
-    static final String STRICT = "Exit code 1 if workers or peers were missing at the end, or the loss rose.";
+    static final String STRICT =
+            "Exit code 1 if workers or peers were missing at the end, a failure cost work, or the loss rose.";
 
     @Option(names = "--quiet", description = "Prints only warnings and the path of the report.")
     private boolean quiet;

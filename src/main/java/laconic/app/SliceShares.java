@@ -4,8 +4,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
+import laconic.cluster.rules.Roster;
 
-/** Chooses which workers of a run with a token serve the model's slices: those that the others can dial, in proportion to their links. */
+/** Chooses which workers serve the model's slices: those that are there at the start. With a token they must have an open port, too. */
 final class SliceShares {
 
     /** The share of the fastest link. A measurement of a few seconds is no finer than that. */
@@ -34,6 +35,14 @@ final class SliceShares {
             shares.addAll(Collections.nCopies(workers / hosts.size() - (machine < workers % hosts.size() ? 0 : 1), 0));
         }
         return shares.stream().skip(1).allMatch(share -> share == 0) ? ofFirst(workers) : shares;
+    }
+
+    /** Equal shares for the workers of the first {@code present} of these members. */
+    static List<Integer> ofPresent(int present, int members, int workers) {
+        int hosted = Roster.bounds(workers, members)[present];
+        return IntStream.range(0, workers)
+                .mapToObj(worker -> worker < hosted ? 1 : 0)
+                .toList();
     }
 
     /** Overrides of the automatic settings. */

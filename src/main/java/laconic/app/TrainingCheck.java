@@ -40,7 +40,11 @@ final class TrainingCheck implements Program.Survey {
 
     /** @param allowed the scripts that this member may run; null for none */
     TrainingCheck(
-            int members, Experiment experiment, Scripts allowed, boolean allowsDifferent, Consumer<String> notices) {
+            MemberRange members,
+            Experiment experiment,
+            Scripts allowed,
+            boolean allowsDifferent,
+            Consumer<String> notices) {
         this.allowed = allowed;
         this.allowsDifferent = allowsDifferent;
         this.notices = notices;

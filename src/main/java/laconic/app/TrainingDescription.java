@@ -23,7 +23,7 @@ import laconic.process.Script;
  * @param settings the rest of the experiment, by key
  */
 record TrainingDescription(
-        int members, List<SourceFile> sources, List<String> arguments, Map<String, String> settings) {
+        MemberRange members, List<SourceFile> sources, List<String> arguments, Map<String, String> settings) {
 
     /** The name follows the file's name. */
     private static final Set<String> LEFT_OUT = Set.of("name", "problem.script", "problem.arguments");
@@ -36,7 +36,7 @@ record TrainingDescription(
             new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
     /** @param script the experiment's on this machine; null for none */
-    static TrainingDescription of(int members, Experiment experiment, Script script) {
+    static TrainingDescription of(MemberRange members, Experiment experiment, Script script) {
         Map<String, String> settings = new TreeMap<>(Experiment.values(experiment.text()));
         settings.keySet().removeAll(LEFT_OUT);
         settings.replaceAll((key, value) -> PATHS.matcher(key).matches() ? value.replaceFirst(".*/", "") : value);

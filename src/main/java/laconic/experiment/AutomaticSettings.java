@@ -41,9 +41,7 @@ final class AutomaticSettings {
             throw inLocal(root, place, "delay").refuse("= " + delay + " needs a number for local.steps, and a method");
         }
         Config file = root.toConfig().withoutPath("method");
-        long workers = root.containsKey("workers")
-                ? Hocon.as(ExperimentKeys.WORKERS.kind(), root.get("workers")).orElse(1L)
-                : 1;
+        long workers = WorkerRange.number(root, ExperimentKeys.WORKERS, 1);
         if (workers == 1) { // Or the key is invalid; parsing reports that later.
             return parsed(ALONE)
                     .withFallback(file.withoutPath("fragments").withoutPath("precision.model"))
@@ -59,9 +57,10 @@ final class AutomaticSettings {
         }
         // Release 024cb729 has begun a run whose layers are known, and which has no fragments.
         boolean earlier = value(root, "problem", "layers") != null && value(root, "fragments") == null;
+        int least = (int) WorkerRange.number(root, ExperimentKeys.WORKERS_MIN, workers);
         boolean wide = "float64".equals(value(root, "precision", "wire"));
         String chosen = (earlier ? "" : "fragments = auto\n" + (wide ? "" : "precision.model = float32\n"))
-                + new AutomaticChoice(1, 1, 1).method(earlier ? 1 : AutomaticChoice.outerRate((int) workers));
+                + new AutomaticChoice(1, 1, 1).method(earlier ? 1 : AutomaticChoice.outerRate(least));
         boolean sliced = value(root, "slices") != null || value(root, "slice-shares") != null;
         return (sliced ? file : parsed("slices = " + workers).withFallback(file))
                 .withFallback(parsed(KEYS + chosen))

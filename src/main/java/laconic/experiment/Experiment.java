@@ -40,6 +40,7 @@ public final class Experiment {
         this.settings = settings;
         this.directory = directory;
         participation = ParticipationConfig.of(settings.get(ExperimentKeys.PARTICIPATION));
+        WorkerRange.check(this);
         checkParts();
         ExperimentKeys.checkMode(settings.get(ExperimentKeys.MODE), gossips(), participation, workers());
         SliceRules.check(settings);
@@ -83,8 +84,11 @@ public final class Experiment {
         if (root.get("method") instanceof ConfigObject method) {
             ExperimentKeys.checkKind(method, place.inside("method", method.origin()));
         }
-        Settings settings =
-                Settings.read(AutomaticSettings.completed(root, place), place, ExperimentKeys.ALL, "an experiment");
+        Settings settings = Settings.read(
+                AutomaticSettings.completed(WorkerRange.completed(root), place),
+                place,
+                ExperimentKeys.ALL,
+                "an experiment");
         if (!settings.given(ExperimentKeys.NAME)) {
             String allowed = name.replaceAll("[^A-Za-z0-9._-]", "-")
                     .replaceFirst("^[._-]+", "")
@@ -209,6 +213,12 @@ public final class Experiment {
     /** n: workers, or peers where there is no server. */
     public int workers() {
         return settings.get(ExperimentKeys.WORKERS).intValue();
+    }
+
+    /** The workers that suffice to train. The others may come late, or never. */
+    public int workersMin() {
+        Long least = settings.get(ExperimentKeys.WORKERS_MIN);
+        return least == null ? workers() : least.intValue();
     }
 
     /** Whether the mode is asynchronous: no round waits for a particular node. */

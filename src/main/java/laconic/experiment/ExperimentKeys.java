@@ -37,6 +37,10 @@ public final class ExperimentKeys {
             "seed of the problem alone: generated data, held-out samples, split, start");
     public static final Key<Long> WORKERS =
             Key.required("workers", Kind.whole(1, 1_000_000), "number of workers, or of peers without a server");
+    static final Key<Long> WORKERS_MIN = Key.optional(
+            "workers-min",
+            Kind.whole(1, 1_000_000),
+            "workers that suffice to train; the others may come late, or never. join --members MIN..MAX sets it");
     public static final Key<Part<Problems.Builder>> PROBLEM =
             Key.required("problem", Part.kind(Problems::entries, part -> {}), "the function to minimise");
     public static final Key<Part<MethodMaker>> METHOD = Key.required(
@@ -142,6 +146,7 @@ public final class ExperimentKeys {
             SEED,
             DATA_SEED,
             WORKERS,
+            WORKERS_MIN,
             PROBLEM,
             METHOD,
             LOCAL,

@@ -61,7 +61,8 @@ public final class LocalConfig {
                 experiment.localDelay(),
                 hasResidualInModel(experiment.settings()),
                 experiment.fragments(),
-                experiment.sliceLayout());
+                experiment.sliceLayout(),
+                experiment.workersMin());
     }
 
     /** Refuses settings that need a script with a training loop. */

@@ -14,8 +14,10 @@ import laconic.process.calibration.RoundSettings;
  * @param residualInModel whether what a training loop has not sent stays in its model
  * @param fragments the rounds of a turn, or {@link #AUTO}; 0 if the experiment has no fragments
  * @param slices one slice for one server, or none
+ * @param workersMin the workers that suffice to train; the automatic outer rate is theirs
  */
-public record LocalStepPlan(int steps, int delay, boolean residualInModel, int fragments, SliceLayout slices) {
+public record LocalStepPlan(
+        int steps, int delay, boolean residualInModel, int fragments, SliceLayout slices, int workersMin) {
 
     /** Marks a number that the run chooses itself. */
     public static final int AUTO = -1;
@@ -32,7 +34,7 @@ public record LocalStepPlan(int steps, int delay, boolean residualInModel, int f
         }
         return fragments == 0
                 ? new EarlierChoice(workers)
-                : new Calibration(workers, slices.widest(dimension), System::nanoTime);
+                : new Calibration(workers, workersMin, slices.widest(dimension), System::nanoTime);
     }
 
     /** @param automatic null if the experiment fixes the settings, or if no worker is on this machine */

@@ -55,6 +55,10 @@ public final class Recorder implements Consumer<Report> {
     private MeanModel mean;
     private Report.Finished finished;
     private boolean worse;
+    /** The nodes that were missing at the end, without workers that never came. */
+    private List<Report.Absent> absent = List.of();
+
+    private Setbacks setbacks;
     private int incidents;
     private long declined;
     private Report.Incident lastDeclined;
@@ -230,16 +234,27 @@ public final class Recorder implements Consumer<Report> {
             declined++;
             lastDeclined = incident;
         }
-        IncidentMark mark = incident.isEndOfLoop() ? null : IncidentMark.of(incident);
+        boolean vacant = isVacancy(incident);
+        IncidentMark mark = vacant
+                ? new IncidentMark(incident.round(), Double.NaN, Absences.VACANT, incident.node())
+                : incident.isEndOfLoop() ? null : IncidentMark.of(incident);
         if (mark != null && marks.size() < MARKS_MAX && marks.add(mark)) {
             IncidentMark.append(directory.resolve(INCIDENTS), mark);
         }
-        if (incidents <= INCIDENTS_LOGGED) {
+        if (vacant) {
+            log(at(incident.nanos()) + "worker " + incident.node() + " has not come yet");
+        } else if (incidents <= INCIDENTS_LOGGED) {
             log(at(incident.nanos()) + "round " + incident.round() + ", node " + incident.node() + ": "
                     + incident.kind().name().toLowerCase(Locale.ROOT).replace('_', ' ') + ": " + incident.detail());
         } else if (incidents == INCIDENTS_LOGGED + 1) {
             log("further incidents are not logged");
         }
+    }
+
+    private boolean isVacancy(Report.Incident incident) {
+        return incident.kind() == Report.Incident.Kind.WORKER_LOST
+                && !incident.isEndOfLoop()
+                && new Absences(marks).isVacancy(incident, trial.experiment().workersMin());
     }
 
     private void log(String line) throws IOException {
@@ -350,15 +365,22 @@ public final class Recorder implements Consumer<Report> {
             summary.put("best_model", models.best());
         }
         script.addTo(summary);
+        summary.put("rows_trained", setbacks.rowsTrained());
+        summary.put("suffered", setbacks.suffered());
         summary.put("warnings", warnings);
         SummaryJson.write(directory.resolve("summary.json"), summary);
         laconic.report.page.RunReport.write(
                 RunDirectory.read(directory), RunDirectory.progress(directory), directory.resolve("report.html"));
     }
 
-    /** Whether a run that ended as planned is degraded: a node was absent, or the loss is above the first. Valid once closed. */
+    /** Whether a run that ended as planned is degraded: a node was absent, it has suffered, or the loss rose. Valid once closed. */
     public synchronized boolean isDegraded() {
-        return worse || !finished.absent().isEmpty();
+        return worse || !absent.isEmpty() || !setbacks.suffered().isEmpty();
+    }
+
+    /** Valid once closed. */
+    public synchronized Setbacks setbacks() {
+        return setbacks;
     }
 
     /** Adds warnings about the whole run, including rows from before it was resumed. */
@@ -403,11 +425,29 @@ public final class Recorder implements Consumer<Report> {
             warnings.add(new Warning("model.safetensors has the model after round " + modelRound()
                     + ". The last evaluation is of round " + last.round() + "."));
         }
-        if (finished != null && !finished.absent().isEmpty()) {
-            warnings.add(Warning.absent(trial, finished.absent()));
-        }
+        warnOfLosses();
         for (Warning warning : warnings) {
             log("warning: " + warning.text());
+        }
+    }
+
+    private void warnOfLosses() throws IOException {
+        Experiment experiment = trial.experiment();
+        Absences absences = new Absences(marks);
+        boolean skips =
+                experiment.hasLoop() && last != null && (!absences.isEmpty() || experiment.workersMin() < trial.n());
+        setbacks = Setbacks.of(
+                warnings,
+                skips ? absences.missedRounds(Math.max(last.round(), modelRound())) : Map.of(),
+                skips ? Setbacks.rowsTrained(RunDirectory.progress(directory), trial.n()) : OptionalDouble.empty());
+        setbacks.suffered().forEach(each -> warnings.add(new Warning(each)));
+        if (finished != null) {
+            absent = finished.absent().stream()
+                    .filter(each -> !absences.hasNeverCome(each.node()))
+                    .toList();
+        }
+        if (!absent.isEmpty()) {
+            warnings.add(Warning.absent(trial, absent));
         }
     }
 

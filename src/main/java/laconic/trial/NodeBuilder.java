@@ -123,7 +123,8 @@ final class NodeBuilder {
         Node node = node(number, process, returning, watch);
         if (number == n) {
             Node hub = experiment.hasLoop()
-                    ? new LoopHub(node, plan(), process, trial.isAlone() || experiment.sendsModel())
+                    ? new LoopHub(
+                            node, plan(), experiment.workersMin(), process, trial.isAlone() || experiment.sendsModel())
                     : node;
             return trial.isAlone() || experiment.sendsModel() ? hub : new CountingHub(hub);
         }
@@ -199,7 +200,8 @@ final class NodeBuilder {
                 experiment.stop().rounds(),
                 experiment.durability(Durable.Mode.RELAXED).every(),
                 experiment.sendsModel() || !held,
-                experiment.fragments() != 0);
+                experiment.fragments() != 0,
+                experiment.workersMin());
     }
 
     private Node server(ServerMethod method, Plan plan, int term) {

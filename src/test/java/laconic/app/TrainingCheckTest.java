@@ -49,7 +49,11 @@ class TrainingCheckTest {
         Experiment experiment =
                 ExperimentOptions.of(file.toString(), List.of(overrides)).readForCluster();
         return new TrainingCheck(
-                2, experiment, Scripts.only("python3", file.getParent()), allowsDifferent, printed::add);
+                new MemberRange(2, 2),
+                experiment,
+                Scripts.only("python3", file.getParent()),
+                allowsDifferent,
+                printed::add);
     }
 
     private void assertRefused(String difference, String... overrides) {

@@ -163,7 +163,7 @@ class LoopVectorTest {
 
     private void run(int seed) {
         int slices = 1 + seed % 3;
-        LocalStepPlan plan = new LocalStepPlan(1, 1, true, 1 + seed % 4, SliceLayout.equal(slices, WORKERS));
+        LocalStepPlan plan = new LocalStepPlan(1, 1, true, 1 + seed % 4, SliceLayout.equal(slices, WORKERS), WORKERS);
         String text = """
                 seed = %d, workers = %d, range = %d, fragments = %d, %s
                 problem { type = quadratic, dimension = %d, strong-convexity = 0.1 }, optimum = none
@@ -201,7 +201,8 @@ class LoopVectorTest {
                     usual.rounds(),
                     usual.checkpointEvery(),
                     usual.sendsModel(),
-                    usual.hasFragments());
+                    usual.hasFragments(),
+                    WORKERS);
             return new SlicedNode(setup, number, loops.get(number), process, returning, WorkerDisk.NONE);
         };
 

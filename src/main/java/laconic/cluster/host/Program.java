@@ -49,9 +49,14 @@ public record Program(
             return assemble(experiment, nodes);
         }
 
-        /** For a server: the member that is to host worker 0 unless a client names one, as host:port; empty for any. */
-        default String firstMember() {
-            return "";
+        /** For a server: the members that are to host the first workers unless a client names one, in order, as host:port. */
+        default List<String> firstMembers() {
+            return List.of();
+        }
+
+        /** For the server of a cluster for one run: the largest number of members; else 0. */
+        default int membersMax() {
+            return 0;
         }
 
         /** For a server: what it asks the members that host workers; null for nothing. */

@@ -2,9 +2,6 @@ package laconic.cluster.member;
 
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorSystem;
-import akka.actor.typed.javadsl.AskPattern;
-import akka.actor.typed.receptionist.Receptionist;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -24,7 +21,6 @@ import laconic.cluster.protocol.Addresses;
 import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.protocol.Commands;
 import laconic.cluster.protocol.Control;
-import laconic.cluster.protocol.Services;
 import laconic.cluster.tls.LoggingTrust;
 import laconic.cluster.tls.TlsCredentials;
 import laconic.cluster.web.LivePage;
@@ -256,36 +252,32 @@ public final class ClusterMember {
         return dismissal.copy();
     }
 
-    /** The number of members that can host workers. A member that is still joining may not receive messages yet. */
-    public int workerMembers() {
-        return membership.workerMembers();
+    /**
+     * The members that can host workers, as host:port, in the order of their workers in a new run. A member that is still joining may not
+     * receive messages yet.
+     *
+     * @param first the members that are to host the first workers
+     */
+    public List<String> workerMembers(List<String> first) {
+        return membership.workerMembers(first).stream().map(Addresses::name).toList();
     }
 
     /**
      * Has each member but the first resolve an experiment for the worker that it will host in a new run, and does not wait for that.
      *
-     * @param first the member that is to host worker 0, as host:port
+     * @param first the members that are to host the first workers, as host:port; at least one
      * @param experiment the text for each worker
      * @return false, with nothing sent, unless the cluster has exactly these members
      */
-    public boolean resolveOnOthers(int members, String first, IntFunction<String> experiment) {
-        ActorSystem<Void> system = membership.system();
-        List<ActorRef<Commands.Member>> found = AskPattern.<Receptionist.Command, Receptionist.Listing>ask(
-                        system.receptionist(),
-                        reply -> Receptionist.find(Services.WORKERS, reply),
-                        Duration.ofSeconds(1),
-                        system.scheduler())
-                .thenApply(listing -> listing.getServiceInstances(Services.WORKERS).stream()
-                        .sorted(DeploymentActor.order(() -> first))
-                        .toList())
-                .exceptionally(e -> List.of())
-                .toCompletableFuture()
-                .join();
-        if (found.size() != members || !Addresses.name(found.get(0)).equals(first)) {
+    public boolean resolveOnOthers(int members, List<String> first, IntFunction<String> experiment) {
+        List<ActorRef<Commands.Member>> found = membership.workerMembers(first);
+        if (found.size() != members || !Addresses.name(found.get(0)).equals(first.get(0))) {
             return false;
         }
         for (int worker = 1; worker < members; worker++) {
-            found.get(worker).tell(new Control.Resolve(experiment.apply(worker), system.ignoreRef()));
+            found.get(worker)
+                    .tell(new Control.Resolve(
+                            experiment.apply(worker), membership.system().ignoreRef()));
         }
         return true;
     }

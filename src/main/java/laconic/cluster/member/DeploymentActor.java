@@ -107,8 +107,9 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
                 KnownMembers.hosts(plan.host().states(), program.gossip()),
                 plan.run().hub().lost(),
                 plan.encoding().wires(),
-                plan.host().membersTimeout());
-        placement = new Placement<>(terms, order(this::firstMember), Addresses::name, this, System.nanoTime());
+                plan.host().membersTimeout(),
+                plan.host().assembler().membersMax());
+        placement = new Placement<>(terms, order(this::firstMembers), Addresses::name, this, System.nanoTime());
         subscribe();
     }
 
@@ -119,18 +120,20 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
         });
     }
 
-    /** The order in which members get a new run's workers: the named one first, then by address. */
-    static Comparator<ActorRef<?>> order(Supplier<String> first) {
-        return Comparator.<ActorRef<?>, Boolean>comparing(
-                        member -> !Addresses.name(member).equals(first.get()))
+    /** The order in which members get a new run's workers: the named ones first, then by address. */
+    static Comparator<ActorRef<?>> order(Supplier<List<String>> first) {
+        return Comparator.<ActorRef<?>>comparingInt(member -> {
+                    int place = first.get().indexOf(Addresses.name(member));
+                    return place < 0 ? Integer.MAX_VALUE : place;
+                })
                 .thenComparing(Addresses::hostName)
                 .thenComparing(Addresses::port);
     }
 
-    private String firstMember() {
+    private List<String> firstMembers() {
         return plan.run().firstMember().isEmpty()
-                ? plan.host().assembler().firstMember()
-                : plan.run().firstMember();
+                ? plan.host().assembler().firstMembers()
+                : List.of(plan.run().firstMember());
     }
 
     private void subscribe() {
@@ -272,6 +275,11 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
     @Override
     public void release(ActorRef<Commands.Member> member) {
         member.tell(new Control.End(plan.run().session()));
+    }
+
+    @Override
+    public void refuse(ActorRef<Commands.Member> member, String reason) {
+        member.tell(new Control.Dismiss(ClusterException.BAD_INPUT, reason));
     }
 
     @Override

@@ -285,15 +285,17 @@ final class Membership {
                         || !system.settings().config().getBoolean(AkkaSettings.READY_WHEN_TRAINING));
     }
 
-    /** How many members have registered to host workers. */
-    int workerMembers() {
+    /** The members that have registered to host workers, in the {@link DeploymentActor#order} of a new run. */
+    List<ActorRef<Commands.Member>> workerMembers(List<String> first) {
         return AskPattern.<Receptionist.Command, Receptionist.Listing>ask(
                         system.receptionist(),
                         answer -> Receptionist.find(Services.WORKERS, answer),
                         Duration.ofSeconds(END_SECONDS),
                         system.scheduler())
-                .thenApply(found -> found.getServiceInstances(Services.WORKERS).size())
-                .exceptionally(e -> 0)
+                .thenApply(found -> found.getServiceInstances(Services.WORKERS).stream()
+                        .sorted(DeploymentActor.order(() -> first))
+                        .toList())
+                .exceptionally(e -> List.of())
                 .toCompletableFuture()
                 .join();
     }

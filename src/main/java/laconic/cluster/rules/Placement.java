@@ -5,6 +5,7 @@ import java.util.BitSet;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,9 @@ import laconic.frame.FrameVersions;
  * found in time go to other members.
  *
  * <p>A lost member costs a run time or rounds. It ends a run that cannot continue without the lost nodes' state.
+ *
+ * <p>A cluster for one run has a largest number of members. The slots of members that have not come are like those of lost members. A
+ * member that is too many is refused, but only when all hosts have answered since it came: it may replace one that has just been killed.
  *
  * @param <M> a member
  * @param <N> a node's address
@@ -56,6 +60,9 @@ public final class Placement<M, N> {
         /** Lets the member drop its nodes of this run. */
         void release(M member);
 
+        /** Makes a member leave the cluster. It is repeated until the member is gone. */
+        default void refuse(M member, String reason) {}
+
         /** Gives the hub these nodes' addresses. */
         void connect(Map<Integer, N> nodes);
 
@@ -85,6 +92,7 @@ public final class Placement<M, N> {
      * @param lost the slots that were already lost under the previous server
      * @param wires the wire versions that this server supports
      * @param timeout how long to wait for members
+     * @param most the largest number of members of a cluster for one run, at least {@code members}; 0 in a permanent cluster
      */
     public record Terms(
             int n,
@@ -96,7 +104,13 @@ public final class Placement<M, N> {
             int known,
             BitSet lost,
             FrameVersions wires,
-            Duration timeout) {
+            Duration timeout,
+            int most) {
+
+        /** Whether the run begins with {@code members}, and takes in more. */
+        private boolean grows() {
+            return most > members;
+        }
 
         private int least() {
             return Math.max(1, Math.min(members, n));
@@ -125,6 +139,9 @@ public final class Placement<M, N> {
     private static final Duration SETUP_TIMEOUT = Duration.ofMinutes(10);
     private static final long RETRY_NANOS = 2_000_000_000L;
 
+    /** How long a resumed run that has enough members waits for more of its former ones. */
+    private static final long RECALL_GRACE_NANOS = 10_000_000_000L;
+
     private final Terms terms;
     private final Function<? super M, String> name;
     private final Effects<M, N> effects;
@@ -133,6 +150,10 @@ public final class Placement<M, N> {
     private final Map<M, PendingRequest> open = new LinkedHashMap<>();
     private final Map<M, Long> processes = new HashMap<>();
     private final Map<Integer, N> nodes = new HashMap<>();
+    /** The members that are too many, unless a host fails to answer. */
+    private final Set<M> surplus = new HashSet<>();
+
+    private final Set<M> refused = new HashSet<>();
     private Phase phase;
     private BitSet reachable = new BitSet();
     private FrameVersions wires;
@@ -199,6 +220,8 @@ public final class Placement<M, N> {
                 effects.ask(each.getKey(), each.getValue().request);
             }
         }
+        refused.retainAll(roster.reachableMembers());
+        refused.forEach(this::refuse);
         if (phase == Phase.RECALLING && now >= deadline) {
             resumeRun();
         } else if (phase == Phase.WAITING && now >= deadline) {
@@ -240,6 +263,9 @@ public final class Placement<M, N> {
         if (slots == terms.n || slots > 0 && answered && recalling.isComplete(terms.n, terms.lost) || allReplied) {
             resumeRun();
         } else {
+            if (terms.grows() && answered && roster.reachableMembers().size() >= terms.least()) {
+                deadline = Math.min(deadline, now + RECALL_GRACE_NANOS);
+            }
             reportWaiting(
                     "waiting for the members that hold the run's nodes: " + slots + " of " + terms.n + " are found");
         }
@@ -289,7 +315,7 @@ public final class Placement<M, N> {
             awaitMembers();
             place();
         } else {
-            roster.adopt(terms.n, recalling.tasks());
+            roster.adopt(terms.n, recalling.tasks(), Math.max(1, terms.most));
             enter(Phase.HOSTING, SETUP_TIMEOUT, "the members did not get ready in time");
             if (terms.survives) { // Slots that a free member can host do not miss a round.
                 roster.assignUnhosted().forEach(this::host);
@@ -303,7 +329,8 @@ public final class Placement<M, N> {
         int busy = roster.presentMembers() - here;
         if (here >= terms.least()) {
             enter(Phase.HOSTING, SETUP_TIMEOUT, "the members did not get ready in time");
-            roster.place(terms.n, terms.members == 0 ? terms.n : terms.members).forEach(this::host);
+            int most = terms.members == 0 ? terms.n : Math.max(terms.members, terms.most);
+            roster.place(terms.n, most, terms.grows()).forEach(this::host);
         } else {
             reportWaiting("waiting for " + terms.least() + " members, " + here + " are here"
                     + (busy > 0 ? "; others are silent or have another run: " + busy : ""));
@@ -327,10 +354,12 @@ public final class Placement<M, N> {
         }
         open.remove(member);
         roster.confirm(member);
+        boolean again = !Collections.disjoint(nodes.keySet(), there.keySet());
         nodes.putAll(there);
         narrow(member, theirs);
         if (phase == Phase.RUNNING) {
-            effects.notice(name.apply(member) + " hosts nodes " + there.keySet() + " again");
+            effects.notice(
+                    name.apply(member) + " hosts nodes " + there.keySet() + (again || !terms.grows() ? " again" : ""));
             effects.connect(there);
             table++;
             (terms.gossip ? roster.confirmedHosts() : List.of(member)).forEach(this::begin);
@@ -340,9 +369,10 @@ public final class Placement<M, N> {
         }
     }
 
-    /** A new run needs all its slots. A resumed run needs only those that have a member. */
+    /** A new run needs all its slots, or those of its fewest members. A resumed run needs only those that have a member. */
     private void beginIfHosted() {
-        if (recalling.slots() > 0 ? open.isEmpty() : roster.isComplete()) {
+        boolean enough = terms.grows() ? open.isEmpty() && roster.hosts().size() >= terms.least() : roster.isComplete();
+        if (recalling.slots() > 0 ? open.isEmpty() : enough) {
             beginAll();
         }
     }
@@ -439,6 +469,9 @@ public final class Placement<M, N> {
         if (phase == Phase.BEGINNING && open.isEmpty()) {
             phase = Phase.RUNNING;
             reachable.set(0, terms.n + 1);
+            if (terms.grows()) { // The hub must not wait for workers that have not come.
+                reportReachable();
+            }
             effects.begin();
         }
         if (phase == Phase.HOSTING || phase == Phase.RUNNING) {
@@ -449,7 +482,31 @@ public final class Placement<M, N> {
         }
         if (phase == Phase.RUNNING) {
             reportReachable();
+            refuseSurplus();
         }
+    }
+
+    /** A new address table serves as the question whether the hosts are alive. */
+    private void refuseSurplus() {
+        List<M> extra = terms.most == 0 ? List.of() : roster.surplus(terms.most);
+        surplus.retainAll(extra);
+        if (surplus.addAll(extra)) {
+            table++;
+            roster.confirmedHosts().forEach(this::begin);
+        } else if (open.isEmpty()) {
+            for (M member : extra) {
+                effects.notice(name.apply(member) + " is refused: the run has its " + terms.most + " members");
+                roster.decline(member);
+                refused.add(member);
+                refuse(member);
+            }
+        }
+    }
+
+    private void refuse(M member) {
+        effects.refuse(
+                member,
+                "this machine is one too many: the run already has the " + terms.most + " that --members allows");
     }
 
     private void lost(List<Roster.Task<M>> tasks) {

@@ -1,6 +1,7 @@
 package laconic.cluster.rules;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -54,42 +55,58 @@ public final class Roster<M> {
 
     /**
      * Places n slots on the first {@code most} reachable members, of which there must be at least one. The blocks are contiguous and in the
-     * members' order. The first (n mod members) blocks are one slot longer.
+     * members' order.
+     *
+     * @param reserves whether missing members get blocks, too, which they take when they come
      */
-    List<Task<M>> place(int n, int most) {
+    List<Task<M>> place(int n, int most, boolean reserves) {
         List<M> members = reachableMembers();
-        int blocks = Math.min(Math.min(n, most), members.size());
-        hosts = new ArrayList<>(members.subList(0, blocks));
-        from = new int[blocks + 1];
-        for (int b = 0; b < blocks; b++) {
-            from[b + 1] = from[b] + n / blocks + (b < n % blocks ? 1 : 0);
+        from = bounds(n, reserves ? most : Math.min(most, members.size()));
+        hosts = new ArrayList<>();
+        for (int b = 0; b < from.length - 1; b++) {
+            hosts.add(b < members.size() ? members.get(b) : null);
         }
-        return hosts.stream().map(this::task).toList();
+        return tasks();
     }
 
-    /** Adopts an existing placement of n slots, whose members count as confirmed. Each gap becomes one block without a member. */
-    void adopt(int n, List<Task<M>> tasks) {
+    /** The first slot of each member that gets one, and then n. The first (n mod members) blocks are one slot longer. */
+    public static int[] bounds(int n, int members) {
+        int blocks = Math.min(n, members);
+        return IntStream.rangeClosed(0, blocks)
+                .map(b -> b * (n / blocks) + Math.min(b, n % blocks))
+                .toArray();
+    }
+
+    /**
+     * Adopts an existing placement of n slots, whose members count as confirmed.
+     *
+     * @param members the gaps become blocks without a member, as so many members would have them; 1 for one block in each gap
+     */
+    void adopt(int n, List<Task<M>> tasks, int members) {
         hosts = new ArrayList<>();
         List<Integer> starts = new ArrayList<>();
         int next = 0;
         for (Task<M> task : tasks.stream()
                 .sorted(Comparator.comparing(task -> task.slots.get(0)))
                 .toList()) {
-            if (task.slots.get(0) > next) {
-                hosts.add(null);
-                starts.add(next);
-            }
+            addGap(next, task.slots.get(0), bounds(n, members), starts);
             hosts.add(task.member);
             starts.add(task.slots.get(0));
             next = task.slots.get(task.slots.size() - 1) + 1;
         }
-        if (next < n) {
-            hosts.add(null);
-            starts.add(next);
-        }
+        addGap(next, n, bounds(n, members), starts);
         starts.add(n);
         from = starts.stream().mapToInt(Integer::intValue).toArray();
         confirmed.addAll(hosts());
+    }
+
+    private void addGap(int first, int end, int[] bounds, List<Integer> starts) {
+        for (int slot = first; slot < end; slot++) {
+            if (slot == first || Arrays.binarySearch(bounds, slot) >= 0) {
+                hosts.add(null);
+                starts.add(slot);
+            }
+        }
     }
 
     private Task<M> task(M member) {
@@ -106,6 +123,16 @@ public final class Roster<M> {
     /** Whether every block has a member that has confirmed it. */
     boolean isComplete() {
         return confirmed.containsAll(hosts);
+    }
+
+    /** The reachable members without slots that are beyond the first {@code most}; none while a block has no member. */
+    List<M> surplus(int most) {
+        return hosts.contains(null)
+                ? List.of()
+                : reachableMembers().stream()
+                        .filter(member -> !hosts.contains(member) && !declined.contains(member))
+                        .skip(Math.max(0, most - hosts.size()))
+                        .toList();
     }
 
     /** Frees the slots of a member that refuses to host them. The member is not asked again. */

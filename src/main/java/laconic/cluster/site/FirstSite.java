@@ -1,7 +1,6 @@
 package laconic.cluster.site;
 
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
@@ -119,10 +118,12 @@ public final class FirstSite extends Site {
     }
 
     /**
-     * The bits a second of each site's link: this site's, and then the others' in the order of their names. A site that cannot be dialled
-     * has 0. If only this site can be dialled, nothing is measured, and all have 0.
+     * The bits a second of these members' links. A member that cannot be dialled has 0. If only this site can be dialled, nothing is
+     * measured, and all have 0.
+     *
+     * @param members as host:port
      */
-    public List<Double> linkRates() throws InterruptedException {
+    public List<Double> linkRates(List<String> members) throws InterruptedException {
         Map<String, CompletableFuture<String>> known;
         synchronized (this) {
             known = new TreeMap<>(addresses);
@@ -132,9 +133,14 @@ public final class FirstSite extends Site {
             measure(report -> rates().onReport(name(), report)).join();
             Thread.sleep(REPORTS_MILLIS);
         }
-        List<Double> rates = new ArrayList<>(List.of(rates().rate(name())));
-        known.forEach((site, address) -> rates.add(address.join().isEmpty() ? 0 : rates().rate(site)));
-        return rates;
+        return members.stream()
+                .map(member -> member.substring(0, member.lastIndexOf(':')))
+                .map(site -> site.equals(name())
+                                || known.containsKey(site)
+                                        && !known.get(site).join().isEmpty()
+                        ? rates().rate(site)
+                        : 0)
+                .toList();
     }
 
     @Override

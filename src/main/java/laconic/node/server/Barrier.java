@@ -50,12 +50,20 @@ public record Barrier(Participation participation, int n) implements RoundPolicy
             return expected.cardinality();
         }
         if (round.number() < 0 || participation.sampling().probability() == 1) {
-            return participation.quorumOf(expected.cardinality());
+            int quorum = participation.quorumOf(expected.cardinality());
+            return round.remaining().cardinality() < quorum ? quorumAfterLeaving(round, quorum) : quorum;
         }
         BitSet gone = (BitSet) round.waiting().clone();
         gone.andNot(round.reachable());
         expected.andNot(gone);
         return expected.isEmpty() && round.reachesAnybody() ? 0 : participation.quorumOf(expected.cardinality());
+    }
+
+    /** Workers that have finished count for the quorum. Else the last ones would wait for workers that are absent. */
+    private int quorumAfterLeaving(Round round, int quorum) {
+        int remaining = round.remaining().cardinality();
+        boolean enough = remaining + round.left().cardinality() >= participation.quorumOf(n);
+        return enough && remaining > 0 ? remaining : quorum;
     }
 
     @Override

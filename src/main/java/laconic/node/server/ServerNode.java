@@ -344,7 +344,9 @@ public final class ServerNode implements Node {
         BitSet late = round.waiting().stream()
                 .filter(i -> !uplinks.link(i).replyOutstanding(out.nanos()))
                 .collect(BitSet::new, BitSet::set, BitSet::or);
-        if (!late.isEmpty()) {
+        // While reachable workers compute in time, the round does not wait for the unreachable ones.
+        if (late.intersects(round.reachable())
+                || !late.isEmpty() && awaited().findAny().isEmpty()) {
             String detail = round.counted() + " of " + round.open().cardinality() + " uplinks";
             out.report(new Report.Incident(Report.Incident.Kind.ASKED_AGAIN, plan.hub(), round.number(), detail));
             askAll(late.stream(), true, out);

@@ -248,7 +248,7 @@ final class SliceAssigner {
         int[] lost = IntStream.range(0, setup.slices().count())
                 .filter(s -> !isServed(s))
                 .toArray();
-        if (answers.size() < n && !Arrays.stream(lost).allMatch(this::canContinue)) {
+        if (answers.size() < setup.workersMin() && !Arrays.stream(lost).allMatch(this::canContinue)) {
             return; // An unreachable worker may have a newer model.
         }
         List<SliceMessage.Host> hosts = new ArrayList<>(assignment.hosts());

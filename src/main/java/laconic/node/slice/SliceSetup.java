@@ -13,6 +13,7 @@ import laconic.node.server.Participation;
  * @param checkpointEvery the least number of rounds between a worker's checkpoints
  * @param sendsModel whether the hub receives the model for each evaluation; otherwise the workers hold it
  * @param hasFragments whether a round carries only a part of the model
+ * @param workersMin the workers that suffice to return to a checkpoint
  */
 public record SliceSetup(
         Slices slices,
@@ -23,7 +24,8 @@ public record SliceSetup(
         long rounds,
         long checkpointEvery,
         boolean sendsModel,
-        boolean hasFragments) {
+        boolean hasFragments,
+        int workersMin) {
 
     /**
      * Whether workers return beside the rounds, and slices move at once with their residuals. With fragments, the whole model takes as long

@@ -38,6 +38,9 @@ public final class Calibration implements RoundSettings {
     private static final int CALL_BYTES = 2 * Long.BYTES + 5 * Integer.BYTES;
 
     private final int workers;
+    /** The outer rate is that of so many workers. */
+    private final int workersMin;
+
     private final int sliceLength;
     private final LongSupplier clock;
     private final Map<Integer, RecentTimes> recent = new HashMap<>();
@@ -62,6 +65,11 @@ public final class Calibration implements RoundSettings {
 
     /** @param clock in nanoseconds */
     public Calibration(int workers, int sliceLength, LongSupplier clock) {
+        this(workers, workers, sliceLength, clock);
+    }
+
+    public Calibration(int workers, int workersMin, int sliceLength, LongSupplier clock) {
+        this.workersMin = workersMin;
         this.workers = workers;
         this.sliceLength = sliceLength;
         this.clock = clock;
@@ -160,8 +168,8 @@ public final class Calibration implements RoundSettings {
         }
         Measurement news = chooser.takeNews();
         if (news != null) {
-            worker.announce(Report.Script.CHOSEN + news.choice().explained(workers, news.step(), news.exchange()) + "\n"
-                    + news.choice().keys(workers));
+            worker.announce(Report.Script.CHOSEN + news.choice().explained(workersMin, news.step(), news.exchange())
+                    + "\n" + news.choice().keys(workersMin));
         }
     }
 

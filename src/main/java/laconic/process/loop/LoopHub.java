@@ -58,6 +58,7 @@ public final class LoopHub implements Node {
 
     private final Node hub;
     private final Plan plan;
+    private final int workersMin;
     private final RemoteCalls calls;
     private final LinkClock link = new LinkClock();
     private final TimeMeter meter;
@@ -73,10 +74,12 @@ public final class LoopHub implements Node {
     private Outbox host;
 
     /**
+     * @param workersMin the workers that suffice to train
      * @param process a number that no other hub of this run has
      * @param everyModel whether each evaluation produces a model file
      */
-    public LoopHub(Node hub, Plan plan, long process, boolean everyModel) {
+    public LoopHub(Node hub, Plan plan, int workersMin, long process, boolean everyModel) {
+        this.workersMin = workersMin;
         this.everyModel = everyModel;
         this.hub = hub;
         this.plan = plan;
@@ -156,7 +159,8 @@ public final class LoopHub implements Node {
         } else if (report instanceof Report.RoundClosed closed) {
             rounds = closed.round() + 1;
             if (closed.missed()
-                    && 2 * Arrays.stream(closed.responders()).distinct().count() <= closed.participants()) {
+                    && 2 * Arrays.stream(closed.responders()).distinct().count()
+                            <= Math.min(workersMin, closed.participants())) {
                 lowTurnoutRounds++;
                 firstLowTurnout = firstLowTurnout == null ? closed : firstLowTurnout;
             }

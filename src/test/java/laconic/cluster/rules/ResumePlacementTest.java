@@ -32,7 +32,7 @@ class ResumePlacementTest implements Placement.Effects<String, String> {
             slots.set(slot);
         }
         Placement.Terms terms =
-                new Placement.Terms(4, false, true, 0, 1, true, known, slots, WIRES, Duration.ofSeconds(60));
+                new Placement.Terms(4, false, true, 0, 1, true, known, slots, WIRES, Duration.ofSeconds(60), 0);
         Placement<String, String> placement =
                 new Placement<>(terms, Comparator.naturalOrder(), member -> member, this, 0);
         placement.members("worker", Set.of("a", "b"), Set.of("a", "b"));

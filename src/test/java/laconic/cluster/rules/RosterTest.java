@@ -33,13 +33,13 @@ class RosterTest {
     void slotsFollowTheOrderOfMembersNotOfArrival() {
         roster.update("worker", Set.of("c", "a"), Set.of("c", "a"));
         roster.update("peer", Set.of("b"), Set.of("b"));
-        assertThat(roster.place(8, 8)).containsExactly(task("a", 0, 1, 2), task("b", 3, 4, 5), task("c", 6, 7));
+        assertThat(roster.place(8, 8, false)).containsExactly(task("a", 0, 1, 2), task("b", 3, 4, 5), task("c", 6, 7));
     }
 
     @Test
     void noMoreMembersThanSlotsAreUsed() {
         present("a", "b", "c");
-        assertThat(roster.place(2, 2)).containsExactly(task("a", 0), task("b", 1));
+        assertThat(roster.place(2, 2, false)).containsExactly(task("a", 0), task("b", 1));
         assertThat(roster.hosts()).containsExactly("a", "b");
         assertThat(roster.confirm("c")).isFalse();
     }
@@ -47,7 +47,7 @@ class RosterTest {
     @Test
     void settlesWhenEveryMemberHas() {
         present("a", "b");
-        roster.place(4, 4);
+        roster.place(4, 4, false);
         assertThat(roster.confirm("b")).isTrue();
         assertThat(roster.confirm("b")).isFalse();
         assertThat(roster.isComplete()).isFalse();
@@ -58,7 +58,7 @@ class RosterTest {
     @Test
     void lostMembersSlotsWaitForANewMember() {
         present("a", "b", "c");
-        roster.place(6, 6);
+        roster.place(6, 6, false);
         Set.of("a", "b", "c").forEach(roster::confirm);
         assertThat(roster.assignUnhosted()).isEmpty();
 
@@ -82,7 +82,7 @@ class RosterTest {
     @Test
     void memberThatDeclinedIsNotAskedAgain() {
         present("a", "b");
-        roster.place(4, 4);
+        roster.place(4, 4, false);
         present("a");
         roster.lost();
         present("a", "c");

@@ -22,8 +22,8 @@ class WirePlacementTest implements Placement.Effects<String, String> {
     private Placement<String, String> placement;
 
     private void start(FrameVersions server, int term) {
-        Placement.Terms terms =
-                new Placement.Terms(2, true, true, 2, term, term > 0, 0, new BitSet(), server, Duration.ofSeconds(60));
+        Placement.Terms terms = new Placement.Terms(
+                2, true, true, 2, term, term > 0, 0, new BitSet(), server, Duration.ofSeconds(60), 0);
         placement = new Placement<>(terms, Comparator.naturalOrder(), member -> member, this, 0);
         placement.members("peer", Set.of("a", "b"), Set.of("a", "b"));
     }

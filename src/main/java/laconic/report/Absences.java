@@ -1,0 +1,70 @@
+package laconic.report;
+
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import laconic.node.Report;
+import laconic.report.directory.IncidentMark;
+
+/** Tells from a run's incidents which workers were lost, and for how long. A worker that has not come yet is not lost. */
+final class Absences {
+
+    /** The kind of the mark of a worker that was not there at the start, as {@code workers-min} allows. */
+    static final String VACANT = "worker_vacant";
+
+    private static final Set<String> LOST = Set.of("worker_lost", "peer_lost");
+    private static final Set<String> RETURNED = Set.of("worker_returned", "peer_returned");
+
+    /** The newest mark of each node that has ever been absent. */
+    private final Map<Integer, IncidentMark> newest = new HashMap<>();
+
+    private final SortedMap<Integer, Long> missed = new TreeMap<>();
+
+    Absences(Collection<IncidentMark> marks) {
+        marks.forEach(this::add);
+    }
+
+    private void add(IncidentMark mark) {
+        if (RETURNED.contains(mark.kind())) {
+            count(mark.node(), (long) mark.round(), missed);
+            newest.put(mark.node(), mark);
+        } else if (mark.kind().equals(VACANT) || LOST.contains(mark.kind()) && !isLost(mark.node())) {
+            newest.put(mark.node(), mark);
+        }
+    }
+
+    private boolean isLost(int node) {
+        return newest.containsKey(node) && LOST.contains(newest.get(node).kind());
+    }
+
+    private void count(int node, long until, Map<Integer, Long> into) {
+        if (isLost(node) && until > newest.get(node).round()) {
+            into.merge(node, until - (long) newest.get(node).round(), Long::sum);
+        }
+    }
+
+    /** Whether the hub reports a worker as lost only because it has never come. With slices a round may close before the report. */
+    boolean isVacancy(Report.Incident lost, int workersMin) {
+        return newest.containsKey(lost.node())
+                ? hasNeverCome(lost.node())
+                : lost.node() >= workersMin && lost.round() <= 1;
+    }
+
+    boolean hasNeverCome(int worker) {
+        return newest.containsKey(worker) && newest.get(worker).kind().equals(VACANT);
+    }
+
+    boolean isEmpty() {
+        return newest.isEmpty();
+    }
+
+    /** For each node that was lost, the rounds that it has missed for that reason in a run of these rounds. */
+    SortedMap<Integer, Long> missedRounds(long rounds) {
+        SortedMap<Integer, Long> all = new TreeMap<>(missed);
+        newest.keySet().forEach(node -> count(node, rounds, all));
+        return all;
+    }
+}

@@ -1,0 +1,93 @@
+package laconic.report;
+
+import java.util.ArrayList;
+import java.util.DoubleSummaryStatistics;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.OptionalDouble;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import laconic.node.LoopProgress;
+import laconic.node.LoopProgress.Field;
+import laconic.report.directory.Warning;
+
+/**
+ * The work that failures have cost a run, and the share of its rows that it has trained.
+ *
+ * @param suffered one sentence for each kind of loss
+ * @param rowsTrained in [0, 1]; empty unless training loops were absent, or might have been
+ */
+public record Setbacks(List<String> suffered, OptionalDouble rowsTrained) {
+
+    private static final Pattern LOST_SLICE =
+            Pattern.compile("^Slice (\\d+) of the server was lost .*? in round (\\d+)");
+    private static final Pattern RETURN =
+            Pattern.compile(" lost\\. The run returns to (?:\\w+ checkpoint of round (\\d+)|its start)");
+    private static final int NAMED_MAX = 10;
+
+    /**
+     * @param warnings of the whole run
+     * @param missed for each training loop that was lost, the rounds without it
+     */
+    static Setbacks of(List<Warning> warnings, Map<Integer, Long> missed, OptionalDouble rowsTrained) {
+        List<String> suffered = new ArrayList<>();
+        add(
+                suffered,
+                "Slices were lost with their residuals",
+                found(LOST_SLICE, warnings).stream()
+                        .map(each -> "slice " + each.group(1) + " in round " + each.group(2))
+                        .toList());
+        add(
+                suffered,
+                "The run went back, and lost its later rounds",
+                found(RETURN, warnings).stream()
+                        .map(each ->
+                                each.group(1) == null ? "to its start" : "to the checkpoint of round " + each.group(1))
+                        .toList());
+        add(
+                suffered,
+                "Rows were not trained, because workers were lost",
+                missed.entrySet().stream()
+                        .map(each -> "worker " + each.getKey() + " for " + each.getValue()
+                                + (each.getValue() == 1 ? " round" : " rounds"))
+                        .toList());
+        return new Setbacks(suffered, rowsTrained);
+    }
+
+    private static List<MatchResult> found(Pattern pattern, List<Warning> warnings) {
+        return warnings.stream()
+                .flatMap(each -> pattern.matcher(each.text()).results())
+                .toList();
+    }
+
+    private static void add(List<String> sentences, String what, List<String> cases) {
+        if (!cases.isEmpty()) {
+            sentences.add(cases.stream().limit(NAMED_MAX).collect(Collectors.joining(", ", what + ": ", ""))
+                    + (cases.size() > NAMED_MAX ? " and " + (cases.size() - NAMED_MAX) + " more." : "."));
+        }
+    }
+
+    /** The workers' steps, as a share of those that all would have taken beside the busiest one. Empty without measured steps. */
+    static OptionalDouble rowsTrained(LoopProgress progress, int workers) {
+        DoubleSummaryStatistics steps = progress.byWorker().values().stream()
+                .mapToDouble(lines -> lines.stream()
+                        .mapToDouble(
+                                line -> line.get(Field.WINDOW_S) * line.get(Field.TRAIN_SHARE) / line.get(Field.STEP_S))
+                        .filter(Double::isFinite)
+                        .sum())
+                .summaryStatistics();
+        return steps.getMax() > 0
+                ? OptionalDouble.of(Math.round(1000 * steps.getSum() / (workers * steps.getMax())) / 1000.0)
+                : OptionalDouble.empty();
+    }
+
+    /** Null if the share is not stated. */
+    public String rowsSentence() {
+        return rowsTrained.isEmpty()
+                ? null
+                : String.format(
+                        Locale.ROOT, "%.1f %% of the rows of its epochs were trained", 100 * rowsTrained.getAsDouble());
+    }
+}
