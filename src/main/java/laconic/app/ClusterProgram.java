@@ -62,6 +62,8 @@ final class ClusterProgram implements Program.Assembler {
     private volatile boolean besideServer;
     private volatile List<String> firstMembers = List.of();
     private volatile int membersMax;
+    /** Null except in the server of {@code laconic join}. */
+    private volatile ClusterProgram ownWorkers;
     /** Null without a token. */
     private volatile Site site;
     /** Null except in {@code laconic join}. */
@@ -118,8 +120,9 @@ final class ClusterProgram implements Program.Assembler {
         return firstMembers;
     }
 
-    /** The server of {@code laconic join} refuses further members. */
-    ClusterProgram admitting(int members) {
+    /** The server of {@code laconic join} refuses more than these members, and has workers in its process. */
+    ClusterProgram ofJoin(int members, ClusterProgram workers) {
+        ownWorkers = workers;
         membersMax = members;
         return this;
     }
@@ -223,7 +226,11 @@ final class ClusterProgram implements Program.Assembler {
     }
 
     /** The local training loop's newest model after an interruption, requested only once; null for none. */
-    synchronized Report.ModelFile newestModel() {
+    @Override
+    public synchronized Report.ModelFile newestModel() {
+        if (ownWorkers != null) {
+            return ownWorkers.newestModel();
+        }
         if (interrupted == null) {
             interrupted = Optional.ofNullable(hosted.get()).map(Training::newestModel);
         }

@@ -259,7 +259,7 @@ final class JoinCommand extends Subcommand {
         ClusterProgram hubs = new ClusterProgram(false, settings.isPersistent(), null)
                 .in(site)
                 .checking(check)
-                .admitting(members.max());
+                .ofJoin(members.max(), workers);
         ClusterMember hub = ClusterMember.start(settings.server(state.server()), Version.text(), hubs);
         long listens = System.nanoTime();
         Thread interruption = new Thread(() -> interrupted(hub), "laconic-leave");

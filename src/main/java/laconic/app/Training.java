@@ -343,8 +343,8 @@ final class Training {
     }
 
     /** The end of the message about a waiting round: the settings that make it wait. */
-    private static String waitReason(Experiment resolved) {
-        if (resolved.gossips()) {
+    private String waitReason(Experiment resolved) {
+        if (resolved.gossips() || JoinState.isIn(folder)) { // The server of join says whom it waits for.
             return "";
         }
         ParticipationConfig participation = resolved.participation();

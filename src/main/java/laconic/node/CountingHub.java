@@ -83,4 +83,9 @@ public final class CountingHub extends ForwardingOutbox implements Node {
     public BitSet lost() {
         return hub.lost();
     }
+
+    @Override
+    public boolean lacksNodes() {
+        return hub.lacksNodes();
+    }
 }

@@ -47,6 +47,11 @@ public interface Node {
         return new BitSet();
     }
 
+    /** For a hub: whether the run cannot go on until an unreachable node returns. */
+    default boolean lacksNodes() {
+        return false;
+    }
+
     /** For a worker: the model after {@code rounds} rounds, if its replicas hold exactly that model now; else null. */
     default Ranges heldModel(long rounds) {
         return null;

@@ -48,6 +48,8 @@ public final class ProgressLine implements Consumer<Report> {
     private Mark newer;
     private long shown;
     private long closed;
+    private long stalledRound = Long.MIN_VALUE;
+    private long stalledSince;
     private Row row;
     private LoopProgress loops = LoopProgress.NONE;
     /** The beginnings of the {@link LoopProgress#findings} that have been printed. */
@@ -127,10 +129,12 @@ public final class ProgressLine implements Consumer<Report> {
         return virtual || row == null ? (now - started) / NANOS : row.get(Column.TIME_S) + (now - rowCame) / NANOS;
     }
 
-    /** Prints that a round is stalled, unless another line was printed recently. */
+    /** Prints that a round is stalled, unless another line was printed recently. The longer the wait, the rarer the lines. */
     private void onStalledRound(Report.Incident incident) {
         long now = System.nanoTime();
-        if (now - Math.max(shown, closed) >= PLAIN_LEAST_NANOS) {
+        stalledSince = incident.round() == stalledRound ? stalledSince : now;
+        stalledRound = incident.round();
+        if (now - Math.max(shown, closed) >= Math.max(PLAIN_LEAST_NANOS, shown - stalledSince)) {
             shown = now;
             out.println((line ? CLEAR : "") + "round " + (incident.round() + 1) + " waits: " + incident.detail()
                     + waitReason);

@@ -68,6 +68,9 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
     /** The set of reachable nodes has corrupted. */
     public record Reachable(BitSet nodes) implements Commands.Node {}
 
+    /** Asks for {@link Node#lacksNodes}. */
+    public record Inquire(Consumer<Boolean> lacksNodes) implements Commands.Node {}
+
     /** The hub writes a checkpoint: add the node's present state. */
     record Save(Consumer<SavedState> into) implements Commands.Node {}
 
@@ -151,6 +154,7 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
                 .onMessage(Wake.class, it -> step(() -> node.onTimer(it.timer, this)))
                 .onMessage(Reported.class, it -> step(() -> report(it.report)))
                 .onMessage(Reachable.class, it -> step(() -> node.onPeers(it.nodes, this)))
+                .onMessage(Inquire.class, it -> step(() -> it.lacksNodes.accept(node.lacksNodes())))
                 .onMessage(Save.class, it -> step(() -> it.into.accept(node.save())))
                 .onMessage(Connect.class, it -> step(() -> it.nodes.forEach(router::connect)))
                 .onMessage(Begin.class, it -> step(() -> begin(it.elapsedNanos)))

@@ -59,6 +59,11 @@ public record Program(
             return 0;
         }
 
+        /** For a server that gives up a run: the newest model of a training loop in its process; null for none. May take a minute. */
+        default Report.ModelFile newestModel() {
+            return null;
+        }
+
         /** For a server: what it asks the members that host workers; null for nothing. */
         default Survey survey() {
             return null;

@@ -10,6 +10,7 @@ import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.receptionist.Receptionist;
 import akka.actor.typed.receptionist.ServiceKey;
 import java.time.Duration;
+import java.time.ZonedDateTime;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -25,6 +26,7 @@ import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.protocol.Commands;
 import laconic.cluster.protocol.Control;
 import laconic.cluster.protocol.Services;
+import laconic.cluster.rules.MemberWait;
 import laconic.cluster.rules.Placement;
 import laconic.cluster.rules.Roster;
 import laconic.cluster.web.LivePage;
@@ -44,6 +46,9 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
     /** The members of one kind: all in the cluster, and the reachable ones. */
     private record Members(String kind, Set<ActorRef<Commands.Member>> all, Set<ActorRef<Commands.Member>> up)
             implements Commands.Deployment {}
+
+    /** The hub's answer to {@link NodeActor.Inquire}. */
+    private record HubState(boolean lacksNodes) implements Commands.Deployment {}
 
     enum Event implements Commands.Deployment {
         /** Time to send the run's status to the members, and to retry requests. */
@@ -81,7 +86,8 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
     private final Map<String, Members> members = new HashMap<>();
     private final boolean sharesPage;
     private final boolean givesUp;
-    private final long created = System.nanoTime();
+    private final MemberWait resumeWait;
+    private final MemberWait memberWait;
     private long ticks;
     private boolean begun;
     private boolean over;
@@ -96,6 +102,9 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
         program = plan.run().program();
         sharesPage = context.getSystem().settings().config().getBoolean(AkkaSettings.SHARE_PAGE);
         givesUp = context.getSystem().settings().config().hasPath(AkkaSettings.ONE_RUN);
+        // A resumed run waits one time-out for the members that it knew, and a second one for any members.
+        resumeWait = new MemberWait(plan.host().membersTimeout().multipliedBy(2), this::notice);
+        memberWait = new MemberWait(plan.host().membersTimeout(), this::notice);
         hub = context.spawn(plan.hub(), "hub", AkkaSettings.HUB_DISPATCHER);
         Placement.Terms terms = new Placement.Terms(
                 program.n(),
@@ -173,6 +182,7 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
                     end(ClusterException.NOT_FINISHED, "node " + it.node() + " failed: " + it.reason());
                     return Behaviors.stopped();
                 })
+                .onMessage(HubState.class, this::onHubState)
                 .onMessage(Event.class, this::onEvent)
                 .onSignal(PostStop.class, stop -> release())
                 .build();
@@ -198,17 +208,30 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
             return Behaviors.stopped();
         }
         sendStatus();
-        // A server waits one time-out for the members that it knew, and a second one for any members.
-        Duration timeout = plan.host().membersTimeout().multipliedBy(2);
-        if (givesUp && !begun && plan.run().resumes() && System.nanoTime() - created > timeout.toNanos()) {
-            end(
-                    ClusterException.NOT_FINISHED,
-                    "its " + plan.run().members() + " members have not come back within " + timeout.toSeconds() + " s");
+        if (givesUp && begun) {
+            ActorRef<Commands.Deployment> self = getContext().getSelf();
+            hub.tell(new NodeActor.Inquire(lacksNodes -> self.tell(new HubState(lacksNodes))));
+        } else if (givesUp && plan.run().resumes() && placement.lacksMembers()) {
+            String reason =
+                    resumeWait.update(plan.run().members() + " members", System.nanoTime(), ZonedDateTime.now());
+            if (reason != null) {
+                end(ClusterException.NOT_FINISHED, reason);
+            }
         }
         return place(() -> {
             members.values().forEach(this::offer);
             placement.tick(System.nanoTime());
         });
+    }
+
+    /** The hub must still run while the newest model is fetched, so the {@link RunActor} stops this actor. */
+    private Behavior<Commands.Deployment> onHubState(HubState state) {
+        String reason = memberWait.update(
+                state.lacksNodes ? placement.missing() : null, System.nanoTime(), ZonedDateTime.now());
+        if (reason != null) {
+            plan.actor().tell(new RunActor.Stalled(reason));
+        }
+        return this;
     }
 
     @Override

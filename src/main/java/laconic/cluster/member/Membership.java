@@ -31,6 +31,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import laconic.cluster.client.ClientSystem;
+import laconic.cluster.client.ClusterSubmission;
 import laconic.cluster.host.CountedMailbox;
 import laconic.cluster.host.Program;
 import laconic.cluster.member.JoinDiagnosis.Finding;
@@ -202,8 +203,12 @@ final class Membership {
             context.spawn(HostAliases.seedResolver(seeds, names::add), ClientSystem.ACTOR);
             if (config.role() != MemberConfig.Role.SERVER) {
                 Cluster here = Cluster.get(Adapter.toClassic(context.getSystem()));
+                ClusterSubmission.Client client =
+                        config.site() != null || config.akka().hasPath(AkkaSettings.ONE_RUN)
+                                ? new ClusterSubmission.Client(config.certificates(), null, config.site())
+                                : null;
                 context.spawn(
-                        ServerWatch.create(seeds, () -> metrics.nodesHosted() > 0, () -> {
+                        ServerWatch.create(seeds, client, () -> metrics.nodesHosted() > 0, () -> {
                             strayed = true;
                             here.down(here.selfAddress()); // No leader is there to let it leave.
                         }),

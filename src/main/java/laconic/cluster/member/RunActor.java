@@ -34,6 +34,7 @@ import laconic.frame.NodeKeys;
 import laconic.metrics.LiveRun;
 import laconic.metrics.NodeMetrics;
 import laconic.metrics.RunMetrics;
+import laconic.node.Durable;
 import laconic.node.Report;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,6 +68,9 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
 
     /** The run cannot continue. */
     record Ended(int exitCode, String reason) implements Commands.Run {}
+
+    /** The run has waited too long for members. Its nodes are still there. */
+    record Stalled(String reason) implements Commands.Run {}
 
     /**
      * What all runs of a server share.
@@ -164,6 +168,7 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
                 .onMessage(Gone.class, this::gone)
                 .onMessage(Notice.class, this::notice)
                 .onMessage(Ended.class, this::end)
+                .onMessage(Stalled.class, this::giveUp)
                 .onMessageEquals(Event.BEGIN, this::begin)
                 .onMessageEquals(Event.BEGUN, this::begun)
                 .onMessageEquals(Event.CANCEL, this::cancel)
@@ -273,6 +278,10 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
                     + " bytes of the run's log were not written to their end, and are cut off"));
         }
         run.takeReports().forEach(watching);
+        if (run.resumes() && program.durability() == Durable.Mode.RELAXED && !program.gossip()) {
+            String text = "The server was lost. The run returns to its checkpoint of round " + run.settledRound() + ".";
+            reports(self).accept(new Report.Script(Report.Script.Kind.WARNING, hub, run.settledRound(), 0, text));
+        }
         NodeKeys keys = new NodeKeys(run.secret());
         FrameCodec codec = new FrameCodec(run.session(), hub, keys);
         NodeActor.Hosting hosting = new NodeActor.Hosting(
@@ -381,6 +390,15 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
 
     private static Report.Finished failed(String reason) {
         return new Report.Finished(Report.Outcome.FAILED, reason, new double[0]);
+    }
+
+    /** The clients get the newest model, and the run can be resumed. */
+    private Behavior<Commands.Run> giveUp(Stalled stalled) {
+        Report.ModelFile model = hasEnded ? null : host.assembler().newestModel();
+        if (model != null) {
+            subscribers.deliver(Long.MAX_VALUE, model);
+        }
+        return end(new Ended(ClusterException.NOT_FINISHED, stalled.reason));
     }
 
     /** Ends the run early. A run that has started can be resumed. */

@@ -22,6 +22,8 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import laconic.cluster.client.ClusterSubmission;
+import laconic.cluster.client.ExclusionProbe;
 import laconic.cluster.protocol.Addresses;
 import laconic.cluster.tls.PortProbe;
 import laconic.cluster.wire.SiteTransport;
@@ -31,11 +33,11 @@ import org.slf4j.LoggerFactory;
 /**
  * Checks on a worker or peer member that a server is reachable, and makes the member rejoin if the server is in another cluster. Without a
  * server the member logs a warning, retains its nodes, and waits. A server that listens for long without joining is in another cluster: it
- * was cut off from this one, or started without knowing it.
+ * was cut off from this one, or started without knowing it. A member of {@code laconic join} does not wait so long, but asks the server.
  */
 final class ServerWatch extends AbstractBehavior<ServerWatch.Command> {
 
-    sealed interface Command permits Tick, Probed {}
+    sealed interface Command permits Tick, Probed, Answered {}
 
     private enum Tick implements Command {
         NOW
@@ -43,6 +45,9 @@ final class ServerWatch extends AbstractBehavior<ServerWatch.Command> {
 
     /** Whether a non-member accepts connections at a server's address. */
     private record Probed(boolean open) implements Command {}
+
+    /** Whether the server's cluster goes on without this member. */
+    private record Answered(boolean excluded) implements Command {}
 
     /** Measures for how long a non-member has listened at a server's address while this member has no server. */
     static final class ForeignListener {
@@ -76,17 +81,28 @@ final class ServerWatch extends AbstractBehavior<ServerWatch.Command> {
 
     private final Cluster cluster;
     private final Set<String> servers = new TreeSet<>();
+    private final String seed;
     private final BooleanSupplier holding;
     private final Runnable strayed;
     private final ForeignListener foreignListener;
+    /** Null if the server is not asked. */
+    private final ClusterSubmission.Client client;
+
     private boolean alone;
+    private boolean asking;
 
     private ServerWatch(
-            ActorContext<Command> context, Collection<String> seeds, BooleanSupplier holding, Runnable strayed) {
+            ActorContext<Command> context,
+            Collection<String> seeds,
+            ClusterSubmission.Client client,
+            BooleanSupplier holding,
+            Runnable strayed) {
         super(context);
+        this.client = client;
         this.holding = holding;
         this.strayed = strayed;
         servers.addAll(seeds);
+        seed = seeds.stream().findFirst().orElse("");
         cluster = Cluster.get(Adapter.toClassic(context.getSystem()));
         foreignListener = new ForeignListener(
                 context.getSystem().settings().config().getDuration(STRAY_AFTER).toNanos());
@@ -94,13 +110,15 @@ final class ServerWatch extends AbstractBehavior<ServerWatch.Command> {
 
     /**
      * @param seeds where a server may be, as host:port
+     * @param client with which to ask the only seed whether it has removed this member; null for not asking
      * @param holding whether this member hosts nodes of a run
      * @param strayed called once, when this member should rejoin
      */
-    static Behavior<Command> create(Collection<String> seeds, BooleanSupplier holding, Runnable strayed) {
+    static Behavior<Command> create(
+            Collection<String> seeds, ClusterSubmission.Client client, BooleanSupplier holding, Runnable strayed) {
         return Behaviors.withTimers(timers -> {
             timers.startTimerWithFixedDelay(Tick.NOW, EVERY);
-            return Behaviors.setup(context -> new ServerWatch(context, seeds, holding, strayed));
+            return Behaviors.setup(context -> new ServerWatch(context, seeds, client, holding, strayed));
         });
     }
 
@@ -109,6 +127,7 @@ final class ServerWatch extends AbstractBehavior<ServerWatch.Command> {
         return newReceiveBuilder()
                 .onMessage(Tick.class, check -> check())
                 .onMessage(Probed.class, this::probed)
+                .onMessage(Answered.class, this::answered)
                 .build();
     }
 
@@ -168,9 +187,28 @@ final class ServerWatch extends AbstractBehavior<ServerWatch.Command> {
 
     private Behavior<Command> probed(Probed probed) {
         if (foreignListener.isOverdue(alone && probed.open, System.nanoTime(), holding.getAsBoolean())) {
-            strayed.run();
-            return Behaviors.stopped();
+            return stray();
+        }
+        if (alone && probed.open && client != null && !asking) {
+            asking = true;
+            String self = Addresses.hostPort(cluster.selfAddress());
+            getContext()
+                    .pipeToSelf(
+                            CompletableFuture.supplyAsync(
+                                    () -> ExclusionProbe.isExcluded(seed, self, client),
+                                    task -> new Thread(task, "laconic-probe").start()),
+                            (excluded, e) -> new Answered(excluded != null && excluded));
         }
         return this;
+    }
+
+    private Behavior<Command> answered(Answered answered) {
+        asking = false;
+        return answered.excluded && !hasServer(cluster) ? stray() : this;
+    }
+
+    private Behavior<Command> stray() {
+        strayed.run();
+        return Behaviors.stopped();
     }
 }

@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import laconic.cluster.protocol.ClusterException;
 import laconic.frame.FrameVersions;
 
@@ -154,6 +156,9 @@ public final class Placement<M, N> {
     private final Set<M> surplus = new HashSet<>();
 
     private final Set<M> refused = new HashSet<>();
+    /** The name of the last member of each slot that was lost under this server. */
+    private final Map<Integer, String> formerHosts = new HashMap<>();
+
     private Phase phase;
     private BitSet reachable = new BitSet();
     private FrameVersions wires;
@@ -453,6 +458,28 @@ public final class Placement<M, N> {
         return roster.tasks();
     }
 
+    /** Whether the run has not begun, and fewer members are there than it needs. */
+    public boolean lacksMembers() {
+        return (phase == Phase.RECALLING || phase == Phase.WAITING)
+                && roster.reachableMembers().size() < terms.least();
+    }
+
+    /** The slots that no member hosts, with their former members, in words; null if there are none. */
+    public String missing() {
+        BitSet hosted = roster.confirmedSlots();
+        Map<String, List<Integer>> byMember = IntStream.range(0, terms.n)
+                .filter(slot -> !hosted.get(slot))
+                .boxed()
+                .collect(Collectors.groupingBy(
+                        slot -> formerHosts.getOrDefault(slot, ""), LinkedHashMap::new, Collectors.toList()));
+        return byMember.isEmpty()
+                ? null
+                : byMember.entrySet().stream()
+                        .map(each ->
+                                "workers " + each.getValue() + (each.getKey().isEmpty() ? "" : " of " + each.getKey()))
+                        .collect(Collectors.joining(", or "));
+    }
+
     /** The members that are not free for other runs. */
     public Set<M> taken() {
         return phase == Phase.RECALLING ? involved() : phase == Phase.OVER ? Set.of() : Set.copyOf(roster.hosts());
@@ -513,6 +540,7 @@ public final class Placement<M, N> {
         for (Roster.Task<M> task : tasks) {
             open.remove(task.member());
             processes.remove(task.member());
+            task.slots().forEach(slot -> formerHosts.put(slot, name.apply(task.member())));
             String reason =
                     "member " + name.apply(task.member()) + ", which hosts nodes " + task.slots() + ", was lost";
             if (phase != Phase.HOSTING && !terms.survives) {

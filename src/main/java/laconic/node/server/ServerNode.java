@@ -217,6 +217,15 @@ public final class ServerNode implements Node {
         return Arrays.stream(uplinks.attendance().lost()).collect(BitSet::new, BitSet::set, BitSet::or);
     }
 
+    /** An open round that awaits no reachable worker is below its quorum. */
+    @Override
+    public boolean lacksNodes() {
+        if (hub.isEvaluating()) {
+            return round.evaluators().isEmpty();
+        }
+        return !hub.finished() && round.isOpen() && awaited().findAny().isEmpty();
+    }
+
     /** The log entry of the round just closed: its uplinks, or their effect on the server's state if that is smaller. */
     private SavedState entry() {
         StateWriter out =

@@ -16,7 +16,8 @@ import laconic.replica.Stream;
 
 /**
  * Stores a worker's model checkpoints, from which a run with a sharded server recovers after losing all workers. Written at multiples of an
- * interval, they mostly match across workers, so no model is transferred. The interval doubles while writing is too slow.
+ * interval, they mostly match across workers, so no model is transferred. The interval doubles while writing is too slow. But a
+ * checkpoint is written in the first round that begins ten minutes after the last one.
  */
 final class ModelCheckpoints {
 
@@ -24,6 +25,9 @@ final class ModelCheckpoints {
     private static final int COST = 40;
 
     private static final long DOUBLED_MAX = 16;
+
+    /** Bounds the work that a failure of all workers can cost. */
+    private static final long AGE_NANOS_MAX = 600_000_000_000L;
 
     private final SliceSetup setup;
     private final int worker;
@@ -67,27 +71,34 @@ final class ModelCheckpoints {
 
     /** Called before a round's gradient. Returns whether a checkpoint was written. */
     boolean writeIfDue(long next, List<SliceWorker> slices, Outbox out) {
-        boolean due = disk != WorkerDisk.NONE && next > 0 && (next / interval != round / interval || next < round);
+        long began = out.nanos();
+        boolean overdue = began - writtenAt >= AGE_NANOS_MAX;
+        boolean due =
+                disk != WorkerDisk.NONE && next > 0 && (next / interval != round / interval || next < round || overdue);
         round = next;
         if (!due) {
             return false;
         }
-        long began = out.nanos();
         StateWriter state = new StateWriter().borrowing(true).number(round);
         slices.forEach(each -> each.saveModel(state));
         try {
             disk.write(state.saved());
         } catch (WorkerDisk.Failure e) {
             warn("write a checkpoint: " + e.getMessage(), out);
+            writtenAt = out.nanos();
             return false;
         }
         long took = out.nanos() - began;
         // A single write may be slow by accident, so one of up to 0.1 s counts only if the last was less than 1 s ago.
         boolean costly = COST * took > began - writtenAt && (took > 100_000_000L || began - writtenAt < 1_000_000_000L);
-        // One write of a large model shows at once how many doublings it needs.
-        interval *= costly
-                ? 2 * Long.highestOneBit(Math.min(DOUBLED_MAX, COST * took / Math.max(1, began - writtenAt)))
-                : 1;
+        long age = Math.max(1, began - writtenAt);
+        if (overdue) { // Workers reach a time in different rounds, so the next checkpoints should come by the interval
+            // again.
+            interval = Math.max(setup.checkpointEvery(), interval / 2);
+        } else if (costly) { // One write of a large model shows at once how many doublings it needs.
+            long factor = 2 * Long.highestOneBit(Math.min(DOUBLED_MAX, COST * took / age));
+            interval *= Math.max(1, Math.min(factor, Long.highestOneBit(AGE_NANOS_MAX / age)));
+        }
         writtenAt = out.nanos();
         return true;
     }

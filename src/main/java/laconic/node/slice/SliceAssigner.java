@@ -56,6 +56,8 @@ final class SliceAssigner {
     private final SortedMap<Integer, SliceMessage.Status> answers = new TreeMap<>();
     private SliceMessage.Assignment assignment;
     private boolean polling;
+    /** Whether the last answers left a slice without a server. */
+    private boolean awaitsNewerModel;
     /** A round that all slices have reached. */
     private long known;
     /** Whether the slices are paused at that round, so that they can return to their first hosts. */
@@ -113,6 +115,13 @@ final class SliceAssigner {
 
     BitSet lost() {
         return IntStream.range(0, n).filter(i -> lostSince[i] >= 0).collect(BitSet::new, BitSet::set, BitSet::or);
+    }
+
+    /** Whether the slices are below their quorum, or a slice cannot be continued, so that only an absent worker can help. */
+    boolean lacksWorkers() {
+        boolean sampled = setup.participation().sampling().probability() < 1;
+        return reachable().cardinality() < (sampled ? 1 : setup.participation().quorumOf(n))
+                || !polling && awaitsNewerModel;
     }
 
     /** Whether some workers have not answered the current assignment. */
@@ -248,7 +257,9 @@ final class SliceAssigner {
         int[] lost = IntStream.range(0, setup.slices().count())
                 .filter(s -> !isServed(s))
                 .toArray();
-        if (answers.size() < setup.workersMin() && !Arrays.stream(lost).allMatch(this::canContinue)) {
+        awaitsNewerModel =
+                answers.size() < setup.workersMin() && !Arrays.stream(lost).allMatch(this::canContinue);
+        if (awaitsNewerModel) {
             return; // An unreachable worker may have a newer model.
         }
         List<SliceMessage.Host> hosts = new ArrayList<>(assignment.hosts());

@@ -125,6 +125,11 @@ public final class SlicedHubNode implements Node {
         return assigner.lost();
     }
 
+    @Override
+    public boolean lacksNodes() {
+        return !hub.finished() && assigner.lacksWorkers();
+    }
+
     /** Repeats the previous hub's last release. A slice that waits for a later one resends its part. */
     @Override
     public void onStart(Outbox out) {

@@ -281,6 +281,11 @@ public final class LoopHub implements Node {
         return hub.lost();
     }
 
+    @Override
+    public boolean lacksNodes() {
+        return end == null && hub.lacksNodes();
+    }
+
     /** Wraps the host's outbox, to time messages and intercept reports. */
     private final Outbox observedOutbox = new ForwardingOutbox() {
         @Override

@@ -90,6 +90,14 @@ class GrowingPlacementTest implements Placement.Effects<String, String> {
     }
 
     @Test
+    void missingWorkersAreNamedWithTheirFormerMembers() {
+        start(2, 4, 0);
+        members("a", "b");
+        members("a");
+        assertThat(placement.missing()).isEqualTo("workers [1] of b, or workers [2, 3]");
+    }
+
+    @Test
     void membersThatTheCommandCountsStayEvenWithoutNodes() {
         start(5, 5, 0);
         members("a", "b", "c", "d", "e");

@@ -1,0 +1,50 @@
+package laconic.cluster.rules;
+
+import java.time.Duration;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+import java.util.function.Consumer;
+
+/** Limits the time for which a run that cannot go on waits for members, and tells the user whom it waits for and until when. */
+public final class MemberWait {
+
+    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss z", Locale.ROOT);
+
+    private final Duration timeout;
+    private final Consumer<String> notices;
+    /** Null while the run does not wait. */
+    private String awaited;
+
+    private long since;
+    private String until;
+
+    public MemberWait(Duration timeout, Consumer<String> notices) {
+        this.timeout = timeout;
+        this.notices = notices;
+    }
+
+    /**
+     * Returns the reason to end the run; null while it may wait, or does not.
+     *
+     * @param missing whom the run waits for; null if it goes on
+     * @param nanos the time of any clock
+     * @param now the time of day, for the user
+     */
+    public String update(String missing, long nanos, ZonedDateTime now) {
+        if (awaited == null) {
+            since = nanos;
+            until = TIME.format(now.plus(timeout));
+        }
+        if (missing != null && !missing.equals(awaited)) {
+            notices.accept("the run has too few workers; it waits until " + until + " (LACONIC_MEMBERS_TIMEOUT) for "
+                    + missing);
+        } else if (missing == null && awaited != null) {
+            notices.accept("the run has enough workers again");
+        }
+        awaited = missing;
+        return missing != null && nanos - since >= timeout.toNanos()
+                ? "it has too few workers, and has waited " + timeout.toSeconds() + " s for " + missing
+                : null;
+    }
+}
