@@ -57,13 +57,25 @@ def test_a_worker_that_returns_after_the_end_trains_no_more(new_run, interface):
 def test_a_worker_that_misses_rounds_of_the_last_epoch_does_not_train_alone(new_run, interface):
     run = new_run(script(interface=interface, epochs=1, loader="range(0, 56, 4)")).start().train(1)
     run.train(2, without=[1]).train().finish()
+    assert [len(each) for each in run.values("rows")] == [7, 2] and run.codes == {0: 0, 1: 0}
+    assert len(run.warnings) == 1 and "Worker 1 has missed" in run.warnings[0]
+
+
+def test_a_worker_that_counts_its_own_steps_and_misses_rounds_does_not_train_alone(new_run):
+    text = """
+        model = toy.network()
+        optimizer = torch.optim.SGD(model.parameters(), 0.1)
+        with laconic.sync(model, optimizer):
+            toy.train(model, optimizer, range(toy.rank(), toy.rank() + 7))
+    """
+    run = new_run(text).start().train(1).train(2, without=[1]).train().finish()
     assert [list(round) for round in run.rounds] == [[0, 1], [0], [0], [0, 1]] and run.codes == {0: 0, 1: 0}
     assert len(run.warnings) == 1 and "Worker 1 has missed rounds" in run.warnings[0]
 
 
 def test_a_worker_that_misses_a_round_catches_up_in_the_others_epoch(new_run):
     run = new_run(script(loader="range(0, 64, 4)")).start().train(1).train(1, without=[1]).train().finish()
-    assert [rows[0] for rows in run.values("rows")[1]] == [*range(32, 64, 4), *range(40, 64, 4)] and len(run.rounds) == 8
+    assert [rows[0] for rows in run.values("rows")[1]] == [32, 36, 56, 60, *range(32, 64, 4)] and len(run.rounds) == 8
 
 
 def test_a_worker_that_is_not_sampled_misses_nothing(new_run):

@@ -5,7 +5,6 @@ from __future__ import annotations
 import os
 import signal
 
-import numpy as np
 import pytest
 from nets import torch
 
@@ -26,7 +25,7 @@ ADAM = """
 
 def adam(interface="sync", recent=50):
     imports = f"\n    import laconic._loop.recovery\n    laconic._loop.recovery.RECENT_ROUNDS = {recent}"
-    return script(imports + ADAM, interface=interface, epochs=3)
+    return script(imports + ADAM, interface=interface, loader="range(0, 64, 4)")
 
 
 def first(round, rank, field):
@@ -49,7 +48,7 @@ def test_a_late_worker_copies_the_moments_in_pieces_and_causes_no_warning(new_ru
     assert_copied(run, 3, 2)
     sizes = [len(each) for each in run.pieces[1:]]
     assert sum(sizes) == 4 * len(run.x) and max(sizes) == 40
-    assert not run.warnings and run.codes == {0: 0, 1: 0} and len(run.rounds) == 6
+    assert not run.warnings and run.codes == {0: 0, 1: 0} and len(run.rounds) == 8
     assert [each for each in run.understood if each.startswith("Worker")] == [
         "Worker 1 takes part from now on. It begins in round 3 at step 6, as worker 0 does, with worker 0's moments of the optimizer."
     ]
@@ -68,7 +67,7 @@ def test_a_returning_worker_reads_its_recent_state_before_its_first_round(new_ru
 def test_a_live_worker_with_old_moments_copies_a_peers(new_run):
     run = new_run(adam(recent=0)).start().train(1).train(2, without=[1]).prepare_return(1).train().finish()
     assert run.pieces and run.codes == {0: 0, 1: 0}
-    assert_copied(run, 5, 3)
+    assert_copied(run, 4, 3)
 
 
 def test_a_worker_without_a_peer_is_prepared_all_the_same(new_run):
@@ -78,18 +77,46 @@ def test_a_worker_without_a_peer_is_prepared_all_the_same(new_run):
     assert run.warnings == ["Worker 1 begins its training loop anew in round 2: it has no saved state."]
 
 
+def test_run_steps_of_a_live_worker_goes_on_at_the_others_step_and_schedule(new_run):
+    text = """
+        model = toy.network()
+        optimizer = torch.optim.SGD(model.parameters(), 1.0)
+        schedule = torch.optim.lr_scheduler.ExponentialLR(optimizer, 0.5)
+        with laconic.sync(model, optimizer) as run:
+            for step in run.steps(14):
+                toy.train(model, optimizer, [step + toy.rank()], step)
+                schedule.step()
+    """
+    run = new_run(text).start().train(1).train(2, without=[1]).train().finish()
+    assert [(each["epoch"], each["lr"]) for each in run.records(1, "lr")] == [(step, 0.5**step) for step in (0, 1, 8, 9, 10, 11, 12, 13)]
+    assert len(run.rounds) == 7 and run.codes == {0: 0, 1: 0}
+
+
+@pytest.mark.parametrize("interface", ["sync", "steps"])
+@pytest.mark.parametrize("missed", [1, 2, 3, 6])
+def test_a_live_worker_goes_on_at_the_others_batch_and_schedule(new_run, interface, missed):
+    """An epoch has four rounds. The worker finds the others in its epoch, at its end, or in a later one."""
+    schedule = "schedule = torch.optim.lr_scheduler.ExponentialLR(optimizer, 0.5)"
+    run = new_run(script(schedule, "schedule.step()", interface=interface, epochs=3, loader="range(0, 64, 4)"))
+    run.start().train(1).train(missed, without=[1]).train().finish()
+    back = next(at for at, round in enumerate(run.rounds) if at and round.get(1))
+    away = sum(each["steps"] for each in run.statuses[0][:back])
+    expected = [(step // 8, 32 + step % 8 * 4, 0.1 * 0.5 ** (step // 8)) for step in [0, 1, *range(away, 24)]]
+    assert [(each["epoch"], each["rows"][0], each["lr"]) for each in run.records(1, "lr")] == expected
+    assert back <= missed + 2 and run.codes == {0: 0, 1: 0}
+
+
 @pytest.mark.parametrize("text", [HUGGING_FACE, lightning()], ids=["hugging_face", "lightning"])
 @pytest.mark.parametrize("late", [True, False])
 def test_a_late_or_live_trainer_goes_on_at_the_others_step(new_run, text, late):
-    run = new_run(text)
+    run = new_run(text)  # Worker 0 takes a round without steps at its first meeting.
     if late:
         run.start(0).train(3).start(1, returning=True)
     else:
         run.start().train(1).train(2, without=[1])
     run.prepare_return(1).train().finish()
     assert run.codes == {0: 0, 1: 0} and len(run.warnings) == (not late)
-    assert [each["step"] for each in run.statuses[1] if each["steps"]][-2:] == [10, 12]
-    assert sum(each["steps"] for each in run.statuses[1]) == (4 if late else 6)
+    assert [each["step"] for each in run.statuses[1] if each["steps"]] == [2] * (not late) + [6, 8, 10, 12]
 
 
 @pytest.mark.parametrize("interface", ["sync", "steps"])
@@ -101,7 +128,7 @@ def test_a_departing_worker_reports_a_turn_and_nobody_waits_for_it(new_run, inte
     assert not run.train(owed, departing=[1]).departed
     assert run.train(1, departing=[1]).departed == {1}
     run.train(20, departing=[1])
-    assert len(run.records(0, "rows")) == 8 and len(run.records(1, "rows")) == 2 + settings.get("delay", 0)
+    assert [sum(each["steps"] for each in run.statuses[rank]) for rank in (0, 1)] == [8, 2 + settings.get("delay", 0)]
     assert not any("left" in answers[1] for answers in run.answers)
     assert run.workers.pop(1).end() == 0 and run.output(1) == "" and not run.new_records(1)
     assert torch.load(run.folder / "worker-1.state", weights_only=False)["position"]["step"] == 2 + settings.get("delay", 0)
@@ -112,7 +139,7 @@ def test_lightning_departs_although_it_stops_at_sigterm(new_run):
     kill = "type('Kill', (Callback,), {'on_train_batch_start': lambda *given: toy.rank() and given[4] == 2 and os.kill(os.getpid(), 15)})()"
     run = new_run(lightning(kill)).start().train(4)
     assert run.departed == {1} and not any("left" in answers[1] for answers in run.answers)
-    assert np.sum([each["steps"] for each in run.statuses[1]]) == 3
+    assert sum(each["steps"] for each in run.statuses[1]) == 3
     assert run.workers.pop(1).end() == 0 and "Traceback" not in run.output(1)
     assert run.train().finish().codes == {0: 0}
 

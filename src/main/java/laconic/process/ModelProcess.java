@@ -142,7 +142,8 @@ public final class ModelProcess implements AutoCloseable {
 
     /** Makes a training loop save its state beside the run's checkpoint. */
     CompletableFuture<Void> saveState() {
-        return withSession(ChannelSession::saveState);
+        // The node waits for this, and a script that prepares its return waits for the node.
+        return published.isAway() ? CompletableFuture.completedFuture(null) : withSession(ChannelSession::saveState);
     }
 
     /** A request that is skipped if no process is running. */

@@ -14,6 +14,7 @@ from laconic._channel import group, sigterm
 from laconic._data import generators
 from laconic._data.comparison import DataComparison
 from laconic._data.shard import Block, Shard, Whole, check_unshared, shard_of
+from laconic._loop.checkpoint import Position
 from laconic._loop.loop import Loop
 from laconic.errors import UsageError
 
@@ -30,6 +31,7 @@ class Passes:
         self._newest: Shard | None = None
         self._described = False
         self.open = 0  # passes that the training thread has begun, and not ended
+        self.leaves_epoch = False  # whether this worker has caught up with others that are past the script's present epoch
         self.has_common_seed = False  # whether all workers draw the same random numbers now
 
     def shard(self, loader: Any) -> Shard:
@@ -74,6 +76,14 @@ class Passes:
                 if due:
                     loop.rounds.exchange()
                 self._loop.recovery.rng_states = None
+                # An epoch keeps its first batch, because the script may divide by their number.
+                if due and done and self._catch_up(index):
+                    done = self._resumed(index)[0]
+                    if done is None or loop.ended:
+                        return
+                    position.batches[index] = done
+                    batches = shard.batches(address, done)
+                    continue
                 if loop.ended:
                     return
                 done += 1
@@ -97,6 +107,19 @@ class Passes:
             position.batches.pop(index, None)
             if trains and not self.open:
                 self.seed_common(*address, "after")
+
+    def _catch_up(self, index: int) -> bool:
+        """Whether this worker had missed rounds, and now has a later position as its target. A pass within a pass goes on."""
+        position, recovery = self._loop.position, self._loop.recovery
+
+        def is_ahead(other: Position) -> bool:
+            return other.step > position.step and (other.epoch or (), other.passes) >= (position.epoch or (), position.passes)
+
+        if self.open > 1 or index != position.passes - 1 or not recovery.catch_up(is_ahead):
+            return False
+        target = recovery.target
+        self.leaves_epoch = bool(target and position.epoch and (target.epoch != position.epoch or target.skips_epoch()))
+        return True
 
     def count_batch(self) -> None:
         """`laconic.steps` counts each batch as a step, so it misses none."""
@@ -127,6 +150,8 @@ class Passes:
         recovery, target = self._loop.recovery, self._loop.recovery.target
         if not target:
             return 0, None
+        if self.leaves_epoch:
+            return None, None
         if self._loop.position.epoch != target.epoch or index >= target.passes:
             recovery.finish_restore()
             return 0, None

@@ -57,6 +57,7 @@ class Recovery:
         self._save_again: SavedState | None = None
         self._read: tuple[int, SavedState | None] | None = None  # the round for which `prepare` has read the own state, and that state
         self._prepared: tuple[Mapping[str, Any], str] | None = None  # the moments that `prepare` has chosen, and whose they are
+        self.skipped = 0  # the steps that this process has left out to catch up
         self.needs_restart = False  # whether the script can catch up only as a new process, as a trainer
         peers.topics["moments"] = self._state_for_peer
 
@@ -209,14 +210,17 @@ class Recovery:
         elif not self._rounds.delay:
             self._rounds.merge()
 
-    def catch_up(self, is_ahead: Callable[[Position], bool]) -> None:
-        """Before an epoch, if this worker has missed rounds: skips the epochs and batches that the others have done."""
-        connection = self._connection
-        if connection.missed and not self.target:
+    def catch_up(self, is_ahead: Callable[[Position], bool]) -> bool:
+        """If this worker has missed rounds, takes the state of a worker that is ahead. Returns whether there is a new `target`."""
+        connection, step = self._connection, self._position.step
+        is_due = connection.missed and not self.target and not connection.ended
+        if is_due:
             connection.missed = connection.joined = False
             self._copy_peer(None if self._objects.sharded else checkpoint.states_of(self._objects.all), is_ahead)
             connection.joined, self._prepared = True, None
             self._load_buffers()
+            self.skipped += self._position.step - step
+        return is_due and self.target is not None
 
     def _copy_peer(self, own: Mapping[str, Any] | None, is_ahead: Callable[[Position], bool]) -> bool:
         """Restores another worker's state. Returns whether one had a state, or the others have finished.
@@ -254,7 +258,7 @@ class Recovery:
         place = f"in round {round} at step {self._position.step}, as worker {peer} does, with {whose} moments of the optimizer."
         if self._read and not self._read[1]:
             self._connection.tell({"understood": f"Worker {worker} takes part from now on. It begins {place}"})
-        else:
+        elif not self.skipped:  # A slow worker may miss every deadline.
             self._connection.warn(f"Worker {worker} has missed steps. It continues {place}")
 
     def _restore(self, saved: SavedState) -> None:

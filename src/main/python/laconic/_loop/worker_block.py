@@ -161,10 +161,24 @@ class WorkerBlock(Block):
         return steps if self._is_after_block() else _Range(steps, lambda: self._steps(steps), lambda: len(steps))
 
     def _steps(self, steps: range) -> Iterator[int]:
+        """A worker that has missed rounds leaves out the steps that the others have taken meanwhile."""
+        skipped = self._loop.recovery.skipped if self._inside else 0
         for step in steps:
             if self._inside:
+                self._catch_up()
+                step += self._loop.recovery.skipped - skipped
+                if step >= steps.stop:
+                    return
                 self._passes.count_batch()
             yield step
+
+    def _catch_up(self) -> None:
+        """In a loop with epochs or passes these know where to go on."""
+        recovery, position = self._loop.recovery, self._loop.position
+        if not position.epoch and not position.passes:
+            if recovery.catch_up(lambda other: other.step > position.step):
+                recovery.finish_restore()
+            self._check()
 
     def epochs(self, *bounds: int) -> Iterable[int]:
         epochs = range(*bounds)
@@ -192,6 +206,9 @@ class WorkerBlock(Block):
             if self._shards:
                 self._passes.seed_common(self._loop.sharing.seed, here)
             yield epoch
+            if self._passes.leaves_epoch and recovery.target:  # The epoch's last lines may have stepped a schedule.
+                recovery.reload_states(search=False)
+            self._passes.leaves_epoch = False
 
     def shard(self, loader: Iterable[T]) -> Iterable[T]:
         if self._is_after_block():

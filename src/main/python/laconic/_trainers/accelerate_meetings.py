@@ -75,6 +75,12 @@ class AccelerateMeetings(TrainerLoop):
                 f"worker {loop.sharing.worker} would begin in round {loop.connection.round}, and Laconic cannot restore the counters of a"
                 f" script with {INTERFACE}(accelerator): start a new run, or use laconic.sync, which continues after a crash"
             )
+        absent = [worker for worker, each in enumerate(loop.peers.gathered("start")) if not each] if loop.peers.others else []
+        if absent:
+            self.refuse(
+                f"worker {absent[0]} is absent, and {INTERFACE}(accelerator) needs all workers from the start: give --members one"
+                " number, or use laconic.sync, which takes in late machines"
+            )
         self.after_begin()
 
     def after_begin(self) -> None:
