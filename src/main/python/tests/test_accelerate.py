@@ -162,6 +162,11 @@ def test_a_restarted_worker_is_refused(new_run):
     assert "cannot restore the counters" in run.errors[0]["error"]
 
 
+def test_an_absent_worker_is_refused_before_the_first_step(new_run):
+    run = new_run(script()).start(0).train()
+    assert "worker 1 is absent" in run.errors[0]["error"] and not run.rounds
+
+
 OLD_RECIPE = """
     from accelerate import Accelerator
     accelerator, model = Accelerator(cpu=True), toy.network()

@@ -10,7 +10,6 @@ from nets import torch
 
 # isort: split
 from scripts import script
-from test_trainers import HUGGING_FACE, lightning
 
 ADAM = """
     laconic._loop.moments.PIECE_BYTES = 40
@@ -106,19 +105,6 @@ def test_a_live_worker_goes_on_at_the_others_batch_and_schedule(new_run, interfa
     assert back <= missed + 2 and run.codes == {0: 0, 1: 0}
 
 
-@pytest.mark.parametrize("text", [HUGGING_FACE, lightning()], ids=["hugging_face", "lightning"])
-@pytest.mark.parametrize("late", [True, False])
-def test_a_late_or_live_trainer_goes_on_at_the_others_step(new_run, text, late):
-    run = new_run(text)  # Worker 0 takes a round without steps at its first meeting.
-    if late:
-        run.start(0).train(3).start(1, returning=True)
-    else:
-        run.start().train(1).train(2, without=[1])
-    run.prepare_return(1).train().finish()
-    assert run.codes == {0: 0, 1: 0} and len(run.warnings) == (not late)
-    assert [each["step"] for each in run.statuses[1] if each["steps"]] == [2] * (not late) + [6, 8, 10, 12]
-
-
 @pytest.mark.parametrize("interface", ["sync", "steps"])
 @pytest.mark.parametrize("settings, owed", [({}, 0), ({"fragments": 3}, 2), ({"fragments": 3, "delay": 1}, 3)])
 def test_a_departing_worker_reports_a_turn_and_nobody_waits_for_it(new_run, interface, settings, owed):
@@ -135,15 +121,6 @@ def test_a_departing_worker_reports_a_turn_and_nobody_waits_for_it(new_run, inte
     assert run.train().finish().codes == {0: 0}
 
 
-def test_lightning_departs_although_it_stops_at_sigterm(new_run):
-    kill = "type('Kill', (Callback,), {'on_train_batch_start': lambda *given: toy.rank() and given[4] == 2 and os.kill(os.getpid(), 15)})()"
-    run = new_run(lightning(kill)).start().train(4)
-    assert run.departed == {1} and not any("left" in answers[1] for answers in run.answers)
-    assert sum(each["steps"] for each in run.statuses[1]) == 3
-    assert run.workers.pop(1).end() == 0 and "Traceback" not in run.output(1)
-    assert run.train().finish().codes == {0: 0}
-
-
 def test_a_worker_departs_when_sigterm_has_killed_its_loaders_processes(new_run):
     loader = "DataLoader(toy.numbered(64), 2, num_workers=1, timeout=60)"
     run = new_run(script(loader=loader)).start().train(1)
@@ -151,3 +128,13 @@ def test_a_worker_departs_when_sigterm_has_killed_its_loaders_processes(new_run)
     assert run.train(5).departed == {1} and not run.errors
     assert run.workers.pop(1).end() == 0
     assert run.train().finish().codes == {0: 0}
+
+
+def test_a_group_comes_late_and_departs(new_run):
+    ddp = "    torch.distributed.init_process_group('gloo')\n    model = nn.parallel.DistributedDataParallel(model)\n"
+    text = script("\n    import laconic._loop.moments" + ADAM + ddp, loader="DataLoader(toy.numbered(64), 2)")
+    run = new_run(text, processes=2, forks_followers=True).start(0).train(2).start(1, returning=True).prepare_return(1).train(2)
+    assert_copied(run, 3, 2)
+    assert run.train(1, departing=[1]).departed == {1}
+    assert run.workers.pop(1).end() == 0 and "Traceback" not in run.output(1)
+    assert run.train().finish().codes == {0: 0} and not run.warnings

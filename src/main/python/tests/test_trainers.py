@@ -128,3 +128,25 @@ def test_lightning_ends_with_one_stochastic_average(finished, network):
     run = finished(lightning("StochasticWeightAveraging(0.1, swa_epoch_start=2)", network))
     assert run.values("final") == [[lists(run.model)]] * 2
     assert run.model["layers.1.bias"] == pytest.approx(np.mean([each["layers.1.bias"] for each in run.values("began")[0][1:3]], axis=0))
+
+
+@pytest.mark.parametrize("text", [HUGGING_FACE, lightning()], ids=["hugging_face", "lightning"])
+@pytest.mark.parametrize("late", [True, False])
+def test_a_late_or_live_trainer_goes_on_at_the_others_step(new_run, text, late):
+    run = new_run(text)  # Worker 0 takes a round without steps at its first meeting.
+    if late:
+        run.start(0).train(3).start(1, returning=True)
+    else:
+        run.start().train(1).train(2, without=[1])
+    run.prepare_return(1).train().finish()
+    assert run.codes == {0: 0, 1: 0} and len(run.warnings) == (not late)
+    assert [each["step"] for each in run.statuses[1] if each["steps"]] == [2] * (not late) + [6, 8, 10, 12]
+
+
+def test_lightning_departs_although_it_stops_at_sigterm(new_run):
+    kill = "type('Kill', (Callback,), {'on_train_batch_start': lambda *given: toy.rank() and given[4] == 2 and os.kill(os.getpid(), 15)})()"
+    run = new_run(lightning(kill)).start().train(4)
+    assert run.departed == {1} and not any("left" in answers[1] for answers in run.answers)
+    assert sum(each["steps"] for each in run.statuses[1]) == 3
+    assert run.workers.pop(1).end() == 0 and "Traceback" not in run.output(1)
+    assert run.train().finish().codes == {0: 0}

@@ -145,8 +145,11 @@ class StateFiles:
     def save_periodically(self, saved: Callable[[], SavedState]) -> None:
         began = time.monotonic()
         self._write(saved(), str(self._path))
-        self._seconds = time.monotonic() - began
-        self._next = time.monotonic() + max(EVERY_SECONDS, COST * self._seconds)
+        self.pause_after(time.monotonic() - began)
+
+    def pause_after(self, seconds: float) -> None:
+        """Sets the time of the next periodic save, as after one that took so long."""
+        self._seconds, self._next = seconds, time.monotonic() + max(EVERY_SECONDS, COST * seconds)
 
     def save_beside_checkpoint(self, saved: SavedState) -> None:
         """Retains the previous file too, because the run's new checkpoint is not complete yet."""

@@ -31,6 +31,9 @@ from laconic._loop.script_checks import short_list
 RECENT_ROUNDS = 50
 """A worker reuses its own optimizer moments up to this age, and does not copy a peer's."""
 
+SAVED_PER_SECOND = 50e6
+"""The parameters whose moments a disk takes in a second, until a save has been timed."""
+
 
 class Recovery:
     """Saves a loop's position and stateful objects, and restores them from a file or a peer."""
@@ -171,6 +174,8 @@ class Recovery:
         connection, rounds = self._connection, self._rounds
         worker, round = connection.sharing.worker, connection.round
         self._use_folder(folder)
+        if self._read:  # A large save right after the return would stop the others.
+            self._files.pause_after(sum(p.numel() for p in self._objects.tensors if p.requires_grad) / SAVED_PER_SECOND)
         generators.seed_all(connection.sharing.seed, connection.sharing.rank, round)
         if self._read and self._read[0] <= round:  # Else the run has returned to a checkpoint since.
             own = self._read[1]
