@@ -83,6 +83,10 @@ final class RunText {
             if (devices.add(script.text())) { // A worker that returns names them again.
                 lines.println("  " + script.text());
             }
+        } else if (script.namesPace()) {
+            if (shown.add(script.text().split(":")[0])) { // A server that returns says it again.
+                lines.println("  " + script.text());
+            }
         } else if (script.kind() == Report.Script.Kind.UNDERSTOOD && !understood) {
             understood = true;
             lines.println("  " + script.text());

@@ -166,6 +166,13 @@ public sealed interface Report {
             return kind == Kind.UNDERSTOOD && text.startsWith("Worker ");
         }
 
+        /** Begins the {@link Kind#UNDERSTOOD} text that names the worker for which the others wait. */
+        public static final String PACE = "The pace is set by ";
+
+        public boolean namesPace() {
+            return kind == Kind.UNDERSTOOD && text.startsWith(PACE);
+        }
+
         public boolean namesDevices() {
             return kind == Kind.UNDERSTOOD && text.startsWith(DEVICES);
         }

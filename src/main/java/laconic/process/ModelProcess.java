@@ -72,6 +72,7 @@ public final class ModelProcess implements AutoCloseable {
     private volatile boolean training;
 
     private volatile LoopSettings settings;
+    private volatile String slowest;
 
     private final CompletableFuture<Void> closing = new CompletableFuture<>();
     private volatile CompletableFuture<Void> closed;
@@ -264,6 +265,11 @@ public final class ModelProcess implements AutoCloseable {
         stopping = true;
     }
 
+    /** Sets the field {@code slowest} of the next requests for steps; null for none. */
+    void setSlowest(String json) {
+        slowest = json;
+    }
+
     PublishedState published() {
         return published;
     }
@@ -453,6 +459,10 @@ public final class ModelProcess implements AutoCloseable {
 
     private Map<String, Object> fieldsOfLoop() {
         Map<String, Object> fields = new HashMap<>(Map.of("returning", returning));
+        String known = slowest;
+        if (known != null) {
+            fields.put("slowest", known);
+        }
         if (stopping) {
             fields.put("stop", true);
         }

@@ -1,6 +1,7 @@
 package laconic.process;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -45,6 +46,8 @@ final class PublishedState {
 
     private final AtomicReference<Times> times = new AtomicReference<>();
 
+    private final AtomicReference<byte[]> post = new AtomicReference<>();
+
     private volatile TimeSpent position = TimeSpent.NONE;
 
     /** The loop's last reported position, such as step and epoch. */
@@ -56,6 +59,9 @@ final class PublishedState {
     void onProgress(JsonChannel.Line line) {
         JsonNode fields = line.fields();
         position = fields.has("step") ? TimeSpent.at(fields) : position;
+        if (fields.has("level")) {
+            post.set(fields.get("level").toString().getBytes(StandardCharsets.UTF_8));
+        }
         if (fields.has("publish") && fields.has("round")) {
             long round = fields.get("round").longValue();
             buffers.put(round, line.bytes());
@@ -84,6 +90,10 @@ final class PublishedState {
     /** Removes and returns the last round's times; null if already taken. */
     Times takeTimes() {
         return times.getAndSet(null);
+    }
+
+    byte[] takePost() {
+        return post.getAndSet(null);
     }
 
     void addNotice(Report.Script.Kind kind, String text) {

@@ -20,6 +20,9 @@ public record TimeSpent(long rounds, double train, double waiting, double exchan
 
     public static final TimeSpent NONE = new TimeSpent(0, 0, 0, 0, Map.of());
 
+    /** In the status at the hub: the seconds of {@link #waiting} for which the loop was held to a slower worker's pace. They are summed. */
+    public static final String HELD = "held";
+
     /** Summed over the rounds. The mean loss is {@code loss_sum / loss_steps}. */
     private static final List<String> SUMS = List.of("steps", "samples", "tokens", "loss_sum", "loss_steps");
 
@@ -34,6 +37,10 @@ public record TimeSpent(long rounds, double train, double waiting, double exchan
     /** Zero time, with the position from a loop's progress line. */
     static TimeSpent at(JsonNode line) {
         return new TimeSpent(0, 0, 0, 0, numbers(line, NEWEST));
+    }
+
+    public static TimeSpent held(double seconds) {
+        return new TimeSpent(0, 0, 0, 0, Map.of(HELD, seconds));
     }
 
     private static Map<String, Double> numbers(JsonNode line, List<String> keys) {
@@ -59,8 +66,8 @@ public record TimeSpent(long rounds, double train, double waiting, double exchan
     /** @param later the time of the following rounds */
     public TimeSpent plus(TimeSpent later) {
         Map<String, Double> both = new HashMap<>(status);
-        later.status.forEach(
-                (key, value) -> both.merge(key, value, SUMS.contains(key) ? Double::sum : (old, now) -> now));
+        later.status.forEach((key, value) ->
+                both.merge(key, value, SUMS.contains(key) || key.equals(HELD) ? Double::sum : (old, now) -> now));
         return new TimeSpent(
                 rounds + later.rounds, train + later.train, waiting + later.waiting, exchange + later.exchange, both);
     }

@@ -236,6 +236,16 @@ public final class TrainingLoop implements RoundSettings.Worker {
         published.addNotice(Report.Script.Kind.CHOICE, choice);
     }
 
+    /** Removes and returns what the loop has posted of its step with its last report; null for nothing. */
+    public byte[] takePost() {
+        return published.takePost();
+    }
+
+    /** Passes the hub's reply to a post on to the loop, with the next requests for steps. */
+    public void onSlowest(byte[] reply) {
+        process.setSlowest(reply == null ? null : new String(reply, StandardCharsets.UTF_8));
+    }
+
     /** The time spent since the last call. */
     public TimeSpent takeTimeSpent() {
         return unreported.getAndSet(TimeSpent.NONE).plus(published.position());

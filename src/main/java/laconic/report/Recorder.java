@@ -212,7 +212,7 @@ public final class Recorder implements Consumer<Report> {
                 script.take(printed);
                 if (printed.kind() == Report.Script.Kind.CHOICE) {
                     log("round " + printed.round() + ": " + Report.Script.choiceIn(printed.text()));
-                } else if (printed.namesDevices()) {
+                } else if (printed.namesDevices() || printed.namesPace()) {
                     log("round " + printed.round() + ": " + printed.text());
                 }
             } else if (report instanceof Report.Finished end) {

@@ -32,6 +32,7 @@ final class ScriptRecord {
     private final Set<String> warnings = new LinkedHashSet<>();
     private final ValidationCsv validations;
     private String understood;
+    private String pace;
     private int exitCode;
     private boolean progressBegun;
 
@@ -61,7 +62,13 @@ final class ScriptRecord {
                     append(report.worker() == 0 ? name : name.replace(".", "-" + report.worker() + "."), report.text());
                 }
             }
-            case UNDERSTOOD -> understood = understood == null && !report.namesDevices() ? report.text() : understood;
+            case UNDERSTOOD -> {
+                if (report.namesPace()) {
+                    pace = report.text();
+                } else if (understood == null && !report.namesDevices()) {
+                    understood = report.text();
+                }
+            }
             case WARNING -> {
                 String line = report.text().replaceAll("\\R", " ");
                 if (warnings.size() < WARNINGS_MAX && warnings.add(line)) {
@@ -105,6 +112,9 @@ final class ScriptRecord {
         validations.addTo(summary);
         if (understood != null) {
             summary.put("script", understood);
+        }
+        if (pace != null) {
+            summary.put("pace", pace);
         }
         if (exitCode != 0) {
             summary.put("script_exit_code", exitCode);

@@ -28,6 +28,7 @@ from laconic._loop.buffer_rounds import BufferRounds
 from laconic._loop.checkpoint import Position
 from laconic._loop.common_model import CommonModel, Evaluate, Weights
 from laconic._loop.connection import Connection, Request
+from laconic._loop.level import Level
 from laconic._loop.logged_metrics import LoggedMetrics
 from laconic._loop.meetings import Meetings
 from laconic._loop.merge_check import MergeCheck
@@ -149,7 +150,7 @@ class Loop:
         connection, peers, buffers, exchange = self.connection, self.peers, self._buffers, self.exchange
         peers.devices = self.trained.devices()
         events = Events(peers.have_finished_first, self._collect, lambda: self.recovery.save_periodically(), self._merging, self._merged)
-        self.rounds = rounds = Rounds(connection, exchange, events)
+        self.rounds = rounds = Rounds(connection, exchange, events, Level(connection, self.position))
         self._buffer_rounds = BufferRounds(connection, rounds, buffers, exchange.copies, self._evaluate is not None)
         self._buffer_rounds.only_at_end, peers.topics["tensors"] = unnamed_mirrors, self._buffer_rounds.reply
         self._meetings = Meetings(connection, peers, rounds, self._buffer_rounds, self.position)

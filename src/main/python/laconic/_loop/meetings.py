@@ -104,8 +104,12 @@ class Meetings:
             if rounds.owed:
                 self._waiting["since"] = connection.round + rounds.owed
             rounds.exchange_now()
-            if not rounds.owed and all(_has_arrived(each, connection.round, leaves) for each in self._awaited(leaves)):
-                break
+            if not rounds.owed:
+                awaited = self._awaited(leaves)
+                if all(_has_arrived(each, connection.round, leaves) for each in awaited):
+                    steps = [each["step"] for each in awaited if "step" in each and not each["leaves"] and not each.get("missed")]
+                    rounds.level.meet(min(steps, default=self._position.step))
+                    break
 
     def _are_all_here(self) -> bool:
         """For a worker whose last report came before this place. If all have come here so, they need no further round."""

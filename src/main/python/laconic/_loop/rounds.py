@@ -14,14 +14,12 @@ from laconic._channel import group
 from laconic._exchange.exchange import Exchange
 from laconic._exchange.residual_check import ResidualCheck
 from laconic._loop.connection import LEFT, Connection, Request
+from laconic._loop.level import AHEAD_ROUNDS, AHEAD_STEPS, Level
 from laconic._loop.round_timer import RoundTimer
 from laconic._loop.wait_budget import WaitBudget
 
 AUTO = -1
 """The value of `delay` for a loop that merges an answer as soon as it arrives."""
-
-AHEAD_ROUNDS, AHEAD_STEPS = 4, 32
-"""Such a loop waits only when it is ahead by so many rounds plus so many steps."""
 
 Numbers = dict[str, float]
 
@@ -40,8 +38,8 @@ class Events(NamedTuple):
 class Rounds:
     """The state of a loop's open round, and its exchanges."""
 
-    def __init__(self, connection: Connection, exchange: Exchange, events: Events) -> None:
-        self._connection, self._exchange, self._events = connection, exchange, events
+    def __init__(self, connection: Connection, exchange: Exchange, events: Events, level: Level) -> None:
+        self._connection, self._exchange, self._events, self.level = connection, exchange, events, level
         self.steps = self.taken = 0  # of the open round: the steps requested, and the steps taken
         self.delay = 0
         self.fragments = 1
@@ -79,6 +77,7 @@ class Rounds:
     def count_step(self) -> None:
         self.before_step()
         self._wait_budget.end_step()
+        self.level.count_step()
         self.taken += 1
 
     def before_step(self) -> None:
@@ -89,7 +88,7 @@ class Rounds:
     @property
     def due(self) -> bool:
         """Whether `exchange` has something to do."""
-        return self.taken >= self.steps or self.ahead and self.taken >= self.delay
+        return self.taken >= self.steps or self.ahead and self.taken >= self.delay or self.level.is_ahead
 
     @property
     def owed(self) -> int:
@@ -97,16 +96,25 @@ class Rounds:
         return self.fragments if self.taken else self.unsent
 
     def exchange(self) -> None:
-        """Merges the last answer if it is due, and reports the open round if it has all its steps."""
+        """Merges the last answer if it is due, and reports the open round if it has all its steps. Then waits for slower workers."""
         with self.waiting():
-            if self.delay == AUTO and self.ahead and self.taken == self.steps:
+            if self.delay == AUTO and self.ahead and self.taken == self.steps and not self.level.is_ahead:
                 self._wait_budget.wait(self._connection.channel.has_line)
             self.merge(wait=self.delay != AUTO or self.taken >= AHEAD_ROUNDS * self.steps + AHEAD_STEPS)
             if not self.ahead and self.taken >= self.steps:
                 self._report()
                 if not self.delay:
                     self.merge()
+            self._wait_for_slowest()
         self._wait_budget.begin_step()
+
+    def _wait_for_slowest(self) -> None:
+        """Takes part in rounds without further steps, because the slowest worker needs the rounds to go on."""
+        while self.level.is_ahead:
+            with self.level.holding():
+                self.merge()
+                if self.level.is_ahead or self.taken >= self.steps:
+                    self._report()
 
     def exchange_now(self) -> None:
         """Reports the steps so far, and waits for the answer."""
@@ -160,8 +168,9 @@ class Rounds:
             if self.residual_check:
                 self.residual_check.reported(exchange.vector, self._request["report"])
             logged, progress = collected()
+        post = self.level.post(self.taken) if self.delay == AUTO else {}
         connection.round, self.unsent = connection.round + 1, max(0, self.owed - 1)
-        connection.tell({"steps": self.taken, **self._timer.take(), **progress})
+        connection.tell({"steps": self.taken, **self._timer.take(), **progress, **post})
         # Such a round may be too short for the script to log anything, or have no steps at all.
         self._logged = {**(self._logged if self.delay == AUTO or self.fragments > 1 or not self.taken else {}), **logged}
         self.taken, self.ahead = 0, True
@@ -181,6 +190,7 @@ class Rounds:
     def _open(self, request: Request, merges: bool) -> None:
         self._request, self.ahead = request, False
         self.steps, self.delay = request["count"], request["delay"]
+        self.level.learn(request)
         if self.fragments != request["fragments"]:  # The new fragments need a whole turn.
             self.fragments, self.unsent = request["fragments"], self.unsent and request["fragments"]
         with self._timer.counting("copied"):

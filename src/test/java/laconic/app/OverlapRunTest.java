@@ -279,6 +279,31 @@ class OverlapRunTest {
         assertThat(run.resolve("summary.json")).content().contains("of its training unsent");
     }
 
+    /** Without waiting, worker 0 would end when worker 1 has taken a third of its steps. */
+    @Test
+    void aFastWorkerEndsWithTheSlowOneAndTheRunNamesThePace() throws Exception {
+        String script = """
+                import time, laconic, torch
+                model = torch.nn.Linear(2, 2)
+                optimizer = torch.optim.SGD(model.parameters(), 0.1)
+                with laconic.sync(model, optimizer) as run:
+                    for step in run.steps(120):
+                        time.sleep(0.09 if run.rank else 0.03)
+                        optimizer.step()
+                        print(run.rank, file=open("order.txt", "a"))
+                """;
+
+        Cli ran = train(script, List.of("local.steps=auto"), "run");
+
+        List<String> order = Files.readAllLines(directory.resolve("order.txt"));
+        assertThat(order).hasSize(240);
+        assertThat(order.subList(230, 240))
+                .as("the workers of the last ten steps")
+                .contains("0", "1");
+        assertThat(ran.out()).containsOnlyOnce("The pace is set by worker 1 ");
+        assertThat(run.resolve("summary.json")).content().containsPattern("\"pace\" ?: \"The pace is set by worker 1 ");
+    }
+
     /** One worker is slower, so the two take different numbers of steps in a round. */
     @Test
     void aScriptWithoutAMethodChoosesItsSettingsOnACluster() throws Exception {

@@ -62,6 +62,7 @@ public final class LoopHub implements Node {
     private final RemoteCalls calls;
     private final LinkClock link = new LinkClock();
     private final TimeMeter meter;
+    private final Pace pace;
     private final boolean everyModel;
     private long rounds;
     private long modelRound;
@@ -84,11 +85,21 @@ public final class LoopHub implements Node {
         this.hub = hub;
         this.plan = plan;
         calls = new RemoteCalls(plan, plan.hub(), process, this::answer);
+        pace = new Pace(
+                plan.n(),
+                text -> host.report(new Report.Script(Report.Script.Kind.UNDERSTOOD, plan.hub(), rounds, 0, text)));
         meter = new TimeMeter(
-                plan.n(), link, () -> host.nanos(), (worker, topic) -> calls.call(worker, topic, JsonChannel.NO_BYTES));
+                plan.n(),
+                link,
+                pace::takeHeld,
+                () -> host.nanos(),
+                (worker, topic) -> calls.call(worker, topic, JsonChannel.NO_BYTES));
     }
 
     private CompletableFuture<byte[]> answer(String topic, byte[] argument) {
+        if (topic.equals(Pace.POST)) {
+            return CompletableFuture.completedFuture(pace.answer(argument, host.nanos()));
+        }
         if (topic.equals(REFUSE)) {
             finish(new Report.Finished(
                     Report.Outcome.FAILED, new String(argument, StandardCharsets.UTF_8), new double[0]));

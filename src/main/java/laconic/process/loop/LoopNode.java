@@ -46,6 +46,7 @@ public final class LoopNode implements Node {
     private Outbox host;
     private TrainingLoop loop;
     private boolean refused;
+    private boolean posting;
     private volatile Chunks exported;
     /** Runs after each event. */
     private Runnable checkFinalModel = () -> {};
@@ -192,8 +193,21 @@ public final class LoopNode implements Node {
         checkFinalModel.run();
         work.forEach(each -> out.wakeWhenDone(callback(each), RemoteCalls.FLUSH));
         work.clear();
+        postStep();
         report(out);
         calls.flush(out);
+    }
+
+    /** One call at a time, so a slow link gets only the newest step. */
+    private void postStep() {
+        byte[] post = posting ? null : loop.takePost();
+        if (post != null) {
+            posting = true;
+            calls.call(plan.hub(), Pace.POST, post).thenAccept(reply -> {
+                posting = false;
+                loop.onSlowest(reply);
+            });
+        }
     }
 
     private void report(Outbox out) {

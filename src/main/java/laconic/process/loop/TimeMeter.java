@@ -28,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.IntToDoubleFunction;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -43,8 +44,8 @@ import laconic.process.TimeSpent;
  * workers.
  *
  * <p>The slowest worker waits for nobody, so it has the shortest exchange. That exchange minus the slowest link's time is Laconic's
- * overhead. A worker waits for others as far as its exchange exceeds this overhead plus its own link's time. The rest of its wait counts as
- * the link's.
+ * overhead. A worker waits for others as far as its exchange exceeds this overhead plus its own link's time. It also does while it is
+ * held to the slowest worker's {@link Pace}. The rest of its wait counts as the link's.
  */
 final class TimeMeter {
 
@@ -83,6 +84,7 @@ final class TimeMeter {
 
     private final BiFunction<Integer, String, CompletableFuture<byte[]>> call;
     private final LinkClock link;
+    private final IntToDoubleFunction held;
     private final LongSupplier nanos;
     private final List<Worker> workers;
     /** The hub's end of the workers' {@link Worker#links}. */
@@ -90,14 +92,19 @@ final class TimeMeter {
 
     private boolean started;
 
-    /** {@code link} and {@code nanos} are the hub's. {@code call} takes a worker and a topic, and completes on the hub's thread. */
+    /**
+     * {@code link} and {@code nanos} are the hub's. {@code held} is {@link Pace#takeHeld}. {@code call} takes a worker and a topic, and
+     * completes on the hub's thread.
+     */
     TimeMeter(
             int workers,
             LinkClock link,
+            IntToDoubleFunction held,
             LongSupplier nanos,
             BiFunction<Integer, String, CompletableFuture<byte[]>> call) {
         this.call = call;
         this.link = link;
+        this.held = held;
         this.nanos = nanos;
         this.workers = Stream.generate(Worker::new).limit(workers).toList();
     }
@@ -137,14 +144,15 @@ final class TimeMeter {
             if (worker.idle) {
                 worker.idle = false;
                 long asked = nanos.getAsLong();
+                double heldSeconds = held.applyAsDouble(number);
                 call.apply(number, SPENT + " " + end + " bits")
-                        .thenAccept(bytes -> add(worker, bytes, nanos.getAsLong() - asked));
+                        .thenAccept(bytes -> add(worker, bytes, heldSeconds, nanos.getAsLong() - asked));
             }
         }
     }
 
     /** @param bytes null from a worker that is lost, or runs an earlier release */
-    private static void add(Worker worker, byte[] bytes, long roundTrip) {
+    private static void add(Worker worker, byte[] bytes, double held, long roundTrip) {
         worker.idle = true;
         if (bytes == null) {
             worker.unreported = TimeSpent.NONE;
@@ -159,7 +167,7 @@ final class TimeMeter {
             worker.roundTrips.removeFirst();
         }
         ByteBuffer in = ByteBuffer.wrap(bytes);
-        TimeSpent spent = TimeSpent.read(in);
+        TimeSpent spent = TimeSpent.read(in).plus(TimeSpent.held(held));
         worker.unreported = worker.unreported.plus(spent);
         worker.total = worker.total.plus(spent);
         worker.round = in.getLong();
@@ -244,7 +252,8 @@ final class TimeMeter {
                 .orElse(0);
         double all = spent.train() + spent.waiting();
         double own = Double.isNaN(linkSeconds) ? shortest : linkSeconds + Math.max(0, shortest - slowestLink);
-        double peers = Math.max(0, Math.min(spent.waiting(), spent.exchange() - own * spent.rounds()));
+        double peers =
+                Math.min(spent.waiting(), Math.max(spent.get(TimeSpent.HELD), spent.exchange() - own * spent.rounds()));
         return new LoopProgress.Line()
                 .set(STEP, spent.get("step"))
                 .set(EPOCH, spent.get("epoch"))

@@ -26,7 +26,8 @@ class TimeMeterTest {
     private final LinkClock hub = new LinkClock();
     private final List<LinkClock> clocks = List.of(new LinkClock(), new LinkClock());
     private final Map<Integer, String[]> calls = new HashMap<>();
-    private final TimeMeter meter = new TimeMeter(2, hub, out::nanos, (worker, topic) -> {
+    private final double[] held = new double[2];
+    private final TimeMeter meter = new TimeMeter(2, hub, worker -> held[worker], out::nanos, (worker, topic) -> {
         assertThat(open).as("one call at a time").doesNotContainKey(worker);
         calls.put(worker, topic.split(" "));
         return open.computeIfAbsent(worker, absent -> new CompletableFuture<>());
@@ -210,6 +211,16 @@ class TimeMeterTest {
         answer(spent(1, 7, 1, 6), spent(1, 8, 0, 2));
 
         assertThat(reported()).isEqualTo(Map.of(0, new Share(0.875, 0, 0.125), 1, new Share(1, 0, 0)));
+    }
+
+    /** A round takes 3 s, and worker 1's exchange 2 s. Worker 0 could train all the time, but is held after one step of 1 s. */
+    @Test
+    void aWorkerThatIsHeldWaitsForTheOthersAndNotForTheLink() {
+        meter.onTimer(0, out);
+        held[0] = 8;
+        answer(spent(4, 4, 8, 12), spent(4, 12, 0, 8));
+
+        assertThat(reported().get(0)).isEqualTo(new Share(0.33333, 0, 0.66667));
     }
 
     @Test

@@ -1,0 +1,149 @@
+package laconic.process.loop;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import laconic.node.Report;
+
+/**
+ * Collects at the hub the steps that loops with {@code delay = auto} post, and tells each loop of the slowest other one. A loop that is
+ * ahead then waits, as {@code _loop/level.py} decides. Says once of a worker that it sets the pace.
+ */
+final class Pace {
+
+    /**
+     * Call to the hub. The argument is a JSON object: {@code worker}, {@code host}, the reported {@code round}, and the seconds for which
+     * its process was {@code held} so far. If the others should wait for the worker, also its {@code step}, and the steps {@code taken} in
+     * the round. The result is the JSON list of the slowest other worker's round, step and steps taken; null if there is none.
+     */
+    static final String POST = "level";
+
+    /** A worker whose post is so many rounds old is lost or misses rounds. */
+    private static final int AGE_ROUNDS = 6;
+
+    /** A worker sets the pace if the others wait for it for {@link #SHARE} of two such windows in a row. One may be a late start. */
+    private static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(4);
+
+    private static final double SHARE = 0.1;
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private static final class Worker {
+        private final int number;
+        private String host = "";
+        private long round;
+        /** Negative if nobody waits for this worker. */
+        private long step = -1;
+
+        private long taken;
+        /** The slowest other worker of the last reply that named one. */
+        private Worker awaited;
+
+        private double held;
+        private double unmeteredHeld;
+        private boolean isInWindow;
+        /** The seconds of this window for which the others have waited for this worker. */
+        private double cost;
+
+        private boolean wasCostly;
+        private boolean isAnnounced;
+
+        Worker(int number) {
+            this.number = number;
+        }
+    }
+
+    private final List<Worker> workers;
+    private final Consumer<String> announce;
+    private Long windowNanos;
+
+    /** @param announce takes a text that begins with {@link Report.Script#PACE} */
+    Pace(int workers, Consumer<String> announce) {
+        this.workers = IntStream.range(0, workers).mapToObj(Worker::new).toList();
+        this.announce = announce;
+    }
+
+    /** The result of {@link #POST}. */
+    byte[] answer(byte[] argument, long nanos) {
+        JsonNode post;
+        try {
+            post = JSON.readTree(argument);
+        } catch (IOException e) {
+            return null;
+        }
+        int number = post.path("worker").asInt(-1);
+        if (number < 0 || number >= workers.size()) {
+            return null;
+        }
+        Worker asker = workers.get(number);
+        record(asker, post);
+        closeWindowIfDue(nanos);
+        Worker slowest = workers.stream()
+                .filter(each -> each != asker && each.step >= 0 && Math.abs(asker.round - each.round) < AGE_ROUNDS)
+                .min(Comparator.comparingLong(each -> each.step + each.taken * (asker.round - each.round)))
+                .orElse(null);
+        if (slowest == null) {
+            return null;
+        }
+        asker.awaited = slowest;
+        return Arrays.toString(new long[] {slowest.round, slowest.step, slowest.taken})
+                .getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static void record(Worker worker, JsonNode post) {
+        double held = post.path("held").asDouble();
+        double added = Math.max(0, held - worker.held); // A new process begins at 0.
+        worker.held = held;
+        worker.unmeteredHeld += added;
+        if (worker.awaited != null) {
+            worker.awaited.cost += added;
+        }
+        String host = post.path("host").asText();
+        worker.host = host.matches("[\\w.-]{1,253}") ? host : "";
+        worker.round = post.path("round").asLong();
+        worker.step = post.path("step").asLong(-1);
+        worker.taken = post.path("taken").asLong();
+        worker.isInWindow = true;
+    }
+
+    private void closeWindowIfDue(long nanos) {
+        windowNanos = windowNanos == null ? nanos : windowNanos;
+        if (nanos - windowNanos < WINDOW_NANOS) {
+            return;
+        }
+        long others = workers.stream().filter(each -> each.isInWindow).count() - 1;
+        double seconds = Math.max(1, others) * (nanos - windowNanos) / 1e9;
+        windowNanos = nanos;
+        for (Worker worker : workers) {
+            double share = Math.min(1, worker.cost / seconds);
+            if (share >= SHARE && worker.wasCostly && !worker.isAnnounced) {
+                worker.isAnnounced = true;
+                announce.accept(String.format(
+                        Locale.ROOT,
+                        "%sworker %d%s: the others wait for it for %.0f %% of their time",
+                        Report.Script.PACE,
+                        worker.number,
+                        worker.host.isEmpty() ? "" : " on " + worker.host,
+                        100 * share));
+            }
+            worker.wasCostly = share >= SHARE;
+            worker.cost = 0;
+            worker.isInWindow = false;
+        }
+    }
+
+    /** The seconds for which a worker has waited for slower ones since the last call. */
+    double takeHeld(int number) {
+        Worker worker = workers.get(number);
+        double seconds = worker.unmeteredHeld;
+        worker.unmeteredHeld = 0;
+        return seconds;
+    }
+}

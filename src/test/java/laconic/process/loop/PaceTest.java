@@ -1,0 +1,74 @@
+package laconic.process.loop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Tests whom the hub names as the slowest worker, and when it says who sets the pace. A round takes one second. */
+class PaceTest {
+
+    private final List<String> announced = new ArrayList<>();
+    private final Pace pace = new Pace(3, announced::add);
+
+    /** @param step negative for none */
+    private String post(int worker, long round, long step, double held) {
+        String post = "{\"worker\":" + worker + ",\"host\":\"gpu-" + worker + "\",\"round\":" + round + ",\"held\":"
+                + held + (step < 0 ? "}" : ",\"step\":" + step + ",\"taken\":2}");
+        byte[] reply = pace.answer(post.getBytes(StandardCharsets.UTF_8), round * 1_000_000_000);
+        return reply == null ? null : new String(reply, StandardCharsets.UTF_8);
+    }
+
+    @Test
+    void namesTheOtherWorkerThatIsFurthestBehindInTheSameRound() {
+        assertThat(post(1, 7, 20, 0)).isNull();
+        assertThat(post(2, 10, 23, 0)).isEqualTo("[7, 20, 2]");
+
+        assertThat(post(0, 10, 1, 0)).as("worker 1 is at step 26 by now").isEqualTo("[10, 23, 2]");
+    }
+
+    @Test
+    void namesNoWorkerThatIsSilentOrPostsNoStep() {
+        post(1, 4, 5, 0);
+        post(2, 8, 5, 0);
+        post(2, 9, -1, 0);
+
+        assertThat(post(0, 9, 50, 0)).isEqualTo("[4, 5, 2]");
+        assertThat(post(0, 10, 52, 0)).isNull();
+    }
+
+    @Test
+    void saysOnceWhoSetsThePaceAndWhatItCosts() {
+        for (int round = 0; round <= 40; round++) {
+            post(1, round, 2 * round, 0);
+            post(0, round, 2 * round + 2, 0.5 * round);
+            post(2, round, 2 * round + 2, 0.7 * round);
+        }
+
+        assertThat(announced)
+                .containsExactly("The pace is set by worker 1 on gpu-1: the others wait for it for 60 % of their time");
+        assertThat(pace.takeHeld(0)).isEqualTo(20);
+        assertThat(pace.takeHeld(0)).isZero();
+    }
+
+    @Test
+    void aLateStartSetsNoPace() {
+        for (int round = 0; round <= 40; round++) {
+            post(1, round, 2 * round, 0);
+            post(0, round, 2 * round + 2, Math.min(2, round));
+        }
+
+        assertThat(announced).isEmpty();
+    }
+
+    @Test
+    void aPostOfNoWorkerGetsNoReply() {
+        post(1, 0, 0, 0);
+
+        assertThat(post(3, 0, 0, 0)).isNull();
+        assertThat(pace.answer(new byte[] {'{'}, 0)).isNull();
+        assertThat(pace.answer(new byte[0], 0)).isNull();
+    }
+}
