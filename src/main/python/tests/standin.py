@@ -163,10 +163,10 @@ class Run:
         for worker in new:
             worker.connect()
             self._early.setdefault(worker.rank, []).extend([{"restarted": True}] * (returning and self.merges))
-        answers = self._exchange({worker: {"do": "begin", **self.begin, "vectors": worker.file, "side": f"{worker.file}-side"} for worker in new})
+        answers = self._exchange({worker: {"do": "begin", **self.begin, "vectors": worker.file} for worker in new})
         self.description.update(answers)
         for worker in new if not self.errors else ():
-            worker.side.connect(f"{worker.file}-side")
+            worker.side.connect(f"{os.path.dirname(worker.file)}/side")
             worker.slots = np.memmap(worker.file, np.float32, "r+", shape=(2, answers[worker.rank]["range"]))
             worker.vector = np.memmap(f"{worker.file}-loop", np.float32, "w+", shape=answers[worker.rank]["dimension"])
             if self.x is None:

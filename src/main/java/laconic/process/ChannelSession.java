@@ -33,7 +33,7 @@ final class ChannelSession {
     private SharedMemory memory;
     private VectorTransfer transfer;
     private ModelDescription model;
-    /** Null for a served model, and for a package of an earlier release. */
+    /** Null for a served model, and for an attached process. */
     private SideChannel side;
 
     private ChannelSession(ProcessSource source, SocketChannel channel, Watchdog timeout, JsonChannel.Listener listener)
@@ -82,7 +82,6 @@ final class ChannelSession {
         begin.put("split", setup.split().name().toLowerCase(Locale.ROOT).replace('_', '-'));
         begin.put("steps", setup.steps());
         begin.put("vectors", file.toString());
-        begin.put(SIDE, file.resolveSibling(SIDE).toString());
         if (setup.alpha() != null) { // An attached process with an older Python package does not know it.
             begin.put("alpha", setup.alpha());
         }

@@ -242,7 +242,7 @@ public final class ModelProcess implements AutoCloseable {
         return departed.copy();
     }
 
-    /** Leaves the request of a departing worker without a reply until {@link #close}. An error or "left" could end the whole run. */
+    /** Leaves the request of a departing worker without a reply until the script's end. An error or "left" could end the whole run. */
     private ProcessException awaitClose() {
         published.setAway(true);
         departed.complete(null);
@@ -311,6 +311,7 @@ public final class ModelProcess implements AutoCloseable {
 
     /** Sends a training loop the final model x, and waits for the script to exit. */
     CompletableFuture<Void> release(Parameters x, byte[] buffers) {
+        closing.complete(null);
         return withSession(open -> {
             if (!errors.isFailing()) {
                 open.release(x, buffers);

@@ -50,7 +50,7 @@
  * {progress, departed}; after a {@code steps} that sets {@code depart}: the loop has reported all its steps, and takes no more
  * </pre>
  *
- * {@code begin} names a path as {@code side}. A loop that listens there sets {@code side} in its reply.
+ * A loop that listens at the socket {@code side}, beside the file {@code vectors}, sets {@code side} in its reply to {@code begin}.
  *
  * <p>The JVM itself sends {@code state} with {@code {tensors: round}} if it needs buffers that the loop has not published; see
  * {@link laconic.process.BufferMean}.

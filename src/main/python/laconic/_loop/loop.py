@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import atexit
 import json
+import os
 import sys
 from collections.abc import Mapping
 from contextlib import AbstractContextManager, nullcontext, suppress
@@ -116,10 +117,10 @@ class Loop:
             self.script_model.check(self.interface)
             self._make_parts(self._find_tensors(caller))
         connection.started = True
-        side = connection.begin.get("side")
+        side = self.channel.is_child  # The JVM of an attached process may be of an earlier release.
         if side and not group.current.process:
-            side_channel.serve(side, self.recovery.moments_for_peer)
-        self.channel.send({**self._description(), "ends": ends, "side": bool(side)})
+            side_channel.serve(os.path.join(os.path.dirname(connection.begin["vectors"]), "side"), self.recovery.moments_for_peer)
+        self.channel.send({**self._description(), "ends": ends, "side": side})
         request = connection.next_round()
         if request:
             with self.reporting_errors():
