@@ -52,7 +52,9 @@ final class Pace {
         /** The seconds of this window for which the others have waited for this worker. */
         private double cost;
 
-        private boolean wasCostly;
+        /** The cost's share of the last window. The larger share of two is announced, because a restart may stall a window. */
+        private double lastShare;
+
         private boolean isAnnounced;
 
         Worker(int number) {
@@ -123,7 +125,7 @@ final class Pace {
         windowNanos = nanos;
         for (Worker worker : workers) {
             double share = Math.min(1, worker.cost / seconds);
-            if (share >= SHARE && worker.wasCostly && !worker.isAnnounced) {
+            if (Math.min(share, worker.lastShare) >= SHARE && !worker.isAnnounced) {
                 worker.isAnnounced = true;
                 announce.accept(String.format(
                         Locale.ROOT,
@@ -131,9 +133,9 @@ final class Pace {
                         Report.Script.PACE,
                         worker.number,
                         worker.host.isEmpty() ? "" : " on " + worker.host,
-                        100 * share));
+                        100 * Math.max(share, worker.lastShare)));
             }
-            worker.wasCostly = share >= SHARE;
+            worker.lastShare = share;
             worker.cost = 0;
             worker.isInWindow = false;
         }

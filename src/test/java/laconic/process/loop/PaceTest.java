@@ -54,6 +54,16 @@ class PaceTest {
     }
 
     @Test
+    void aStalledWindowDoesNotLowerTheCost() {
+        for (int round = 0; round <= 8; round++) {
+            post(1, round, 2 * round, 0);
+            post(0, round, 2 * round + 2, 0.6 * Math.min(3, round) + 0.2 * Math.max(0, round - 3));
+        }
+
+        assertThat(announced).singleElement().asString().endsWith("for 45 % of their time");
+    }
+
+    @Test
     void aLateStartSetsNoPace() {
         for (int round = 0; round <= 40; round++) {
             post(1, round, 2 * round, 0);
