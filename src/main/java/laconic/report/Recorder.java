@@ -143,8 +143,12 @@ public final class Recorder implements Consumer<Report> {
         Recorder recorder = new Recorder(directory, trial, rounds, models);
         Path incidents = directory.resolve(INCIDENTS);
         if (Files.exists(incidents)) {
+            // On a cluster, the loops of slices train on while their hub is at an earlier round. No hub repeats a
+            // vacancy.
+            boolean hasHappened = trial.slices() != null && trial.experiment().hasLoop() && !trial.runsScripts();
             IncidentMark.read(incidents).stream()
-                    .filter(mark -> mark.round() < round)
+                    .filter(mark ->
+                            mark.round() < round || hasHappened || mark.kind().equals(Absences.VACANT))
                     .forEach(recorder.marks::add);
             IncidentMark.write(incidents, recorder.marks); // Later incidents may not happen again.
         }

@@ -88,6 +88,8 @@ public record Setbacks(List<String> suffered, OptionalDouble rowsTrained) {
         return rowsTrained.isEmpty()
                 ? null
                 : String.format(
-                        Locale.ROOT, "%.1f %% of the rows of its epochs were trained", 100 * rowsTrained.getAsDouble());
+                        Locale.ROOT,
+                        "about %.0f %% of the rows of its epochs were trained",
+                        100 * rowsTrained.getAsDouble());
     }
 }

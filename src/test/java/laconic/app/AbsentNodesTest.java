@@ -12,6 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that summary, report and log warn of permanently lost nodes, and that other runs have no such warning. */
@@ -87,6 +88,34 @@ class AbsentNodesTest {
         assertThat(ran.err()).contains("warning: 1 of 3 workers were missing at the end: worker 1 since round ");
         assertThat(new ObjectMapper().readTree(ran.out()).get("warnings").findValues("node"))
                 .hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            worker-1                          | Slices were lost with their residuals: slice 1 in round
+            server worker-0 worker-1 worker-2 | The run went back, and lost its later rounds: to the checkpoint of round
+            """)
+    void soIsWorkThatAFailureHasCost(String nodes, String sentence) throws IOException {
+        String crashes = nodes.replaceAll("\\S+", "{ node = $0, at = 300ms, back = 3s },");
+
+        Cli ran = train(
+                "simulate",
+                SERVER,
+                "slices=3",
+                "durability.every=4",
+                "faults.crash=[" + crashes + "]",
+                "stop={ rounds = 400 }",
+                "--strict");
+
+        assertThat(ran.code()).as(ran.err()).isEqualTo(1);
+        assertThat(absent()).isEmpty();
+        assertThat(ran.err()).contains("warning: " + sentence);
+        assertThat(new ObjectMapper()
+                        .readTree(directory.resolve("run/summary.json").toFile())
+                        .get("suffered"))
+                .singleElement()
+                .asString()
+                .contains(sentence);
     }
 
     @Test

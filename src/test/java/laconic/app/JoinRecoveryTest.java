@@ -35,7 +35,7 @@ class JoinRecoveryTest {
             workers = 4, optimum = none, stop.rounds = 300
             problem { type = logistic, data { type = synthetic, rows = 300, features = 8 }, l2 = 1e-2, batch = 5 }
             method { type = mcm, step = 0.1, up.type = qsgd, down.type = qsgd }
-            faults.slow = [{ nodes = [worker-3], delay = 5ms }]
+            faults.slow = [{ nodes = [worker-1, worker-3], delay = 5ms }]
             """;
 
     /** Notes each step with its learning rate and Adam's count of steps. With an argument it fails. */
@@ -68,6 +68,7 @@ class JoinRecoveryTest {
 
     private final List<Process> processes = new ArrayList<>();
     private int port;
+    private String members = "2";
 
     @BeforeEach
     void write() throws IOException {
@@ -98,7 +99,7 @@ class JoinRecoveryTest {
                 "--server",
                 "127.0.0.1:" + port,
                 "--members",
-                "2"));
+                members));
         command.addAll(List.of(words));
         ProcessBuilder program = new ProcessBuilder(command)
                 .directory(directory.toFile())
@@ -125,8 +126,8 @@ class JoinRecoveryTest {
         return Files.readString(directory.resolve(name + ".log"));
     }
 
-    private void assertEndsWith(int code, Process... members) throws Exception {
-        for (Process member : members) {
+    private void assertEndsWith(int code, Process... ending) throws Exception {
+        for (Process member : ending) {
             assertThat(member.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .as(log("server") + log("worker"))
                     .isTrue();
@@ -198,6 +199,30 @@ class JoinRecoveryTest {
         assertEndsWith(0, server("--out", "moved", "mine.conf"), worker("mine.conf"));
 
         assertHasTheSimulatorsDigest(moved);
+    }
+
+    @Test
+    void aRunOfARangeEndsBelowItsQuorumAndContinuesWithItsFewestMembers() throws Exception {
+        members = "2..4";
+        Process server = join("server", Map.of("LACONIC_MEMBERS_TIMEOUT", "30s"), "--strict", "mine.conf");
+        await().atMost(TIMEOUT).until(() -> log("server").contains("a server at"));
+        Process worker = worker("mine.conf");
+        awaitRound(30);
+        worker.destroy();
+
+        assertEndsWith(3, server);
+        assertThat(log("server"))
+                .containsPattern("it waits until \\d\\d:\\d\\d:\\d\\d .* for workers \\[1] of 127.0.0.1:")
+                .contains("the same laconic join on each machine continues it")
+                .doesNotContain("participation.deadline");
+
+        assertEndsWith(0, server("--strict", "mine.conf"), worker("mine.conf"));
+        assertThat(runs()).hasSize(1);
+        assertThat(RunDirectory.read(runs().get(0)).summary().get("round")).hasToString("300");
+        assertThat(runs().get(0).resolve("log.txt"))
+                .content()
+                .contains("worker 3 has not come yet")
+                .doesNotContain("worker lost");
     }
 
     @Test

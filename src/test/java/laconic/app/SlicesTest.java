@@ -278,6 +278,32 @@ class SlicesTest {
                 .startsWith("All workers were lost. The run returns to their checkpoint of round 16");
     }
 
+    /** A round takes 4 minutes, so the checkpoints come every third round, not every eighth. */
+    @Test
+    void aCheckpointIsWrittenAfterTenMinutes() {
+        String all = Stream.of("server", "worker-0", "worker-1", "worker-2", "worker-3", "worker-4")
+                .map(node -> "{ node = " + node + ", at = 30m, back = 31m }")
+                .collect(Collectors.joining(", "));
+
+        simulated(crashing(all, "network.compute=4m", "stop.rounds=10"));
+
+        assertThat(warnings).singleElement().asString().contains("their checkpoint of round 6");
+    }
+
+    @Test
+    void theFewestWorkersSufficeToReturnToACheckpoint() {
+        String all = Stream.of("server", "worker-0", "worker-1")
+                .map(node -> "{ node = " + node + ", at = 2.25s, back = 5s }")
+                .collect(Collectors.joining(", "));
+        String gone = Stream.of(2, 3, 4)
+                .map(i -> ", { node = worker-" + i + ", at = 2.25s }")
+                .collect(Collectors.joining());
+
+        simulated(crashing(all + gone, "workers-min=2"));
+
+        assertThat(warnings).singleElement().asString().contains("their checkpoint of round 16");
+    }
+
     @Test
     void belowTheQuorumTheRunWaits() {
         String two = "{ node = worker-1, at = 0.25s, back = 60s }, { node = worker-3, at = 0.25s }";

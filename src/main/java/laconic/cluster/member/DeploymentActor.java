@@ -211,9 +211,8 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
         if (givesUp && begun) {
             ActorRef<Commands.Deployment> self = getContext().getSelf();
             hub.tell(new NodeActor.Inquire(lacksNodes -> self.tell(new HubState(lacksNodes))));
-        } else if (givesUp && plan.run().resumes() && placement.lacksMembers()) {
-            String reason =
-                    resumeWait.update(plan.run().members() + " members", System.nanoTime(), ZonedDateTime.now());
+        } else if (givesUp && plan.run().resumes() && placement.missingMembers() != null) {
+            String reason = resumeWait.update(placement.missingMembers(), System.nanoTime(), ZonedDateTime.now());
             if (reason != null) {
                 end(ClusterException.NOT_FINISHED, reason);
             }

@@ -458,10 +458,12 @@ public final class Placement<M, N> {
         return roster.tasks();
     }
 
-    /** Whether the run has not begun, and fewer members are there than it needs. */
-    public boolean lacksMembers() {
-        return (phase == Phase.RECALLING || phase == Phase.WAITING)
-                && roster.reachableMembers().size() < terms.least();
+    /** The members that the run needs to begin, in words; null if they are there. */
+    public String missingMembers() {
+        int here = roster.reachableMembers().size();
+        return (phase == Phase.RECALLING || phase == Phase.WAITING) && here < terms.least()
+                ? (terms.least() - here) + " of its " + terms.least() + " members"
+                : null;
     }
 
     /** The slots that no member hosts, with their former members, in words; null if there are none. */
