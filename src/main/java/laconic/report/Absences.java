@@ -2,6 +2,7 @@ package laconic.report;
 
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -22,21 +23,16 @@ final class Absences {
     private final Map<Integer, IncidentMark> newest = new HashMap<>();
 
     private final SortedMap<Integer, Long> missed = new TreeMap<>();
-    /** The round in which an absent node has asked for the model. A restarted hub may not report the return that follows. */
-    private final Map<Integer, Long> joined = new HashMap<>();
 
     Absences(Collection<IncidentMark> marks) {
         marks.forEach(this::add);
     }
 
     private void add(IncidentMark mark) {
-        if (mark.kind().equals("joined")) {
-            joined.put(mark.node(), (long) mark.round());
-        } else if (RETURNED.contains(mark.kind())) {
+        if (RETURNED.contains(mark.kind())) {
             count(mark.node(), (long) mark.round(), missed);
             newest.put(mark.node(), mark);
         } else if (mark.kind().equals(VACANT) || LOST.contains(mark.kind()) && !isLost(mark.node())) {
-            joined.remove(mark.node());
             newest.put(mark.node(), mark);
         }
     }
@@ -59,7 +55,7 @@ final class Absences {
     }
 
     boolean hasNeverCome(int worker) {
-        return newest.containsKey(worker) && newest.get(worker).kind().equals(VACANT) && !joined.containsKey(worker);
+        return newest.containsKey(worker) && newest.get(worker).kind().equals(VACANT);
     }
 
     boolean isEmpty() {
@@ -67,9 +63,9 @@ final class Absences {
     }
 
     /** For each node that was lost, the rounds that it has missed for that reason in a run of these rounds. */
-    SortedMap<Integer, Long> missedRounds(long rounds) {
+    SortedMap<Integer, Long> missedRounds(long rounds, List<Report.Absent> atEnd) {
         SortedMap<Integer, Long> all = new TreeMap<>(missed);
-        newest.keySet().forEach(node -> count(node, joined.getOrDefault(node, rounds), all));
+        atEnd.forEach(each -> count(each.node(), rounds, all));
         return all;
     }
 }

@@ -438,18 +438,18 @@ public final class Recorder implements Consumer<Report> {
     private void warnOfLosses() throws IOException {
         Experiment experiment = trial.experiment();
         Absences absences = new Absences(marks);
-        boolean skips =
-                experiment.hasLoop() && last != null && (!absences.isEmpty() || experiment.workersMin() < trial.n());
-        setbacks = Setbacks.of(
-                warnings,
-                skips ? absences.missedRounds(Math.max(last.round(), modelRound())) : Map.of(),
-                skips ? Setbacks.rowsTrained(RunDirectory.progress(directory), trial.n()) : OptionalDouble.empty());
-        setbacks.suffered().forEach(each -> warnings.add(new Warning(each)));
         if (finished != null) {
             absent = finished.absent().stream()
                     .filter(each -> !absences.hasNeverCome(each.node()))
                     .toList();
         }
+        boolean skips =
+                experiment.hasLoop() && last != null && (!absences.isEmpty() || experiment.workersMin() < trial.n());
+        setbacks = Setbacks.of(
+                warnings,
+                skips ? absences.missedRounds(Math.max(last.round(), modelRound()), absent) : Map.of(),
+                skips ? Setbacks.rowsTrained(RunDirectory.progress(directory), trial.n()) : OptionalDouble.empty());
+        setbacks.suffered().forEach(each -> warnings.add(new Warning(each)));
         if (!absent.isEmpty()) {
             warnings.add(Warning.absent(trial, absent));
         }

@@ -33,7 +33,10 @@ class SetbacksTest {
                 mark(30, "worker_returned", 2),
                 mark(99, "worker_lost", 2)));
 
-        assertThat(Setbacks.of(List.of(), absences.missedRounds(100), OptionalDouble.empty())
+        assertThat(Setbacks.of(
+                                List.of(),
+                                absences.missedRounds(100, List.of(new Report.Absent(2, 99))),
+                                OptionalDouble.empty())
                         .suffered())
                 .containsExactly(
                         "Rows were not trained, because workers were lost: worker 1 for 15 rounds, worker 2 for 1 round.");

@@ -253,7 +253,11 @@ final class SliceAssigner {
                 .mapToLong(each -> Math.max(each.replicaRound(), each.serverRound()))
                 .max()
                 .orElseThrow();
+        BitSet lostBefore = lost();
         reportWorkers(Math.max(0, round), out);
+        if (!lost().equals(lostBefore)) { // Else the next hub would not report a return.
+            listener.checkpoint(out);
+        }
         int[] lost = IntStream.range(0, setup.slices().count())
                 .filter(s -> !isServed(s))
                 .toArray();
