@@ -69,17 +69,23 @@ public record Setbacks(List<String> suffered, OptionalDouble rowsTrained) {
         }
     }
 
-    /** The workers' steps, as a share of those that all would have taken beside the busiest one. Empty without measured steps. */
+    /**
+     * The workers' steps, as a share of those that all would have taken without an absence. Empty without measured steps. The steps of a
+     * killed worker's last seconds are missing, so the share has two decimals.
+     */
     static OptionalDouble rowsTrained(LoopProgress progress, int workers) {
         DoubleSummaryStatistics steps = progress.byWorker().values().stream()
                 .mapToDouble(lines -> lines.stream()
-                        .mapToDouble(
-                                line -> line.get(Field.WINDOW_S) * line.get(Field.TRAIN_SHARE) / line.get(Field.STEP_S))
+                        .mapToDouble(line -> line.get(Field.WINDOW_S) * line.get(Field.TRAIN_SHARE) / line.get(Field.STEP_S))
                         .filter(Double::isFinite)
                         .sum())
                 .summaryStatistics();
+        double reached = progress.lines().stream()
+                .mapToDouble(line -> line.get(Field.STEP))
+                .filter(Double::isFinite)
+                .reduce(steps.getMax(), Math::max);
         return steps.getMax() > 0
-                ? OptionalDouble.of(Math.round(1000 * steps.getSum() / (workers * steps.getMax())) / 1000.0)
+                ? OptionalDouble.of(Math.round(100 * steps.getSum() / (workers * reached)) / 100.0)
                 : OptionalDouble.empty();
     }
 

@@ -58,6 +58,7 @@ class Rounds:
         if request["residual"] and self._connection.round == self._connection.first_round:
             self.residual_check = group.current.on_leader(lambda: ResidualCheck(exchange.trained.size, exchange.common))
         self.fragments = request["fragments"]
+        self.start_clock()  # A returning worker may report a round before its first step. Its wait so far was no training.
         self._open(request, merges=False)
 
     def describe(self, steps: str) -> str:
