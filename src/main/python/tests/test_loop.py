@@ -167,3 +167,28 @@ def test_epochs_may_count_from_one(finished):
 def test_a_loader_without_shard_is_a_warning(finished):
     run = finished(script().replace("run.shard(loader)", "loader"))
     assert any(each.startswith("The script has the DataLoader loader and no run.shard") for each in run.warnings)
+
+
+@pytest.mark.parametrize("settings", [{"delay": 1}, {"delay": 1, "fragments": 3}, {"delay": -1, "fragments": 3}], ids=str)
+def test_weights_that_the_script_loads_at_its_end_are_not_reported_as_steps(finished, settings):
+    load = "if epoch == 1: model.load_state_dict({name: torch.full_like(each, 50) for name, each in model.state_dict().items()})"
+    run = finished(script(epoch=load), **settings)
+    assert [final["1.bias"] for (final,) in run.values("final")] == [[50] * 3] * 2
+    assert abs(run.x).max() < 2 and run.codes == {0: 0, 1: 0}
+    assert {each.partition(". It")[0] for each in run.warnings} == {"The script has changed the model after its last step"}
+
+
+@pytest.mark.parametrize(
+    "parts",
+    [
+        {"before": "toy.step = lambda optimizer, step=toy.step: (step(optimizer), shrink())"},
+        {"epoch": "shrink()"},
+        {"epoch": "if epoch: shrink(0.5), shrink(2)"},
+        {"epoch": "if epoch: run.average()"},
+    ],
+    ids=["after each step", "after each epoch", "undone", "by the exchange"],
+)
+def test_other_changes_after_the_last_step_are_training(finished, parts):
+    shrink = "shrink = lambda factor=0.9: [p.data.mul_(factor) for p in model.parameters()]\n"
+    run = finished(shrink + script(**parts), delay=1, fragments=3)
+    assert [final["1.bias"] for (final,) in run.values("final")] == [run.model["1.bias"].tolist()] * 2 and not run.warnings

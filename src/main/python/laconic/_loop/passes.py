@@ -34,6 +34,11 @@ class Passes:
         self.leaves_epoch = False  # whether this worker has caught up with others that are past the script's present epoch
         self.has_common_seed = False  # whether all workers draw the same random numbers now
 
+    @property
+    def is_between_passes(self) -> bool:
+        """False in a prefetching thread, which may run during a step."""
+        return not self.open and threading.current_thread() is self._thread
+
     def shard(self, loader: Any) -> Shard:
         """Chooses how a loader is shared. Once the rounds have begun, the workers agree on the choice."""
         with self._loop.reporting_errors():

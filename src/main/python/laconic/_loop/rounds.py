@@ -130,6 +130,10 @@ class Rounds:
             self._exchange.restart(keep_residual=self._request["residual"])
         self._has_common = True
 
+    def drop_steps(self) -> None:
+        """The script has overwritten the steps that are not reported yet. Its parameters count as a change of the common ones."""
+        self.taken, self.unsent, self._has_common = 0, 0, True
+
     def undo_changes(self) -> None:
         """Undoes what the script has done to the parameters since `take_common`."""
         if self._has_common:

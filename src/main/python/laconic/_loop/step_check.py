@@ -1,4 +1,4 @@
-"""Refuses a script whose weights change without a step that Laconic can count, because such a script would never exchange."""
+"""Notices weights that change without a step: by steps that Laconic cannot count, or because the script loads others at its end."""
 
 from __future__ import annotations
 
@@ -20,12 +20,28 @@ REMEDY = "call optimizer.step() outside a CUDA graph, and outside torch.compile 
 class StepCheck:
     def __init__(self, trained: TrainedParameters) -> None:
         self._trained = trained
+        self._replaces_often = False  # whether the script has replaced the weights between two passes, as a part of its training
         self.reset()
 
     def reset(self) -> None:
         """An optimizer has taken a step, or Laconic has changed the weights."""
         self._batches, self._due, self._changes = 0, FIRST, 0
         self._last: torch.Tensor | None = None
+        self._after_pass: list[torch.Tensor] = []
+
+    def begin_pass(self) -> None:
+        self._replaces_often |= self.are_replaced()
+        self._after_pass = []
+
+    def end_pass(self) -> None:
+        """The sample is taken here, and not after the step, because a script may clip its weights after each step."""
+        self._after_pass = [sample(tensor) for tensor in self._trained.tensors()]
+
+    def are_replaced(self) -> bool:
+        """Whether the script has changed most weights since its last pass. A cast to another type is no change."""
+        pairs = [] if self._replaces_often else zip(self._after_pass, self._trained.tensors())
+        same = [_device.to_host(old).to(now.dtype).float().isclose(_device.to_host(sample(now)), 0, 0, True) for old, now in pairs]
+        return bool(same) and bool(torch.cat(same).float().mean() < 0.5)
 
     def count_batch(self) -> None:
         """Raises a UsageError after many batches that have changed the weights without a step."""

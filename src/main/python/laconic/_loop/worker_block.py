@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Iterable, Iterator, Sequence
-from contextlib import closing
+from contextlib import closing, contextmanager, nullcontext
 from types import FrameType
 from typing import Any, TypeVar
 
@@ -13,6 +13,7 @@ from torch.optim import Optimizer
 from torch.utils.data import DataLoader
 
 from laconic import _device
+from laconic._channel import group
 from laconic._data.sized_iterable import SizedIterable
 from laconic._loop import source
 from laconic._loop.block import Block
@@ -109,13 +110,32 @@ class WorkerBlock(Block):
     def _weights_set_by_script(self) -> list[tuple[torch.Tensor, torch.Tensor]]:
         """The model's tensors with their values, if the script has set them after the last exchange, such as to its best epoch's."""
         loop = self._loop
-        if loop.ended or loop.rounds.taken or not self._loop.position.step or not loop.rounds.is_changed():
+        if loop.ended or not loop.position.step:
+            return []
+        if self._watches_weights() and group.current.from_leader(loop.step_check.are_replaced):
+            loop.rounds.drop_steps()
+        elif loop.rounds.taken or not loop.rounds.is_changed():
             return []
         loop.warn(
             "The script has changed the model after its last step. It keeps these weights behind the block, and"
             " model.safetensors has those of the last exchange."
         )
         return [(tensor, _device.to_host(tensor, copy=True)) for tensor in [*loop.model.parameters(), *loop.model.buffers()]]
+
+    def _watches_weights(self) -> bool:
+        """Without merges the workers' loaded weights are averaged. An optimizer with copies may switch the weights itself."""
+        return self._loop.exchange.merges and not self._loop.exchange.copies
+
+    @contextmanager
+    def _in_pass(self) -> Iterator[None]:
+        check, watches = self._loop.step_check, self._watches_weights() and self._passes.is_between_passes
+        if watches:
+            check.begin_pass()
+        try:
+            yield
+        finally:
+            if watches:
+                check.end_pass()
 
     def _check(self) -> None:
         if not self._inside:
@@ -163,14 +183,15 @@ class WorkerBlock(Block):
     def _steps(self, steps: range) -> Iterator[int]:
         """A worker that has missed rounds leaves out the steps that the others have taken meanwhile."""
         skipped = self._loop.recovery.skipped if self._inside else 0
-        for step in steps:
-            if self._inside:
-                self._catch_up()
-                step += self._loop.recovery.skipped - skipped
-                if step >= steps.stop:
-                    return
-                self._passes.count_batch()
-            yield step
+        with self._in_pass() if self._inside else nullcontext():
+            for step in steps:
+                if self._inside:
+                    self._catch_up()
+                    step += self._loop.recovery.skipped - skipped
+                    if step >= steps.stop:
+                        return
+                    self._passes.count_batch()
+                yield step
 
     def _catch_up(self) -> None:
         """In a loop with epochs or passes these know where to go on."""
@@ -220,7 +241,7 @@ class WorkerBlock(Block):
             yield from loader
             return
         self._check()
-        with closing(self._passes.batches(loader)) as batches:
+        with self._in_pass(), closing(self._passes.batches(loader)) as batches:
             yield from batches
         self._check()
 
