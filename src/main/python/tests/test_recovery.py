@@ -173,3 +173,22 @@ def test_workers_that_are_all_lost_continue_from_their_own_states(new_run):
     run.start(0, returning=True).start(1, returning=True).train().finish()
     assert run.codes == {0: 0, 1: 0}
     assert any(each.endswith("continues in round 2 from its own state of round 1.") for each in run.warnings)
+
+
+ADDED_GROUP = """
+    model, added = toy.network(), False
+    optimizer = torch.optim.SGD(model[0].parameters(), 0.1, 0.9)
+    with laconic.sync(model, optimizer) as run:
+        for epoch in run.epochs(3):
+            if {condition}:
+                added = optimizer.add_param_group({{"params": model[1].parameters(), "lr": 0.05}}) or True
+            model.zero_grad()
+            toy.train(model, optimizer, run.shard(range(0, 32, 4)), epoch)
+"""
+
+
+@pytest.mark.parametrize("condition, round", [("epoch == 1", 5), ("epoch == 1", 3), ("epoch >= 1 and not added", 5)])
+def test_a_parameter_group_that_the_script_has_added_is_restored(new_run, finished, condition, round):
+    text = ADDED_GROUP.format(condition=condition)
+    run = new_run(text).start().train(round).resume().train().finish()
+    assert run.x.tolist() == finished(text).x.tolist() and not run.warnings and not run.errors

@@ -25,7 +25,7 @@ COST = 50
 """The pause between periodic saves is at least so many times as long as the last save."""
 
 SavedState = dict[str, Any]
-"""The next `round`, the `position`, the `states` of objects, changed `buffers`, an optimizer's `copies` of the weights,
+"""The next `round`, the `position`, the `states` of objects, changed `buffers`, an optimizer's `groups` and `copies` of the weights,
 and the random generators' states as `drawn`. Beside a checkpoint `followers_drawn` has those of a group's other processes.
 With a delay also the steps `taken` in that round, the fragments that are `unsent`, and beside a checkpoint the worker's own `model`.
 """

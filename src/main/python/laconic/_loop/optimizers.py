@@ -23,6 +23,20 @@ def parameters(optimizer: Optimizer) -> list[torch.Tensor]:
     return [p for group in optimizer.param_groups for p in group["params"]]
 
 
+def add_group_once(optimizer: Optimizer, group: dict[str, Any]) -> None:
+    """Adds a parameter group. The script may still add the same group, which torch would refuse."""
+    add, added = optimizer.add_param_group, set(map(id, group["params"]))
+    add(group)
+
+    def add_other(param_group: dict[str, Any]) -> None:
+        given = param_group["params"]
+        given = [given] if isinstance(given, torch.Tensor) else list(given)
+        if {id(each[1] if isinstance(each, tuple) else each) for each in given} != added:
+            add({**param_group, "params": given})
+
+    vars(optimizer)["add_param_group"] = add_other  # An optimizer's copies and pickles leave its attributes out.
+
+
 def in_process() -> tuple[list[Optimizer], list[Any]]:
     """All optimizers, and all schedulers, that are not part of another one.
 

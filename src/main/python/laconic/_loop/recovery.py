@@ -72,6 +72,7 @@ class Recovery:
             "unsent": self._rounds.unsent,
             "position": asdict(self._position),
             "states": checkpoint.states_of(self._objects.all),
+            "groups": self._objects.groups(),
             "buffers": buffers.values(buffers.without(buffers.changed, self._mirrors_in_states())),
             "copies": self._copies.saved(self._objects.optimizers) if self._copies else None,
             "requires_grad": [p.requires_grad for p in self._objects.tensors],
@@ -308,6 +309,7 @@ class Recovery:
             objects.search_again()
         for p, requires_grad in zip(objects.tensors, self._restored.get("requires_grad", ())):
             p.requires_grad_(requires_grad)
+        objects.add_groups(self._restored.get("groups", {}), self._restored["states"])
         failed = checkpoint.load(objects.all, self._restored["states"])
         if self._restored.get("copies"):
             self._copies.restore(self._restored["copies"], objects.optimizers)

@@ -63,6 +63,19 @@ class SavedObjects:
             self._name(*optimizers.in_process())
         return bool(set(self._found) - before)
 
+    def groups(self) -> dict[str, list[list[int]]]:
+        """For each optimizer and parameter group, the indexes in `tensors`; -1 for another tensor."""
+        places = {id(p): place for place, p in enumerate(self.tensors)}
+        return {name: [[places.get(id(p), -1) for p in group["params"]] for group in each.param_groups] for name, each in self.optimizers.items()}
+
+    def add_groups(self, saved: Mapping[str, list[list[int]]], states: Mapping[str, Any]) -> None:
+        """Adds the parameter groups that the script has added in the epochs that this process skips. saved: a result of `groups`."""
+        for name, own in self.groups().items():
+            groups = saved.get(name, [])
+            if groups[: len(own)] == own and not any(-1 in each for each in groups[len(own) :]):
+                for places, settings in list(zip(groups, states.get(name, {}).get("param_groups", ())))[len(own) :]:
+                    optimizers.add_group_once(self.optimizers[name], {**settings, "params": [self.tensors[place] for place in places]})
+
     def consolidate(self) -> None:
         """Gathers in the leader the state that a ZeroRedundancyOptimizer spreads over a worker's processes. All must call it."""
         for optimizer in self.sharded:
