@@ -183,3 +183,21 @@ def test_a_large_buffer_stays_in_the_script_until_the_file_needs_it(new_run):
     run.train(3).finish()
     assert max(sizes) < 1000
     assert [set(each) for each in finals(run, "queue")] == [{6}] * 3
+
+
+EXPERT = """
+    model = nn.ParameterDict({"shared": torch.zeros(1), "expert": nn.Parameter(torch.zeros(1), requires_grad=False)})
+    optimizer = torch.optim.SGD(model.parameters(), 1)
+    with laconic.sync(model, optimizer) as run:
+        model.requires_grad_(True)
+        for step in run.steps(4):
+            (model["shared"] * run.rank if run.rank else -model["expert"]).sum().backward()
+            toy.step(optimizer)
+        run.average()
+        toy.record(expert=model["expert"])
+"""
+
+
+@pytest.mark.parametrize("delay", [0, 1])
+def test_an_unfrozen_parameter_that_one_worker_never_moves_is_averaged_over_all(finished, delay):
+    assert finished(EXPERT, delay=delay).values("expert") == [[[2.0]]] * 2

@@ -38,7 +38,10 @@ class Buffers:
         """exchanged: the parameters that are in the vector. mirrors: those outside the model; the caller may add more later."""
         self.outside, self.mirrors = dict(outside), mirrors
         self.following: set[int] = set()  # the ids of parameters that require a gradient, and that no optimizer moves
+        self.stepped: set[int] = set()  # the ids of parameters whose optimizer has taken a step
         self.changed: list[str] = []
+        """With each parameter that an optimizer may move: the batches of another worker may reach it."""
+        self.moved: set[str] = set()  # those that this process has changed
         self._model, self._exchanged = model, list(exchanged)
         self._shapes = {p.shape for p in self._exchanged}
         self._places: dict[str, tuple[Any, Any]] = {}  # a dict or list, and a key: a module may replace a buffer
@@ -46,6 +49,7 @@ class Buffers:
         self._changes = Changes()
         self.look_now()
         self.changed.clear()
+        self.moved.clear()
 
     def _find(self) -> None:
         """A buffer may appear during the training, as a mask of pruning does."""
@@ -117,7 +121,9 @@ class Buffers:
 
         def finish() -> list[str]:
             names = group.current.from_leader(changed)
-            self.changed = list(dict.fromkeys([*self.changed, *names]))
+            stepped = [name for name in self.names if id(self[name]) in self.stepped and self[name].requires_grad]
+            self.changed = list(dict.fromkeys([*self.changed, *names, *stepped]))
+            self.moved.update(names)
             return names
 
         return finish

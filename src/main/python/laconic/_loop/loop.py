@@ -245,7 +245,8 @@ class Loop:
         self.step_check.reset()
         if self._checks.is_new(optimizer):
             self.recovery.load_new_objects()
-            self._buffers.following -= set(map(id, optimizers.parameters(optimizer)))
+            self._buffers.stepped.update(map(id, optimizers.parameters(optimizer)))
+            self._buffers.following -= self._buffers.stepped
             self._checks.check_optimizer(optimizer, [*self.trained.parameters, *self.exchange.copies.masters.values()])
         self.exchange.copies.before_step(optimizer)
         with self.reporting_errors():

@@ -36,7 +36,7 @@ class ScriptChecks:
 
     def check_buffers(self) -> None:
         """Warns of the tensors that have begun to be trained outside the exchanged vector."""
-        before, self._trained = self._trained, self._buffers.trained
+        before, self._trained = self._trained, [name for name in self._buffers.trained if name in self._buffers.moved]
         new = [name for name in self._trained if name not in before]
         unfrozen = [name for name in new if name not in self._buffers.outside]
         outside = [name for name in new if name in self._buffers.outside]
