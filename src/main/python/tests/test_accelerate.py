@@ -157,6 +157,28 @@ def test_what_cannot_be_right_is_refused(new_run, parts, refusal):
     assert refusal in run.errors[0]["error"]
 
 
+@pytest.mark.parametrize(
+    ("before", "first", "loader", "warnings"),
+    [
+        ("", "", "DataLoader(range(4))", 2),
+        ("", "", "test", 0),
+        ("", "accelerator.wait_for_everyone()", "DataLoader(range(4))", 0),
+        ("model.eval()", "", "DataLoader(range(4))", 0),
+    ],
+    ids=["unprepared", "prepared", "after a meeting", "trained in eval mode"],
+)
+def test_an_evaluation_of_a_workers_own_model_is_one_warning(finished, before, first, loader, warnings):
+    step = f"""
+        mode = model.training
+        model.eval()
+        {first}
+        for rows in {loader}: model(toy.INPUTS[rows])
+        model.train(mode)
+    """
+    run = finished(script(before, step))
+    assert [each.partition(",")[0] for each in run.warnings] == ["The script evaluates a worker's own model"] * warnings and not run.errors
+
+
 def test_a_restarted_worker_is_refused(new_run):
     run = new_run(script()).start().train(2).resume().train()
     assert "cannot restore the counters" in run.errors[0]["error"]

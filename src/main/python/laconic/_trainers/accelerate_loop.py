@@ -8,12 +8,14 @@ from __future__ import annotations
 
 import os
 import sys
+import threading
 from collections.abc import Iterator
 from contextlib import contextmanager
 from importlib import import_module
 from typing import Any
 
 import torch
+from torch.utils.data import DataLoader
 
 from laconic._channel import group
 from laconic._loop import source
@@ -34,7 +36,8 @@ class AccelerateLoop(AccelerateMeetings):
     def __init__(self, accelerator: Any) -> None:
         super().__init__(accelerator)
         _check(accelerator)
-        self._loaded = self._in_turn = False
+        self._loaded = self._in_turn = self._has_warned = False
+        self._in_training_mode: list[torch.nn.Module] = []  # at the last step
         self._count_all_processes()
         self.loaders = Loaders(self)
         Collectives(self, self.loaders)
@@ -61,9 +64,27 @@ class AccelerateLoop(AccelerateMeetings):
 
     def after_begin(self) -> None:
         wrap(self.loop, "leave", self._leave)  # `launch` calls it after the script's last line.
+        self._watch_unprepared_loaders()
         for model in self._models:
             if hasattr(model, "save_pretrained"):
                 self._meet_before_save_pretrained(model)
+
+    def _watch_unprepared_loaders(self) -> None:
+        """Warns of an evaluation of this worker's own model. A meeting could hang, because one process may evaluate alone."""
+        kind: Any = DataLoader
+        iterate, thread = kind.__iter__, threading.current_thread()
+
+        def watched(loader: Any) -> Any:
+            evaluates = threading.current_thread() is thread and any(not model.training for model in self._in_training_mode)
+            if evaluates and not self.is_common and not self._has_warned:
+                self._has_warned = True
+                self.loop.warn(
+                    "The script evaluates a worker's own model, not the common one. Give accelerator.prepare a loader for the"
+                    " evaluation, or call accelerator.wait_for_everyone() in all processes first."
+                )
+            return iterate(loader)
+
+        kind.__iter__ = watched
 
     def _meet_before_save_pretrained(self, model: torch.nn.Module) -> None:
         """The class gets the hook, because the model's attributes would go into its copies and pickles."""
@@ -95,6 +116,7 @@ class AccelerateLoop(AccelerateMeetings):
         if self._loaded:
             self.refuse("the script trains on after accelerator.load_state: load a checkpoint only after the training")
         self.loaders.mark_training()
+        self._in_training_mode = [model for model in self._models if model.training]
         steps, counts = self.trainer.sync_gradients, optimizer is self.trainer._optimizers[-1]
         if steps and counts:
             self.count_step()
