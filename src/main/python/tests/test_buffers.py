@@ -201,3 +201,28 @@ EXPERT = """
 @pytest.mark.parametrize("delay", [0, 1])
 def test_an_unfrozen_parameter_that_one_worker_never_moves_is_averaged_over_all(finished, delay):
     assert finished(EXPERT, delay=delay).values("expert") == [[[2.0]]] * 2
+
+
+def with_limit(limit, changes=True, **parts):
+    """A script with an EMA of 55 parameters, or 220 bytes."""
+    before = f"""
+        import laconic._loop.buffer_rounds
+        laconic._loop.buffer_rounds.MESSAGE_BYTES = {limit}
+        model[0][2].eval()
+        ema = toy.ema_of(model)
+        toy.step = lambda optimizer, step=toy.step: (step(optimizer), {changes} and toy.follow(ema, model))
+    """
+    return script(before, after="toy.record(ema=ema[1].bias)", **parts)
+
+
+@pytest.mark.parametrize(("changes", "limit", "refused"), [(True, 220, True), (True, 221, False), (False, 220, False)])
+def test_tensors_that_are_too_large_to_travel_are_refused_in_the_first_round(finished, changes, limit, refused):
+    run = finished(with_limit(limit, changes, given="state={'ema': ema}"))
+    assert len(run.rounds) == (0 if refused else 4)
+    assert [("such as ema/0.0.weight, exceed 2 GiB" in each["error"], each["code"]) for each in run.errors.values()] == [(True, 2)] * 2 * refused
+
+
+def test_an_ema_that_is_not_named_and_too_large_stays_each_workers_own(finished):
+    run = finished(with_limit(220))
+    first, second = run.values("ema")
+    assert first != second and [each.partition(",")[0] for each in run.warnings] == ["The EMA ema is not averaged"] * 2

@@ -33,7 +33,7 @@ class Buffers:
     """The model's buffers and frozen parameters, its mirrors, and parameters outside the model that an optimizer holds."""
 
     def __init__(
-        self, model: torch.nn.Module, exchanged: Iterable[torch.Tensor], outside: Mapping[str, torch.Tensor], mirrors: Mapping[str, Mirror]
+        self, model: torch.nn.Module, exchanged: Iterable[torch.Tensor], outside: Mapping[str, torch.Tensor], mirrors: dict[str, Mirror]
     ) -> None:
         """exchanged: the parameters that are in the vector. mirrors: those outside the model; the caller may add more later."""
         self.outside, self.mirrors = dict(outside), mirrors
@@ -88,6 +88,12 @@ class Buffers:
         mirrors = set(mirrors)
         return [name for name in names if name in self and self._mirror_of.get(name) not in mirrors]
 
+    def forget(self, mirrors: Iterable[str]) -> None:
+        """These mirrors stay this worker's own."""
+        for name in mirrors:
+            del self.mirrors[name]
+        self._find()
+
     @property
     def trained(self) -> list[str]:
         """The changed parameters that an optimizer moves."""
@@ -110,6 +116,11 @@ class Buffers:
     def size(self, names: Iterable[str]) -> int:
         """In bytes."""
         return sum(self[name].numel() * self[name].element_size() for name in names)
+
+    def packed_size(self, names: list[str]) -> int:
+        """In bytes, without the names. See `packing`."""
+        narrow = {name for name in names if self._is_averaged(name) and self[name].dtype != torch.float64}
+        return sum(4 * self[name].numel() if name in narrow else 2 * self.size([name]) for name in names)
 
     def look(self, downloads: _device.Downloads) -> Callable[[], list[str]]:
         """After `downloads.wait`, the result updates `changed`, and gives the names that have changed since the last look."""

@@ -20,8 +20,12 @@ from laconic._exchange.buffers import COUNTER, Buffers
 from laconic._exchange.weight_copies import WeightCopies
 from laconic._loop.connection import Connection, Request
 from laconic._loop.rounds import Rounds
+from laconic.errors import UsageError
 
 SMALL_BYTES = 1 << 20
+
+MESSAGE_BYTES = 1 << 31
+"""The JVM holds a worker's buffers in one array."""
 
 COPIED_BYTES = 16 << 10
 """For each step, so many bytes of the first worker's buffers are copied during the training. Larger buffers wait for more steps."""
@@ -66,11 +70,26 @@ class BufferRounds:
 
         def publish() -> None:
             looked()
+            self._check_size()
             self.publish(round, occasion, entries)
             if self._rounds.delay:
                 self.unfrozen = {name: value.clone() for name, value in buffers.values(buffers.trained).items()}
 
         return publish
+
+    def _check_size(self) -> None:
+        """Only changed tensors count: a frozen reference model looks like an EMA, and never travels."""
+        buffers = self._buffers
+        if buffers.packed_size(buffers.changed) >= MESSAGE_BYTES > buffers.packed_size(buffers.without(buffers.changed, self.only_at_end)):
+            names = ", ".join(self.only_at_end)  # Release 024cb729 has trained such scripts.
+            self._connection.warn(f"The EMA {names} is not averaged, because at most 2 GiB can travel. Each worker keeps its own.")
+            buffers.forget(self.only_at_end)
+        if buffers.packed_size(buffers.changed) >= MESSAGE_BYTES:
+            raise UsageError(
+                f"the tensors that travel without compression, such as {max(buffers.changed, key=lambda name: buffers[name].numel())},"
+                " exceed 2 GiB: compute an EMA from saved models, let all trained layers require a gradient when the training"
+                " begins, and register a large buffer with persistent=False"
+            )
 
     def publish(self, round: int, occasion: Occasion, entries: dict[str, bytes]) -> None:
         """entries: of the tensors that are packed already."""
