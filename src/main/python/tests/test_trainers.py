@@ -150,3 +150,24 @@ def test_lightning_departs_although_it_stops_at_sigterm(new_run):
     assert sum(each["steps"] for each in run.statuses[1]) == 3
     assert run.workers.pop(1).end() == 0 and "Traceback" not in run.output(1)
     assert run.train().finish().codes == {0: 0}
+
+
+STOP = """
+    class Stop(TrainerCallback):
+        def on_save(self, args, state, control, **_):
+            control.should_training_stop |= toy.rank() == {rank}
+    trainer.add_callback(Stop)
+    output, state ="""
+
+
+@pytest.mark.parametrize(("rank", "delay"), [(0, 0), (1, 0), (1, -1)])
+def test_all_end_with_one_best_model_if_one_worker_alone_stops_early(new_run, rank, delay):
+    text = HUGGING_FACE.replace("import Trainer,", "import Trainer, TrainerCallback,").replace("global_step - 4.0", "global_step - 12.0")
+    run = new_run(text.replace("\n    output, state =", STOP.format(rank=rank)), delay=delay).start()
+    stops = []
+    run._reply = lambda call, data, reply=run._reply: stops.append(True) or b"" if call["ask"] == "stop" else reply(call, data)
+    for _ in range(20):
+        run.train(1, stop=bool(stops))
+    run.finish()
+    assert len(run.values("loss")[rank]) == 4 < len(run.values("loss")[1 - rank]) < 12
+    assert run.values("final") == [[lists(run.model)]] * 2 and not run.warnings

@@ -265,11 +265,11 @@ class Loop:
         self.position.unfinished = None
         self.channel.progress()
 
-    def average(self, waits: bool = True) -> None:
-        """Gives the script the common model now, buffers included. waits: false if the other workers do not come to this place."""
+    def average(self, waits: bool = True, leaves: bool = False) -> None:
+        """Gives the script the common model now, buffers included. See `Meetings.average`."""
         self._merge_check.cancel()
         self.step_check.reset()
-        self._meetings.average(waits)
+        self._meetings.average(waits, leaves)
 
     def meet(self, value: Any) -> list[Any]:
         """As `average`. Returns each worker's value, which JSON must be able to hold; None for a worker that is not here."""

@@ -48,14 +48,17 @@ class Meetings:
             yield
         self._open, self._waiting = "round", {}
 
-    def average(self, waits: bool = True) -> None:
-        """Gives the script the common model. waits: false if the other workers do not come to this place."""
+    def average(self, waits: bool = True, leaves: bool = False) -> None:
+        """Gives the script the common model.
+
+        waits: false if the other workers do not come to this place. leaves: whether to wait until all have taken their last step.
+        """
         rounds, connection = self._rounds, self._connection
         with self._opened("meeting"):
             if not connection.ended and not rounds.owed and self._buffers.is_behind("meeting"):
                 rounds.unsent = 1
             if rounds.delay == AUTO or waits and self._peers.others and not connection.sampled and not connection.missed:
-                self._wait_for_others(leaves=False)
+                self._wait_for_others(leaves)
             else:
                 self._send_owed(leaving=0)
             rounds.take_common()
@@ -97,7 +100,7 @@ class Meetings:
     def _wait_for_others(self, leaves: bool) -> None:
         """A barrier: takes part in rounds without steps until all workers are here, and have reported all their steps."""
         rounds, connection = self._rounds, self._connection
-        if rounds.delay != AUTO and not rounds.owed and self._are_all_here():
+        if rounds.delay != AUTO and not leaves and not rounds.owed and self._are_all_here():
             return
         self._waiting = {"since": connection.round + 1, "leaves": leaves}
         while not connection.ended:

@@ -50,7 +50,8 @@ class BestCheckpoint:
             content = from_disk()
             self.keep(step, lambda: content)
         worker = owner.loop.sharing.worker
-        found = [Report(*each) for each in owner.meeting_at(self._topic, Report(worker, step, self.step, is_from_disk, owner.was_restarted))]
+        report = Report(worker, step, self.step, is_from_disk, owner.was_restarted)
+        found = [Report(*each) for each in owner.meeting_at_end(self._topic, report)]
         # A restarted worker may have missed an evaluation.
         steps = [each.best for each in found if each.best is not None and not each.was_restarted]
         wanted = steps[0] if steps else max((each.best for each in found if each.best is not None), default=None)

@@ -186,6 +186,15 @@ class TrainerLoop:
         """As `meeting`, with only the values of the processes that are at this place. One that stops early may be at another."""
         return [each[1] for each in self.meeting([place, value]) if each and each[0] == place] or [value]
 
+    def meeting_at_end(self, place: str, value: Any) -> list[Any]:
+        """As `meeting_at`, after the last step. A worker that has stopped early waits for those that still train."""
+        self._report_early_stop()
+        found, loop = self.meeting_at(place, value), self.loop
+        if self.training and loop.connection.stopping and not loop.ended and len(found) < loop.sharing.workers * group.current.size:
+            loop.average(leaves=True)
+            found = self.meeting_at(place, value)
+        return found
+
     def within_worker(self, value: Any) -> list[Any]:
         """Gathers a value from each process of this worker."""
         if group.current.size == 1:
