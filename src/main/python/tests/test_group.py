@@ -83,3 +83,9 @@ def test_a_group_ends_with_any_of_its_processes_and_resumes_at_the_runs_step(new
 def test_an_error_of_the_group_is_the_workers_reply(finished, changes, error, code):
     answer = finished(script(**changes), workers=1, processes=2).errors[0]
     assert error in answer["error"] and answer["code"] == code
+
+
+def test_a_step_that_only_the_leader_takes_is_refused(finished):
+    text = script().replace("run.average()", "run.average()\n        if run.rank == 0: optimizer.step()")
+    answer = finished(text, workers=1, processes=2).errors[0]
+    assert "must take the same steps, and make the same calls of run" in answer["error"] and answer["code"] == 2

@@ -139,6 +139,7 @@ class Leader(Group):
         return result
 
     def gather(self, value: T) -> list[T]:
+        self.from_leader(_gathering)
         others = [values.get() for _, _, values in self._followers] if self._is_followed() else []
         for each in others:
             if isinstance(each, Failure):
@@ -197,6 +198,7 @@ class Follower(Group):
         return cast(T, result)
 
     def gather(self, value: T) -> list[T]:
+        self.from_leader(_gathering)
         self._leader.send(value)
         return [value]
 
@@ -227,6 +229,10 @@ def runs_on_leader(method: Method) -> Method:
         return current.from_leader(functools.wraps(method)(lambda: method(*arguments, **named)))
 
     return cast(Method, in_leader)
+
+
+def _gathering() -> None:
+    """The leader announces a gather by this name. A follower that waits for another call then refuses the script."""
 
 
 _last_broadcast: list[Any] = []
