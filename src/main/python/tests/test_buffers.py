@@ -170,6 +170,11 @@ def test_an_ema_is_averaged_and_not_in_the_vector(finished, tensor, models, give
     assert run.values("ema") == [[1.5]] * 2
 
 
+def test_the_run_names_what_it_takes_for_an_ema(finished):
+    run = finished(script(EMA, given="state={'shadow': shadow}"))
+    assert "; averaged as an EMA if it changes: shadow.weights, ema; " in run.understood[0]
+
+
 def test_a_run_that_began_with_an_ema_in_its_vector_keeps_it_there(finished):
     run = finished(script(EMA + "    os.environ['LACONIC_DIMENSION'] = '110'", models="[model, ema]"))
     assert run.description[0]["dimension"] == 110

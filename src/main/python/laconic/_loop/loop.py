@@ -83,7 +83,7 @@ class Loop:
         self.peers, self.position = Peers(connection), Position()
         self.logged, self.status = LoggedMetrics(), Status()
         self.left_by: str | None = None  # the exception that has left the block of laconic.sync
-        self._mirrors: dict[str, Mirror] = {}
+        self.mirrors: dict[str, Mirror] = {}
         self._final_weights: Weights | None = None
         with self.reporting_errors():
             check(connection.begin["protocol"])
@@ -139,11 +139,11 @@ class Loop:
         self.exchange.copies.find_at_start(found[0])
         self.objects.find(self.model, caller, found, list(self.exchange.copies.masters.values()))
         mirrors = Mirrors(self.script_model.modules, held)
-        self._mirrors.update(mirrors.among(self.objects.named))
+        self.mirrors.update(mirrors.among(self.objects.named))
         modules = {name: each for name, each in optimizers.variables(caller, {}) if is_shared and issubclass(type(each), torch.nn.Module)}
-        unnamed = {name: each for name, each in modules.items() if name not in self._mirrors and mirrors.is_mirror(each)}
-        self._mirrors.update(unnamed)
-        self._buffers = Buffers(self.model, self.trained.parameters, self.objects.outside if is_shared else {}, self._mirrors)
+        unnamed = {name: each for name, each in modules.items() if name not in self.mirrors and mirrors.is_mirror(each)}
+        self.mirrors.update(unnamed)
+        self._buffers = Buffers(self.model, self.trained.parameters, self.objects.outside if is_shared else {}, self.mirrors)
         self._buffers.following = {id(p) for p in self.model.parameters() if p.requires_grad} - held
         return list(unnamed)
 
@@ -282,7 +282,7 @@ class Loop:
 
     def add_copies(self, name: str, mirror: Mirror) -> None:
         """Averages a second set of weights, such as an EMA, whenever the script gets the common model."""
-        self._mirrors[name] = mirror
+        self.mirrors[name] = mirror
 
     def end_with(self, weights: Weights) -> None:
         """Gives the workers and the model file these weights in place of the common ones. The function sees the averaged mirrors."""

@@ -190,6 +190,7 @@ class Passes:
             _batches(shard) if shard else "each draws its own batches",
             f"{exchanged} of {total} tensors are exchanged, {loop.rounds.describe(steps)}",
             "buffers are shared if they change" if buffers else "",
+            f"averaged as an EMA if it changes: {', '.join(loop.mirrors)}" if loop.mirrors else "",
             f"saved for a restart: {', '.join(loop.objects.all)}" if loop.objects.all else "",
             end,
         ]
