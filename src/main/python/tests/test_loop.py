@@ -27,6 +27,11 @@ def test_the_run_describes_the_loop(finished):
     assert run.description[0]["dimension"] == 55 and run.description[0]["layers"][0] == {"name": "0.0.weight", "shape": [6, 4]}
 
 
+@pytest.mark.parametrize("interface, step", [("sync", "step of SGD"), ("steps", "batch")])
+def test_a_round_of_one_step_is_described_in_the_singular(finished, interface, step):
+    assert f"after every {step};" in finished(script(interface=interface), rounds=1, workers=1, local_steps=1).understood[0]
+
+
 def test_evaluations_leave_no_trace(new_run):
     evaluate = """
         model[1].eval()

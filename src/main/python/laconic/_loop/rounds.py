@@ -66,7 +66,8 @@ class Rounds:
         if self.delay == AUTO:
             return f"while the loop goes on; rounds count {steps}, and follow the link"
         part = f"1/{self.fragments} of the model " if self.fragments > 1 else ""
-        return f"{part}after every {self.steps} {steps}" + (f"; the answer is merged {self.delay} later" if self.delay else "")
+        count = f"{self.steps} {steps}" if self.steps > 1 else steps.replace("steps", "step", 1).replace("batches", "batch", 1)
+        return f"{part}after every {count}" + (f"; the answer is merged {self.delay} later" if self.delay else "")
 
     def start_clock(self) -> None:
         self._timer, self._wait_budget = RoundTimer(), WaitBudget()
