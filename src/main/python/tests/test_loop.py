@@ -98,6 +98,7 @@ def test_an_error_after_the_training_leaves_the_trained_model(finished, interfac
         (script(loader="[]"), {}, "there is no batch for worker 0"),
         ("for _ in laconic.steps(toy.network(), []): pass", {}, "there is no batch for worker 0"),
         (script(loader="[0, 4]", interface="steps"), {"split": "by-label", "workers": 2}, "by-label needs rows with numbers"),
+        (script(loader="DataLoader([{'x': 0}] * 8)"), {"split": "dirichlet", "alpha": 1, "workers": 2}, "a split by classes needs rows with labels"),
         (script(given="state={'x': 1}"), {}, 'state["x"] is a int, which has no state_dict'),
         (script(models="[model, 3]"), {}, "the model is a int: it must be a torch.nn.Module"),
         (script("optimizer = None"), {}, "the optimizer is a NoneType"),

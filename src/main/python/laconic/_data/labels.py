@@ -34,5 +34,5 @@ def _label(row: Any) -> Any:
         return row[1]
     name = target_key(row)
     if name is None:
-        raise UsageError(f"split = by-label needs rows with {' or '.join(LABELS)}, and these have {', '.join(row)}")
+        raise UsageError(f"a split by classes needs rows with {' or '.join(LABELS)}, and these have {', '.join(row)}")
     return row[name]
