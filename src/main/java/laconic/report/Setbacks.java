@@ -76,7 +76,8 @@ public record Setbacks(List<String> suffered, OptionalDouble rowsTrained) {
     static OptionalDouble rowsTrained(LoopProgress progress, int workers) {
         DoubleSummaryStatistics steps = progress.byWorker().values().stream()
                 .mapToDouble(lines -> lines.stream()
-                        .mapToDouble(line -> line.get(Field.WINDOW_S) * line.get(Field.TRAIN_SHARE) / line.get(Field.STEP_S))
+                        .mapToDouble(
+                                line -> line.get(Field.WINDOW_S) * line.get(Field.TRAIN_SHARE) / line.get(Field.STEP_S))
                         .filter(Double::isFinite)
                         .sum())
                 .summaryStatistics();
