@@ -46,7 +46,7 @@ def plug(rank: int, connected: bool) -> None:
 
 def reset(rank: int) -> None:
     """Breaks all connections of a host."""
-    _call(f"ip netns exec {namespace(rank)} ss -K state established")
+    _call(f"ip netns exec {namespace(rank)} ss -K -t state established")
 
 
 def _remove(name: str) -> None:

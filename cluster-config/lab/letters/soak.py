@@ -23,7 +23,7 @@ from terms import HOSTS, LINKS
 
 KINDS = "kill", "sigterm", "cut", "reset"
 CUT_SECONDS = 30
-STEP_SECONDS = 0.5
+STEP_SECONDS = 1
 
 
 def draw(count: int, seed: int) -> list[tuple[str, int]]:
@@ -62,7 +62,7 @@ def main() -> None:
     parser.add_argument("--calm", action="store_true", help="nothing fails")
     parser.add_argument("--failures", type=int, default=20, choices=range(8, 1000), metavar="N", help="at least 8 (default: 20)")
     parser.add_argument("--every", type=float, default=180, help="seconds between two failures (default: 180)")
-    parser.add_argument("--steps", type=int, default=6600, help="of half a second each (default: 6600)")
+    parser.add_argument("--steps", type=int, default=3500, help="of a second each (default: 3500)")
     parser.add_argument("--seed", type=int, default=1, help="of the failures (default: 1)")
     args = parser.parse_args()
     with network.hosts():
