@@ -163,6 +163,14 @@ public record LoopProgress(List<Line> lines) {
                 byWorker().values().stream().map(LoopProgress::merged).toList());
     }
 
+    /** Without the lines of absent workers, whose last step is not the run's. If no other worker has a line, all lines stay. */
+    public LoopProgress without(List<Report.Absent> absent) {
+        List<Line> present = lines.stream()
+                .filter(line -> absent.stream().noneMatch(each -> each.node() == line.worker()))
+                .toList();
+        return present.isEmpty() ? this : new LoopProgress(present);
+    }
+
     private static Line merged(List<Line> own) {
         Line all = new Line();
         for (Field field : Field.values()) {

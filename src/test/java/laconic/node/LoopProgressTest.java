@@ -3,6 +3,7 @@ package laconic.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import java.util.List;
 import laconic.node.LoopProgress.Field;
 import org.junit.jupiter.api.Test;
 
@@ -30,6 +31,14 @@ class LoopProgressTest {
         assertThat(new LoopProgress(progress.lines().subList(0, 3)).findings())
                 .as("after 10 s")
                 .isEmpty();
+    }
+
+    @Test
+    void anAbsentWorkersLastStepIsNotTheRuns() {
+        LoopProgress last = LoopProgress.parse("10,0,1000,,,,,,,,,,,,10\n7,1,699,,,,,,,,,,,,7\n");
+
+        assertThat(last.without(List.of(new Report.Absent(1, 298))).min(Field.STEP))
+                .isEqualTo(1000);
     }
 
     @Test
