@@ -458,6 +458,7 @@ final class JoinCommand extends Subcommand {
             notices.accept("told to leave: sending the last steps, and handing over this machine's part of the server");
             try {
                 workers.depart().orTimeout(DEPARTURE_SECONDS, TimeUnit.SECONDS).join();
+                notices.accept("this machine is leaving, and may be switched off");
             } catch (CompletionException e) {
                 notices.accept("leaving after " + DEPARTURE_SECONDS + " s, although the handover is not complete");
             }

@@ -96,7 +96,7 @@ public record Setbacks(List<String> suffered, OptionalDouble rowsTrained) {
                 ? null
                 : String.format(
                         Locale.ROOT,
-                        "about %.0f %% of the rows of its epochs were trained",
+                        "about %.0f %% of the rows up to the last step were trained",
                         100 * rowsTrained.getAsDouble());
     }
 }
