@@ -89,7 +89,7 @@ public final class Invariants implements NodeFactory, Consumer<Report> {
                         number,
                         process,
                         returning,
-                        sliced == null ? watch : data -> sliced.recording(number, watch.apply(data)));
+                        sliced == null ? watch : data -> recording(number, watch.apply(data)));
         if (node instanceof SlicedNode worker) {
             worker.observe(sliced);
         }
@@ -145,6 +145,11 @@ public final class Invariants implements NodeFactory, Consumer<Report> {
                 node.onPeers(reachable, out);
             }
         };
+    }
+
+    /** A worker that trains alone with its own slices takes whole rounds within one event, so its replicas are also compared in a round. */
+    private Gradients recording(int worker, Gradients source) {
+        return sliced.recording(worker, source, () -> copies.check(worker, term));
     }
 
     @Override

@@ -13,7 +13,6 @@ import laconic.method.Responders;
 import laconic.method.ServerMethod;
 import laconic.node.Gradients;
 import laconic.node.Plan;
-import laconic.node.SliceMessage;
 import laconic.node.server.Sampling;
 import laconic.node.server.ServerStreams;
 import laconic.node.server.WorkerStreams;
@@ -73,11 +72,6 @@ public final class PlainServer {
     /** Continues from a worker's replicas, as the server of a slice does that replaces a lost one. */
     void takeOver(List<Replica> replicas) {
         server.adopt(replicas);
-    }
-
-    /** Adds a vector of the slice's previous server. */
-    void inherit(SliceMessage.Residual residual) {
-        residual.addTo(server.vectors().get(residual.index()));
     }
 
     /** The model after the rounds so far, shape (d). */

@@ -15,7 +15,6 @@ import laconic.method.Oracle;
 import laconic.method.ServerMethod;
 import laconic.node.Gradients;
 import laconic.node.Report;
-import laconic.node.SliceMessage;
 import laconic.node.WatchedGradients;
 import laconic.node.server.ServerNode;
 import laconic.node.server.WorkerStreams;
@@ -69,8 +68,12 @@ final class SliceShadows implements SlicedNode.Observer {
         return moves;
     }
 
-    /** Wraps a worker's gradient source, and records a copy of its gradients. */
-    Gradients recording(int worker, Gradients source) {
+    /**
+     * Wraps a worker's gradient source, and records a copy of its gradients.
+     *
+     * @param onRound runs when the worker has the model of a round
+     */
+    Gradients recording(int worker, Gradients source, Runnable onRound) {
         return new WatchedGradients() {
             private long round;
 
@@ -82,6 +85,7 @@ final class SliceShadows implements SlicedNode.Observer {
             @Override
             public void begin(long next) {
                 round = next;
+                onRound.run();
                 source.begin(next);
             }
 
@@ -130,14 +134,6 @@ final class SliceShadows implements SlicedNode.Observer {
         method.worker(0, probe);
         if (probe.locals().isEmpty()) {
             begin(slice, term).takeOver(replicas);
-        }
-    }
-
-    @Override
-    public void onInherited(int slice, int term, SliceMessage.Residual residual) {
-        Shadow shadow = shadows.get(List.of(slice, term));
-        if (shadow != null) {
-            shadow.plain.inherit(residual);
         }
     }
 

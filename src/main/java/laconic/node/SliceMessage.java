@@ -87,10 +87,6 @@ public sealed interface SliceMessage extends Message.OfSlices {
         public int hashCode() {
             return 31 * index + Arrays.hashCode(values);
         }
-
-        public void addTo(double[] vector) {
-            Arrays.setAll(vector, j -> vector[j] + values[j]);
-        }
     }
 
     /** The reply: the server has added so many vectors. */

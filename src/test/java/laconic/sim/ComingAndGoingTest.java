@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -22,6 +23,7 @@ import laconic.node.Report;
 import laconic.node.Row;
 import laconic.node.SliceMessage;
 import laconic.node.Timer;
+import laconic.node.slice.SlicedNode;
 import laconic.replica.CatchUp;
 import laconic.trial.Trial;
 import org.junit.jupiter.api.Test;
@@ -160,6 +162,42 @@ class ComingAndGoingTest {
         assertThat(longestPauseSeconds(0)).isLessThan(0.4);
     }
 
+    /** Most messages come twice. */
+    @Test
+    void theNewServerAddsEachRangeOfTheResidualOnce() {
+        Trial trial = Trial.of(
+                Experiment.parse(TEXT, "test", Path.of(""), List.of("faults.duplicate=0.9", "stop.rounds=60")));
+        Simulation simulation = Simulation.of(trial);
+        Trial retrying = simulation.withRetryTimeout(trial);
+        List<Integer> added = new ArrayList<>();
+        NodeFactory nodes = (number, process, returning, watch) -> {
+            Node node = retrying.start(number, process, returning, watch);
+            return new Observed(node, number, number == 1 ? 2_000_000_000L : NEVER) {
+                @Override
+                public void onMessage(int from, Message message, Outbox out) {
+                    if (!(message instanceof SliceMessage.Addressed it
+                            && it.message() instanceof SliceMessage.Residual range)) {
+                        super.onMessage(from, message, out);
+                        return;
+                    }
+                    double[] residual =
+                            ((SlicedNode) node).server(it.slice()).vectors().get(range.index());
+                    double[] expected = residual.clone();
+                    if (!added.contains(range.index())) {
+                        added.add(range.index());
+                        Arrays.setAll(expected, j -> residual[j] + range.values()[j]);
+                    }
+                    super.onMessage(from, message, out);
+                    assertThat(residual).containsExactly(expected);
+                }
+            };
+        };
+
+        simulation.run(trial, nodes, this::record);
+
+        assertThat(added).containsExactly(0, 1, 2, 3);
+    }
+
     /** Each worker that crashes in a seed's scenario is told to leave up to half a second before. */
     @Test
     void seededFaultsWithDeparturesViolateNothing() {
@@ -183,7 +221,7 @@ class ComingAndGoingTest {
     }
 
     /** Records a node's messages, and tells the node to leave. */
-    private final class Observed implements Node {
+    private class Observed implements Node {
 
         private final Node node;
         private final int number;

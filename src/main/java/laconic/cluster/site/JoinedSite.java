@@ -71,8 +71,8 @@ public final class JoinedSite extends Site {
     }
 
     private String causes() {
-        return " (" + obstacle + "): the token's run has ended or is not started, or a firewall blocks that port."
-                + " If that port is mapped to another, the first machine needs --listen";
+        return " (" + obstacle + "): the token's run has ended or is not started, or a firewall blocks that port"
+                + ", or the port is mapped to another and the first machine lacks --listen";
     }
 
     private void stayConnected(int port) throws InterruptedException {

@@ -193,7 +193,7 @@ public final class ServerStreams implements ServerMethod.ServerEnds {
     }
 
     /** The server's private vectors themselves, in the order in which the method has made them. */
-    public List<double[]> vectors() {
+    List<double[]> vectors() {
         return vectors;
     }
 

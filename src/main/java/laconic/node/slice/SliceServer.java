@@ -1,5 +1,6 @@
 package laconic.node.slice;
 
+import java.util.Arrays;
 import java.util.OptionalLong;
 import laconic.math.Ranges;
 import laconic.node.AdaptiveTimeout;
@@ -114,9 +115,9 @@ final class SliceServer extends ForwardingOutbox {
             return;
         }
         double[] own = node.vectors().get(inherited++);
-        if (residual.values().length == own.length) {
-            residual.addTo(own);
-            owner.observer().onInherited(slice, term, residual);
+        float[] values = residual.values();
+        if (values.length == own.length) {
+            Arrays.setAll(own, j -> own[j] + values[j]);
         }
     }
 

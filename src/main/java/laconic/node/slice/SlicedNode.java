@@ -43,8 +43,6 @@ public final class SlicedNode implements Node {
         /** Called when a server replaces a lost one, before it opens a round. */
         default void onTakeOver(int slice, int term, List<Replica> replicas) {}
 
-        default void onInherited(int slice, int term, SliceMessage.Residual residual) {}
-
         default void onReport(int slice, int term, ServerNode server, Report report) {}
     }
 
