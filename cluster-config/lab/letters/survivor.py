@@ -1,4 +1,4 @@
-"""The script of failures.py. Its arguments: the text, the steps, a file to which rank 0 appends each step's time, and a step's seconds."""
+"""The script of failures.py. Its arguments: the text, the steps, a file for rank 0's times and losses, and a step's seconds."""
 
 import os
 import sys
@@ -13,10 +13,11 @@ with laconic.sync(trainer.model, trainer.optimizer) as run, open(sys.argv[3], "a
     for step in run.steps(trainer.budget):
         began = time.monotonic()
         trainer.seek(step)
-        trainer.backward(trainer.loss())
+        loss = trainer.loss()
+        trainer.backward(loss)
         time.sleep(max(0, began + float(sys.argv[4]) - time.monotonic()))
         trainer.update()
         if run.rank == 0:
-            print(step, time.monotonic(), file=times)
+            print(step, time.monotonic(), loss.item(), file=times)
 if run.rank == 0:
     print(f"test loss {trainer.test_loss():.4f}")
