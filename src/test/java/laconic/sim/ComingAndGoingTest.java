@@ -162,6 +162,23 @@ class ComingAndGoingTest {
         assertThat(longestPauseSeconds(0)).isLessThan(0.4);
     }
 
+    @Test
+    void aSliceMovesAgainOnlyWhenItsResidualHasArrived() {
+        run(
+                worker -> worker == 1 ? 2_000_000_000L : worker == 0 ? 3_000_000_000L : NEVER,
+                "workers=4",
+                "slices=4",
+                "range=5",
+                "stop.rounds=60",
+                "faults.crash=[{ node = worker-1, at = 8s }, { node = worker-0, at = 8s }]");
+
+        assertThat(moves()).startsWith("slice 1, from worker 1 to 0").contains("slice 1, from worker 0 to 2");
+        assertThat(received(1, SliceMessage.ResidualReply.class))
+                .extracting(SliceMessage.ResidualReply::count)
+                .endsWith(DIMENSION / 4 / 5);
+        assertThat(departures).hasSize(2);
+    }
+
     /** Most messages come twice. */
     @Test
     void theNewServerAddsEachRangeOfTheResidualOnce() {

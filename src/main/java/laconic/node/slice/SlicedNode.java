@@ -271,9 +271,12 @@ public final class SlicedNode implements Node {
         }
     }
 
+    /** A frozen slice moves when all have answered. So a node that still hands over that slice's residual answers only after that. */
     private void sendStatus() {
-        statusSent = status();
-        out.send(hub, statusSent);
+        if (handovers.keySet().stream().noneMatch(assignment.frozen()::get)) {
+            statusSent = status();
+            out.send(hub, statusSent);
+        }
     }
 
     private SliceMessage.Status status() {
