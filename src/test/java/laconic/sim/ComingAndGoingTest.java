@@ -15,9 +15,12 @@ import laconic.coding.DecodeException;
 import laconic.coding.SavedState;
 import laconic.experiment.Experiment;
 import laconic.node.Column;
+import laconic.node.ForwardingOutbox;
+import laconic.node.LateGradients;
 import laconic.node.Message;
 import laconic.node.Node;
 import laconic.node.NodeFactory;
+import laconic.node.NodeFuture;
 import laconic.node.Outbox;
 import laconic.node.Report;
 import laconic.node.Row;
@@ -27,6 +30,8 @@ import laconic.node.slice.SlicedNode;
 import laconic.replica.CatchUp;
 import laconic.trial.Trial;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests workers that return, come late or are told to leave, in a run with slices and fragments. {@code -Dseeds=} runs more seeds. */
 class ComingAndGoingTest {
@@ -53,6 +58,7 @@ class ComingAndGoingTest {
     /** When each worker that was told to leave could go. */
     private final List<Long> departures = new ArrayList<>();
 
+    private boolean lateGradients;
     private Row last;
     private Report.Finished end;
 
@@ -62,8 +68,9 @@ class ComingAndGoingTest {
         Simulation simulation = Simulation.of(trial);
         Invariants invariants = new Invariants(
                 simulation.withRetryTimeout(trial), trial.experiment().faults());
+        NodeFactory sources = lateGradients ? LateGradients.in(invariants) : invariants;
         NodeFactory nodes = (number, process, returning, watch) -> new Observed(
-                invariants.start(number, process, returning, watch),
+                sources.start(number, process, returning, watch),
                 number,
                 returning || number == trial.n() ? NEVER : notice.applyAsLong(number));
         return invariants.violations(simulation.run(trial, nodes, report -> {
@@ -162,6 +169,20 @@ class ComingAndGoingTest {
         assertThat(longestPauseSeconds(0)).isLessThan(0.4);
     }
 
+    /** A move ends the steps that wait for their gradients. Those workers answer with nothing, and the round must close anyway. */
+    @ParameterizedTest
+    @ValueSource(longs = {1000, 1300, 1600, 1900, 2200, 2500})
+    void theOthersGoOnIfASliceMovesWhileTheyCompute(long milliseconds) {
+        lateGradients = true;
+        run(
+                worker -> worker == 1 ? milliseconds * 1_000_000 : NEVER,
+                "stop.rounds=60",
+                "faults.crash=[{ node = worker-1, at = 4s, back = 60s }]");
+
+        assertThat(moves()).containsExactly("slice 1, from worker 1 to 0");
+        assertThat(longestPauseSeconds(0)).isLessThan(1);
+    }
+
     @Test
     void aSliceMovesAgainOnlyWhenItsResidualHasArrived() {
         run(
@@ -224,6 +245,7 @@ class ComingAndGoingTest {
                             .overrides());
             overrides.addAll(List.of("seed=" + seed, "range=8", "method.step=0.05", "participation.fraction=1"));
             Experiment experiment = Experiment.parse(TEXT, "test", Path.of(""), overrides);
+            lateGradients = LateGradients.drawn(seed);
             SplittableRandom random = new SplittableRandom(seed);
             IntToLongFunction notice = worker -> experiment.faults().crashes().stream()
                     .filter(crash -> crash.worker() == worker)
@@ -250,6 +272,21 @@ class ComingAndGoingTest {
             this.notice = notice;
         }
 
+        /** Each poll for a late gradient takes a tenth of a second. */
+        private Outbox slow(Outbox out) {
+            return new ForwardingOutbox() {
+                @Override
+                protected Outbox host() {
+                    return out;
+                }
+
+                @Override
+                public void wakeWhenDone(NodeFuture of, Timer timer) {
+                    wakeAfter(100_000_000, timer);
+                }
+            };
+        }
+
         private void leaveIfDue(Outbox out) {
             if (out.nanos() >= notice && node.leave(out)) {
                 notice = NEVER;
@@ -271,13 +308,13 @@ class ComingAndGoingTest {
         public void onMessage(int from, Message message, Outbox out) {
             deliveries.add(new Delivery(
                     out.nanos(), number, message instanceof SliceMessage.Addressed it ? it.message() : message));
-            node.onMessage(from, message, out);
+            node.onMessage(from, message, slow(out));
             leaveIfDue(out);
         }
 
         @Override
         public void onTimer(Timer timer, Outbox out) {
-            node.onTimer(timer, out);
+            node.onTimer(timer, slow(out));
             leaveIfDue(out);
         }
 

@@ -39,6 +39,13 @@ public record Barrier(Participation participation, int n) implements RoundPolicy
         return round.expectsAnswers() ? Verdict.WAIT : Verdict.HOPELESS;
     }
 
+    /** Whether the round would have its quorum if empty answers counted, too. */
+    public boolean hasQuorumOfAnswers(Round round) {
+        BitSet answered = round.members();
+        answered.andNot(round.waiting());
+        return answered.cardinality() >= quorum(round);
+    }
+
     /**
      * The fewest uplinks with which this round may close, among the workers that have not left. With partial participation a sample may
      * include workers that are gone for good. So unreachable workers are left out, or the run would wait forever. A round that sampled only

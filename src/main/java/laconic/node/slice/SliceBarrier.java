@@ -48,10 +48,11 @@ record SliceBarrier(Barrier barrier, SliceServer server) implements RoundPolicy 
             return overtaken ? Verdict.CLOSE : Verdict.WAIT;
         }
         Verdict verdict = barrier.verdict(round, late);
-        // A worker that skips a round does not count, but has not failed.
-        boolean skipped = verdict == Verdict.HOPELESS && !server.hasFailure(round.number());
-        boolean needsNoQuorum = overtaken && (late || !round.waiting().intersects(round.reachable()));
-        return skipped || needsNoQuorum ? Verdict.CLOSE : verdict;
+        boolean allAnswered = !round.waiting().intersects(round.reachable());
+        // A worker that skips a round does not count, but has not failed. All may skip, because a slice's move ends their steps.
+        boolean skipped = (verdict == Verdict.HOPELESS || allAnswered && barrier.hasQuorumOfAnswers(round))
+                && !server.hasFailure(round.number());
+        return skipped || overtaken && (late || allAnswered) ? Verdict.CLOSE : verdict;
     }
 
     @Override
