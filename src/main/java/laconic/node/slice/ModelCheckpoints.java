@@ -92,8 +92,8 @@ final class ModelCheckpoints {
         // A single write may be slow by accident, so one of up to 0.1 s counts only if the last was less than 1 s ago.
         boolean costly = COST * took > began - writtenAt && (took > 100_000_000L || began - writtenAt < 1_000_000_000L);
         long age = Math.max(1, began - writtenAt);
-        if (overdue) { // Workers reach a time in different rounds, so the next checkpoints should come by the interval
-            // again.
+        if (overdue) {
+            // Workers reach a time in different rounds. Only checkpoints that come by the interval match.
             interval = Math.max(setup.checkpointEvery(), interval / 2);
         } else if (costly) { // One write of a large model shows at once how many doublings it needs.
             long factor = 2 * Long.highestOneBit(Math.min(DOUBLED_MAX, COST * took / age));

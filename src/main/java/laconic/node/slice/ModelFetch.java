@@ -13,13 +13,13 @@ final class ModelFetch {
 
     private final SliceWorker worker;
     private final AdaptiveTimeout timeout;
-    /** Of the newest request. */
+    /** The number of the newest request. */
     private long number;
 
     private boolean open;
     /** How many streams the last reply has covered. */
     private int held;
-    /** The same for the reply before it. */
+    /** How many streams the reply before the last one has covered. */
     private int heldBefore;
 
     private long round = Message.Downlink.NONE;

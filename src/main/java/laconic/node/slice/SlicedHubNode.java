@@ -46,7 +46,7 @@ public final class SlicedHubNode implements Node {
     private final Plan plan;
     private final Hub hub;
     private final SliceAssigner assigner;
-    /** Empty where the workers hold the model. */
+    /** The model. It is empty in a run whose workers hold the model. */
     private final double[] x;
     /** The parts of the last evaluation. */
     private List<Message.Part> evaluated = List.of();

@@ -65,7 +65,7 @@ public final class SlicedNode implements Node {
     /** One for each slice while this worker returns in the background; else none. */
     private final List<ModelFetch> fetches = new ArrayList<>();
 
-    /** By the slices that have left this node with a residual. */
+    /** The unfinished handover of each slice that has left this node. */
     private final SortedMap<Integer, ResidualHandover> handovers = new TreeMap<>();
 
     private boolean leaving;
