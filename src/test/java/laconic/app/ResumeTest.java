@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import laconic.cluster.host.EmbeddedRun;
 import laconic.cluster.host.InjectedFaults;
 import laconic.coding.DecodeException;
+import laconic.coding.SavedState;
 import laconic.experiment.Catalogue;
 import laconic.experiment.Entry;
 import laconic.experiment.Experiment;
@@ -90,9 +91,10 @@ class ResumeTest {
         check(Trial.of(experiment), 20);
     }
 
-    private static Trial sliced(String method) {
+    private static Trial sliced(String method, String... more) {
         List<String> overrides = new ArrayList<>(Catalogue.exampleOverrides(method));
         overrides.add("slices=3");
+        overrides.addAll(List.of(more));
         return Trial.of(Experiment.parse(TEXT, "resume", Path.of(""), overrides));
     }
 
@@ -101,6 +103,26 @@ class ResumeTest {
     @ValueSource(strings = {"ef21", "double-squeeze"})
     void continuesInSlices(String method) throws DecodeException {
         check(sliced(method), 10);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ef21", "double-squeeze"})
+    void continuesAfterASliceHasMovedAndReturned(String method) throws DecodeException {
+        Trial trial = sliced(method, "participation.lost=leave", "stop.rounds=40");
+        List<GlobalSnapshot> snapshots = new ArrayList<>();
+        List<Report> whole = new ArrayList<>();
+        simulator(trial.withCheckpoints(), List.of(new Crash(1, 40_000_000, 90_000_000)), whole)
+                .onSnapshot(snapshots::add)
+                .run();
+        snapshots.removeIf(each -> each.states().contains(SavedState.NOTHING)); // A run stores only whole snapshots.
+
+        assertThat(whole.toString()).contains("returns to worker 1 in round " + snapshots.get(0).round());
+        for (GlobalSnapshot snapshot : snapshots) {
+            List<Report> rest = new ArrayList<>();
+            simulator(trial, rest).from(snapshot).run();
+            assertThat(rest).noneMatch(Report.Incident.class::isInstance);
+            assertThat(rest.get(rest.size() - 1)).isEqualTo(whole.get(whole.size() - 1));
+        }
     }
 
     /** Its last uplink was empty. */
