@@ -50,7 +50,7 @@ class PageCommandsTest {
             for (String commands : page.commands()) {
                 String left = commands.lines()
                         .filter(line -> !line.contains("loop/train.conf"))
-                        .filter(line -> !LONG.matcher(line).find() || known.add(line.replaceFirst(" +#.*", "")))
+                        .filter(line -> !LONG.matcher(line).find() || known.add(essence(line)))
                         .collect(Collectors.joining("\n"));
                 if (!left.isBlank()) {
                     blocks.add(new Block(page, left));
@@ -58,6 +58,11 @@ class PageCommandsTest {
             }
         }
         return blocks;
+    }
+
+    /** A command without its comment and its number of members. */
+    private static String essence(String line) {
+        return line.replaceAll(" +#.*|--members \\d+ ", "");
     }
 
     /** The blocks that use PyTorch need it, too. */
