@@ -1,15 +1,10 @@
 package laconic.node;
 
-import java.util.BitSet;
-import java.util.List;
-import laconic.coding.DecodeException;
-import laconic.coding.SavedState;
 import laconic.math.Ranges;
 
 /** Wraps a worker or peer so that it also answers the hub's evaluation requests. Only the newest request is answered. */
-public final class EvaluatingNode implements Node {
+public final class EvaluatingNode extends NodeWrapper {
 
-    private final Node node;
     private final AsyncEvaluator evaluator;
     private final int hub;
     private final ProgressHeartbeat heartbeat;
@@ -21,15 +16,10 @@ public final class EvaluatingNode implements Node {
     private AsyncEvaluator.Pending newest;
 
     public EvaluatingNode(Node node, AsyncEvaluator evaluator, Plan plan) {
-        this.node = node;
+        super(node);
         this.evaluator = evaluator;
         hub = plan.hub();
         heartbeat = new ProgressHeartbeat(Timer.Cause.EVALUATION_HEARTBEAT, plan);
-    }
-
-    @Override
-    public void onStart(Outbox out) {
-        node.onStart(out);
     }
 
     @Override
@@ -68,16 +58,6 @@ public final class EvaluatingNode implements Node {
         }
     }
 
-    @Override
-    public Ranges heldModel(long rounds) {
-        return node.heldModel(rounds);
-    }
-
-    @Override
-    public boolean leave(Outbox out) {
-        return node.leave(out);
-    }
-
     private void answer(Outbox out) {
         Message answer = pending.answer();
         if (answer == null) {
@@ -103,20 +83,5 @@ public final class EvaluatingNode implements Node {
                 out.send(hub, working);
             }
         }
-    }
-
-    @Override
-    public void onPeers(BitSet reachable, Outbox out) {
-        node.onPeers(reachable, out);
-    }
-
-    @Override
-    public SavedState save() {
-        return node.save();
-    }
-
-    @Override
-    public void restore(SavedState snapshot, List<SavedState> entries) throws DecodeException {
-        node.restore(snapshot, entries);
     }
 }

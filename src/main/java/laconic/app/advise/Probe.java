@@ -11,10 +11,10 @@ import laconic.method.Oracle;
 import laconic.node.Gradients;
 import laconic.node.Message;
 import laconic.node.Node;
+import laconic.node.NodeWrapper;
 import laconic.node.Outbox;
 import laconic.node.Report;
 import laconic.node.Row;
-import laconic.node.Timer;
 import laconic.node.WatchedGradients;
 import laconic.sim.PlainLoop;
 import laconic.trial.Trial;
@@ -106,22 +106,13 @@ public record Probe(
         private long round;
 
         Node watching(Node worker) {
-            return new Node() {
-                @Override
-                public void onStart(Outbox out) {
-                    worker.onStart(out);
-                }
+            return new NodeWrapper(worker) {
 
                 @Override
                 public void onMessage(int from, Message message, Outbox out) {
                     long begun = System.nanoTime();
                     worker.onMessage(from, message, out);
                     workers.add(System.nanoTime() - begun);
-                }
-
-                @Override
-                public void onTimer(Timer timer, Outbox out) {
-                    worker.onTimer(timer, out);
                 }
             };
         }

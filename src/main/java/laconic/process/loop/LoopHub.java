@@ -9,11 +9,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import laconic.coding.Chunks;
-import laconic.coding.DecodeException;
-import laconic.coding.SavedState;
-import laconic.node.ForwardingOutbox;
 import laconic.node.Message;
 import laconic.node.Node;
+import laconic.node.NodeWrapper;
 import laconic.node.Outbox;
 import laconic.node.Plan;
 import laconic.node.Report;
@@ -30,7 +28,7 @@ import laconic.store.OpenFile;
  * Wraps the server or coordinator of a run with training loops, to relay the workers' {@link RemoteCalls} and end their scripts. The run
  * finishes when every script has received the final model and has exited.
  */
-public final class LoopHub implements Node {
+public final class LoopHub extends NodeWrapper {
 
     /** Call to the hub: returns a range of the final model. Arguments: first coordinate, length, and a {@link Precision} or none for float32. */
     static final String MODEL = "model";
@@ -56,7 +54,6 @@ public final class LoopHub implements Node {
     /** Like {@link #END} for a run without a result: the script exits at once. */
     static final String ABORT = "abort";
 
-    private final Node hub;
     private final Plan plan;
     private final int workersMin;
     private final RemoteCalls calls;
@@ -72,33 +69,30 @@ public final class LoopHub implements Node {
     /** Whether the newest evaluation was of a worker's replica. */
     private boolean evaluatedReplica;
 
-    private Outbox host;
-
     /**
      * @param workersMin the workers that suffice to train
      * @param process a number that no other hub of this run has
      * @param everyModel whether each evaluation produces a model file
      */
     public LoopHub(Node hub, Plan plan, int workersMin, long process, boolean everyModel) {
+        super(hub);
         this.workersMin = workersMin;
         this.everyModel = everyModel;
-        this.hub = hub;
         this.plan = plan;
         calls = new RemoteCalls(plan, plan.hub(), process, this::answer);
-        pace = new Pace(
-                plan.n(),
-                text -> host.report(new Report.Script(Report.Script.Kind.UNDERSTOOD, plan.hub(), rounds, 0, text)));
+        pace = new Pace(plan.n(), text -> host().report(
+                        new Report.Script(Report.Script.Kind.UNDERSTOOD, plan.hub(), rounds, 0, text)));
         meter = new TimeMeter(
                 plan.n(),
                 link,
                 pace::takeHeld,
-                () -> host.nanos(),
+                this::nanos,
                 (worker, topic) -> calls.call(worker, topic, JsonChannel.NO_BYTES));
     }
 
     private CompletableFuture<byte[]> answer(String topic, byte[] argument) {
         if (topic.equals(Pace.POST)) {
-            return CompletableFuture.completedFuture(pace.answer(argument, host.nanos()));
+            return CompletableFuture.completedFuture(pace.answer(argument, nanos()));
         }
         if (topic.equals(REFUSE)) {
             finish(new Report.Finished(
@@ -118,7 +112,7 @@ public final class LoopHub implements Node {
     public void onStart(Outbox out) {
         calls.onStart(out);
         meter.onStart(out);
-        on(out, () -> hub.onStart(observedOutbox));
+        super.onStart(out);
     }
 
     @Override
@@ -126,7 +120,7 @@ public final class LoopHub implements Node {
         on(out, () -> {
             if (!calls.onMessage(from, message, out) && end == null) {
                 link.note(from, message, false, out.nanos());
-                hub.onMessage(from, message, observedOutbox);
+                node.onMessage(from, message, this);
             }
         });
     }
@@ -137,7 +131,7 @@ public final class LoopHub implements Node {
             if (timer.equals(TimeMeter.POLL) && end == null) {
                 meter.onTimer(rounds, out);
             } else if (!calls.onTimer(timer, out) && end == null) {
-                hub.onTimer(timer, observedOutbox);
+                node.onTimer(timer, this);
             }
         });
     }
@@ -147,18 +141,19 @@ public final class LoopHub implements Node {
         on(out, () -> {
             calls.onPeers(reachable);
             if (end == null) {
-                hub.onPeers(reachable, observedOutbox);
+                node.onPeers(reachable, this);
             }
         });
     }
 
-    private void on(Outbox out, Runnable event) {
-        host = out;
-        event.run();
+    @Override
+    protected void on(Outbox out, Runnable event) {
+        super.on(out, event);
         calls.flush(out);
     }
 
-    private void onReport(Report report) {
+    @Override
+    public void report(Report report) {
         if (report instanceof Report.Finished finished) {
             finish(finished);
             return;
@@ -176,7 +171,7 @@ public final class LoopHub implements Node {
                 firstLowTurnout = firstLowTurnout == null ? closed : firstLowTurnout;
             }
         }
-        host.report(report);
+        host().report(report);
     }
 
     private void finish(Report.Finished finished) {
@@ -184,7 +179,7 @@ public final class LoopHub implements Node {
             return;
         }
         end = finished;
-        meter.report(rounds, host);
+        meter.report(rounds, host());
         if (lowTurnoutRounds > 0) {
             warn(
                     "At most half of the workers trained in " + lowTurnoutRounds + " of " + rounds
@@ -221,7 +216,7 @@ public final class LoopHub implements Node {
 
     private void fetch(int worker, long round, int index, int count, Chunks.Spool file) {
         if (index == count) {
-            host.report(new Report.ModelFile(round, file.chunks()));
+            host().report(new Report.ModelFile(round, file.chunks()));
             endScripts(ABORT);
             return;
         }
@@ -245,7 +240,7 @@ public final class LoopHub implements Node {
                 conclude(worker, exits.get(worker).join(), errors);
             }
             boolean failed = end.outcome() == Report.Outcome.STOPPED && !errors.isEmpty();
-            host.report(failed ? end.failed(errors.get(0)) : end);
+            host().report(failed ? end.failed(errors.get(0)) : end);
         });
     }
 
@@ -259,7 +254,7 @@ public final class LoopHub implements Node {
         }
         ScriptExit exit = ScriptExit.of(answer);
         if (exit.code() != 0) {
-            host.report(new Report.Script(Report.Script.Kind.EXIT, worker, rounds, exit.code(), exit.error()));
+            host().report(new Report.Script(Report.Script.Kind.EXIT, worker, rounds, exit.code(), exit.error()));
         }
         if (!exit.error().isEmpty()) {
             errors.add("worker " + worker + ": " + exit.error());
@@ -267,56 +262,29 @@ public final class LoopHub implements Node {
     }
 
     private void warn(String text) {
-        host.report(new Report.Script(Report.Script.Kind.WARNING, plan.hub(), rounds, 0, text));
-    }
-
-    @Override
-    public SavedState save() {
-        return hub.save();
-    }
-
-    @Override
-    public void restore(SavedState snapshot, List<SavedState> entries) throws DecodeException {
-        hub.restore(snapshot, entries);
+        host().report(new Report.Script(Report.Script.Kind.WARNING, plan.hub(), rounds, 0, text));
     }
 
     @Override
     public void recall(List<Row> rows) {
         rounds = rows.isEmpty() ? 0 : rows.get(rows.size() - 1).round();
         modelRound = everyModel ? rounds : 0;
-        hub.recall(rows);
-    }
-
-    @Override
-    public BitSet lost() {
-        return hub.lost();
+        node.recall(rows);
     }
 
     @Override
     public boolean lacksNodes() {
-        return end == null && hub.lacksNodes();
+        return end == null && node.lacksNodes();
     }
 
-    /** Wraps the host's outbox, to time messages and intercept reports. */
-    private final Outbox observedOutbox = new ForwardingOutbox() {
-        @Override
-        protected Outbox host() {
-            return host;
+    /** Records the time of each message. */
+    @Override
+    public void send(int to, Message message) {
+        if (message instanceof Message.EvaluationRequest request) {
+            evaluatedReplica = !request.hasModel();
+            meter.poll(); // The replies arrive while the worker evaluates, in time for the row.
         }
-
-        @Override
-        public void send(int to, Message message) {
-            if (message instanceof Message.EvaluationRequest request) {
-                evaluatedReplica = !request.hasModel();
-                meter.poll(); // The replies arrive while the worker evaluates, in time for the row.
-            }
-            link.note(to, message, true, host.nanos());
-            host.send(to, message);
-        }
-
-        @Override
-        public void report(Report report) {
-            onReport(report);
-        }
-    };
+        link.note(to, message, true, nanos());
+        host().send(to, message);
+    }
 }

@@ -3,18 +3,15 @@ package laconic.process.loop;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import laconic.coding.Chunks;
-import laconic.coding.DecodeException;
-import laconic.coding.SavedState;
 import laconic.math.Ranges;
-import laconic.node.ForwardingOutbox;
 import laconic.node.Message;
 import laconic.node.Node;
 import laconic.node.NodeFuture;
+import laconic.node.NodeWrapper;
 import laconic.node.Outbox;
 import laconic.node.Plan;
 import laconic.node.Report;
@@ -28,11 +25,10 @@ import laconic.process.channel.ScriptExit;
 import laconic.process.vector.Parameters;
 
 /** Wraps a worker or peer node that has a training loop, to carry the loop's {@link RemoteCalls} and reports and end its script. */
-public final class LoopNode implements Node {
+public final class LoopNode extends NodeWrapper {
 
     private static final long FINAL_MODEL_MINUTES = 10;
 
-    private final Node node;
     private final ModelProcesses processes;
     private final int worker;
     private final Plan plan;
@@ -43,7 +39,6 @@ public final class LoopNode implements Node {
 
     private final LinkClock link = new LinkClock();
 
-    private Outbox host;
     private TrainingLoop loop;
     private boolean refused;
     private boolean posting;
@@ -52,7 +47,7 @@ public final class LoopNode implements Node {
     private Runnable checkFinalModel = () -> {};
 
     public LoopNode(Node node, ModelProcesses processes, int worker, Plan plan, LoopSettings settings) {
-        this.node = node;
+        super(node);
         this.processes = processes;
         this.worker = worker;
         this.plan = plan;
@@ -145,7 +140,7 @@ public final class LoopNode implements Node {
     @Override
     public void onStart(Outbox out) {
         calls.onStart(out);
-        on(out, () -> node.onStart(observedOutbox));
+        super.onStart(out);
     }
 
     @Override
@@ -153,7 +148,7 @@ public final class LoopNode implements Node {
         on(out, () -> {
             if (!calls.onMessage(from, message, out)) {
                 link.note(from, message, false, out.nanos());
-                node.onMessage(from, message, observedOutbox);
+                node.onMessage(from, message, this);
             }
         });
     }
@@ -162,39 +157,34 @@ public final class LoopNode implements Node {
     public void onTimer(Timer timer, Outbox out) {
         on(out, () -> {
             if (!calls.onTimer(timer, out)) {
-                node.onTimer(timer, observedOutbox);
+                node.onTimer(timer, this);
             }
         });
     }
 
-    @Override
-    public void onPeers(BitSet reachable, Outbox out) {
-        on(out, () -> node.onPeers(reachable, observedOutbox));
-    }
-
     /** Sends reports before handling the event, which may send a message that ends the run. */
-    private void on(Outbox out, Runnable event) {
-        host = out;
+    @Override
+    protected void on(Outbox out, Runnable event) {
         if (loop == null) {
             loop = processes.loop(worker);
             loop.joinRun(calls, settings);
         }
-        report(out);
+        sendReports(out);
         String refusal = loop.refusal();
         if (refusal != null && !refused) {
             refused = true;
             calls.call(plan.hub(), LoopHub.REFUSE, refusal.getBytes(StandardCharsets.UTF_8));
             calls.flush(out);
         }
-        event.run();
-        if (loop.isLeaving() && node.leave(observedOutbox)) {
+        super.on(out, event);
+        if (loop.isLeaving() && node.leave(this)) {
             loop.onLeft();
         }
         checkFinalModel.run();
         work.forEach(each -> out.wakeWhenDone(callback(each), RemoteCalls.FLUSH));
         work.clear();
         postStep();
-        report(out);
+        sendReports(out);
         calls.flush(out);
     }
 
@@ -210,7 +200,7 @@ public final class LoopNode implements Node {
         }
     }
 
-    private void report(Outbox out) {
+    private void sendReports(Outbox out) {
         for (Report.Script report = loop.nextReport(); report != null; report = loop.nextReport()) {
             out.report(report);
         }
@@ -230,27 +220,10 @@ public final class LoopNode implements Node {
         };
     }
 
+    /** Records the time of each message. */
     @Override
-    public SavedState save() {
-        return node.save();
+    public void send(int to, Message message) {
+        link.note(to, message, true, nanos());
+        super.send(to, message);
     }
-
-    @Override
-    public void restore(SavedState snapshot, List<SavedState> entries) throws DecodeException {
-        node.restore(snapshot, entries);
-    }
-
-    /** Wraps the host's outbox, to record send times. */
-    private final Outbox observedOutbox = new ForwardingOutbox() {
-        @Override
-        protected Outbox host() {
-            return host;
-        }
-
-        @Override
-        public void send(int to, Message message) {
-            link.note(to, message, true, host.nanos());
-            host.send(to, message);
-        }
-    };
 }

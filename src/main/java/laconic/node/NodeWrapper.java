@@ -1,0 +1,88 @@
+package laconic.node;
+
+import java.util.BitSet;
+import java.util.List;
+import laconic.coding.DecodeException;
+import laconic.coding.SavedState;
+import laconic.math.Ranges;
+
+/**
+ * A node that passes every call on to another node, and is that node's outbox. A subclass overrides the events and effects that it
+ * intercepts.
+ */
+public abstract class NodeWrapper extends ForwardingOutbox implements Node {
+
+    protected final Node node;
+
+    private Outbox host;
+
+    protected NodeWrapper(Node node) {
+        this.node = node;
+    }
+
+    @Override
+    protected final Outbox host() {
+        return host;
+    }
+
+    /** Runs an event whose effects go to {@code out}. */
+    protected void on(Outbox out, Runnable event) {
+        host = out;
+        event.run();
+    }
+
+    @Override
+    public void onStart(Outbox out) {
+        on(out, () -> node.onStart(this));
+    }
+
+    @Override
+    public void onMessage(int from, Message message, Outbox out) {
+        on(out, () -> node.onMessage(from, message, this));
+    }
+
+    @Override
+    public void onTimer(Timer timer, Outbox out) {
+        on(out, () -> node.onTimer(timer, this));
+    }
+
+    @Override
+    public void onPeers(BitSet reachable, Outbox out) {
+        on(out, () -> node.onPeers(reachable, this));
+    }
+
+    @Override
+    public SavedState save() {
+        return node.save();
+    }
+
+    @Override
+    public void restore(SavedState snapshot, List<SavedState> entries) throws DecodeException {
+        node.restore(snapshot, entries);
+    }
+
+    @Override
+    public void recall(List<Row> rows) {
+        node.recall(rows);
+    }
+
+    @Override
+    public BitSet lost() {
+        return node.lost();
+    }
+
+    @Override
+    public boolean lacksNodes() {
+        return node.lacksNodes();
+    }
+
+    @Override
+    public Ranges heldModel(long rounds) {
+        return node.heldModel(rounds);
+    }
+
+    @Override
+    public boolean leave(Outbox out) {
+        return node.leave(out);
+    }
+}
