@@ -72,22 +72,6 @@ public sealed interface Message {
         public long payloadBits() {
             return increments.stream().mapToLong(Increment::bits).sum();
         }
-
-        @Override
-        public boolean equals(Object other) {
-            return other instanceof Uplink that
-                    && incarnation == that.incarnation
-                    && round == that.round
-                    && Arrays.equals(versions, that.versions)
-                    && increments.equals(that.increments)
-                    && lostBits == that.lostBits
-                    && repeatedBits == that.repeatedBits;
-        }
-
-        @Override
-        public int hashCode() {
-            return 31 * Long.hashCode(round) + increments.hashCode();
-        }
     }
 
     /**
@@ -170,20 +154,6 @@ public sealed interface Message {
         public long payloadBits() {
             return 64L * state.length;
         }
-
-        @Override
-        public boolean equals(Object other) {
-            return other instanceof RecallReply that
-                    && epoch == that.epoch
-                    && version == that.version
-                    && digest == that.digest
-                    && Arrays.equals(state, that.state);
-        }
-
-        @Override
-        public int hashCode() {
-            return 31 * Long.hashCode(version) + Long.hashCode(digest);
-        }
     }
 
     /**
@@ -227,24 +197,6 @@ public sealed interface Message {
         public long otherBytes() {
             return 8L * model.length;
         }
-
-        @Override
-        public boolean equals(Object other) {
-            return other instanceof PeerStatus that
-                    && tick == that.tick
-                    && Arrays.equals(model, that.model)
-                    && gossipBits == that.gossipBits
-                    && repeatedBits == that.repeatedBits
-                    && theoryBits == that.theoryBits
-                    && wireBytes == that.wireBytes
-                    && repairs == that.repairs
-                    && abandoned == that.abandoned;
-        }
-
-        @Override
-        public int hashCode() {
-            return 31 * Long.hashCode(tick) + Arrays.hashCode(model);
-        }
     }
 
     /**
@@ -269,21 +221,6 @@ public sealed interface Message {
             long more = Arrays.stream(exchanges).sum()
                     - Arrays.stream(other.exchanges).sum();
             return more > 0 || more == 0 && status.tick >= other.status.tick;
-        }
-
-        @Override
-        public boolean equals(Object other) {
-            return other instanceof Progress that
-                    && status.equals(that.status)
-                    && lastAskNumber == that.lastAskNumber
-                    && paused == that.paused
-                    && lagMax == that.lagMax
-                    && Arrays.equals(exchanges, that.exchanges);
-        }
-
-        @Override
-        public int hashCode() {
-            return 31 * status.hashCode() + Arrays.hashCode(exchanges);
         }
     }
 
@@ -323,19 +260,6 @@ public sealed interface Message {
         public long otherBytes() {
             return 4L * x.length + 8L * wide.length;
         }
-
-        @Override
-        public boolean equals(Object other) {
-            return other instanceof EvaluationRequest that
-                    && round == that.round
-                    && Arrays.equals(x, that.x)
-                    && Arrays.equals(wide, that.wide);
-        }
-
-        @Override
-        public int hashCode() {
-            return 31 * Long.hashCode(round) + Arrays.hashCode(x);
-        }
     }
 
     /**
@@ -347,19 +271,6 @@ public sealed interface Message {
         @Override
         public long otherBytes() {
             return file.length;
-        }
-
-        @Override
-        public boolean equals(Object other) {
-            return other instanceof EvaluationResult that
-                    && round == that.round
-                    && at.equals(that.at)
-                    && Arrays.equals(file, that.file);
-        }
-
-        @Override
-        public int hashCode() {
-            return 31 * Long.hashCode(round) + at.hashCode();
         }
     }
 
@@ -403,21 +314,6 @@ public sealed interface Message {
         public long otherBytes() {
             return argument.length;
         }
-
-        @Override
-        public boolean equals(Object other) {
-            return other instanceof Call that
-                    && id == that.id
-                    && peer == that.peer
-                    && topic.equals(that.topic)
-                    && Arrays.equals(argument, that.argument)
-                    && offset == that.offset;
-        }
-
-        @Override
-        public int hashCode() {
-            return 31 * Long.hashCode(id) + offset;
-        }
     }
 
     /**
@@ -437,21 +333,6 @@ public sealed interface Message {
         @Override
         public long otherBytes() {
             return piece.length;
-        }
-
-        @Override
-        public boolean equals(Object other) {
-            return other instanceof Reply that
-                    && id == that.id
-                    && peer == that.peer
-                    && length == that.length
-                    && offset == that.offset
-                    && Arrays.equals(piece, that.piece);
-        }
-
-        @Override
-        public int hashCode() {
-            return 31 * Long.hashCode(id) + offset;
         }
     }
 }

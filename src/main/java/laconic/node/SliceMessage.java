@@ -1,6 +1,5 @@
 package laconic.node;
 
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 
@@ -76,16 +75,6 @@ public sealed interface SliceMessage extends Message.OfSlices {
         @Override
         public long otherBytes() {
             return (long) Float.BYTES * values.length;
-        }
-
-        @Override
-        public boolean equals(Object other) {
-            return other instanceof Residual that && index == that.index && Arrays.equals(values, that.values);
-        }
-
-        @Override
-        public int hashCode() {
-            return 31 * index + Arrays.hashCode(values);
         }
     }
 

@@ -1,6 +1,5 @@
 package laconic.replica;
 
-import java.util.Arrays;
 import java.util.List;
 
 /** The update that brings a replica to the writer's version: the missing increments or the whole state, whichever is smaller. */
@@ -52,20 +51,6 @@ public sealed interface CatchUp {
         @Override
         public long bits() {
             return (float32 ? 32L : 64L) * state.length + (newest == null ? 0 : newest.bits());
-        }
-
-        @Override
-        public boolean equals(Object other) {
-            return other instanceof Snapshot that
-                    && version == that.version
-                    && float32 == that.float32
-                    && Arrays.equals(state, that.state)
-                    && java.util.Objects.equals(newest, that.newest);
-        }
-
-        @Override
-        public int hashCode() {
-            return 31 * Long.hashCode(version) + Arrays.hashCode(state);
         }
 
         @Override

@@ -1,6 +1,5 @@
 package laconic.replica;
 
-import java.util.Arrays;
 import laconic.coding.DecodeException;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
@@ -24,16 +23,6 @@ public record Increment(long round, byte[] bytes) {
 
     public static Increment load(StateReader in) throws DecodeException {
         return new Increment(in.number(), in.blob());
-    }
-
-    @Override
-    public boolean equals(Object other) {
-        return other instanceof Increment that && round == that.round && Arrays.equals(bytes, that.bytes);
-    }
-
-    @Override
-    public int hashCode() {
-        return 31 * Long.hashCode(round) + Arrays.hashCode(bytes);
     }
 
     @Override

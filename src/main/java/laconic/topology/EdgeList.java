@@ -1,6 +1,5 @@
 package laconic.topology;
 
-import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
 
@@ -89,20 +88,5 @@ public record EdgeList(Graph graph, double[] weights) {
             throw new IllegalArgumentException("the edges have no weights; each line must be two nodes and a weight");
         }
         return MixingMatrix.given(graph, weights);
-    }
-
-    @Override
-    public boolean equals(Object other) {
-        return other instanceof EdgeList that && graph.equals(that.graph) && Arrays.equals(weights, that.weights);
-    }
-
-    @Override
-    public int hashCode() {
-        return 31 * graph.hashCode() + Arrays.hashCode(weights);
-    }
-
-    @Override
-    public String toString() {
-        return "EdgeList[" + graph.edges().size() + " edges of " + graph.n() + " nodes]";
     }
 }

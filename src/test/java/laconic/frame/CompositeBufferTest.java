@@ -1,5 +1,6 @@
 package laconic.frame;
 
+import static laconic.Contents.contentsOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -64,14 +65,14 @@ class CompositeBufferTest {
                 new CatchUp.Snapshot(8, state, null));
         Message message = new Message.Downlink(3, 1, 8, 2, 7, offers, -17);
         byte[] written = written(message);
-        assertThat(read(written)).isEqualTo(message);
+        assertThat(read(written)).has(contentsOf(message));
         for (int at : new int[] {6, 1000, 200_050, 400_000, written.length - 5}) {
             byte[] changed = written.clone();
             changed[at] ^= 4;
             assertThatThrownBy(() -> read(changed)).as("byte " + at).isInstanceOf(DecodeException.class);
         }
         Message small = new Message.Join(5);
-        assertThat(read(written(small))).isEqualTo(small);
+        assertThat(read(written(small))).has(contentsOf(small));
     }
 
     @Test
@@ -116,7 +117,7 @@ class CompositeBufferTest {
         for (int k = 0; k < frames.size(); k++) {
             CompositeBuffer frame = reader.read();
             assertThat(frame.spared()).isEqualTo(frames.get(k).spared());
-            assertThat(codec.decode(0, frame).message()).isEqualTo(messages.get(k));
+            assertThat(codec.decode(0, frame).message()).has(contentsOf(messages.get(k)));
         }
         assertThatThrownBy(() -> reader(new byte[] {-1, -1, -1, -2}, MOST).read())
                 .hasMessage("a part that did not come before");

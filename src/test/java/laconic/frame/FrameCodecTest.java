@@ -1,5 +1,6 @@
 package laconic.frame;
 
+import static laconic.Contents.contentsOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -189,7 +190,7 @@ class FrameCodecTest {
     void everyMessageComesBack() throws Exception {
         for (Message message : messages()) {
             FrameCodec.Envelope envelope = codec.decode(codec.encode(3, message));
-            assertThat(envelope).isEqualTo(new FrameCodec.Envelope(3, message, null));
+            assertThat(envelope).has(contentsOf(new FrameCodec.Envelope(3, message, null)));
         }
     }
 
@@ -250,7 +251,7 @@ class FrameCodecTest {
             FrameCodec.Envelope whole = codec.decode(CompositeBuffer.of(frame));
             for (int length = 1; length < frame.length; length++) {
                 assertThat(codec.decode(CompositeBuffer.of(pieces(CompositeBuffer.of(frame), length))))
-                        .isEqualTo(whole);
+                        .has(contentsOf(whole));
             }
         }
         double[] state = random.doubles(100_000).toArray();
@@ -262,7 +263,7 @@ class FrameCodecTest {
         assertThat(frame.length()).isGreaterThan(870_000);
         for (int length : List.of(frame.length(), 128 << 10, 70_000, 1001)) {
             assertThat(codec.decode(CompositeBuffer.of(pieces(frame, length))).message())
-                    .isEqualTo(large);
+                    .has(contentsOf(large));
         }
     }
 

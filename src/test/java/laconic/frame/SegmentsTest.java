@@ -1,5 +1,6 @@
 package laconic.frame;
 
+import static laconic.Contents.contentsOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -51,7 +52,7 @@ class SegmentsTest {
             List<CompositeBuffer> frames = codec.frames(2, 0, downlink(seed), limit);
 
             assertThat(frames).hasSizeGreaterThan(1).allMatch(frame -> frame.length() <= limit);
-            assertThat(received(frames, Long.MAX_VALUE)).containsExactly(downlink(seed));
+            assertThat(received(frames, Long.MAX_VALUE)).has(contentsOf(List.of(downlink(seed))));
         }
     }
 
@@ -70,7 +71,7 @@ class SegmentsTest {
             frames.remove(lost);
             frames.addAll(codec.frames(2, 0, downlink(2), 50_000));
 
-            assertThat(received(frames, Long.MAX_VALUE)).containsExactly(downlink(2));
+            assertThat(received(frames, Long.MAX_VALUE)).has(contentsOf(List.of(downlink(2))));
         }
     }
 

@@ -1,5 +1,6 @@
 package laconic.replica;
 
+import static laconic.Contents.contentsOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -195,7 +196,7 @@ class ReplicaTest {
         assertThat(proposal.pending()).isNull();
         proposal.write(1, new double[] {8, 8});
         Payload second = proposal.write(2, new double[] {2, 4});
-        assertThat(proposal.pending()).isEqualTo(new Increment(2, second.bytes()));
+        assertThat(proposal.pending()).has(contentsOf(new Increment(2, second.bytes())));
         proposal.settle(true);
         assertThat(proposal.now()).containsExactly(2, 3);
         assertThat(proposal.version()).isEqualTo(1);

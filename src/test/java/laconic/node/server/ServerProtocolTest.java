@@ -1,5 +1,6 @@
 package laconic.node.server;
 
+import static laconic.Contents.contentsOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
@@ -219,7 +220,7 @@ class ServerProtocolTest {
         assertThat(fixture.out.lastIncident().kind()).isEqualTo(Kind.ASKED_AGAIN);
         assertThat(fixture.out.sent).hasSize(1);
         Message.Downlink again = fixture.out.next(Message.Downlink.class);
-        assertThat(again).isEqualTo(second);
+        assertThat(again).has(contentsOf(second));
         Message.Uplink uplink = fixture.answer(1, second);
         Message.Uplink repeated = fixture.answer(1, again);
         assertThat(repeated).as("nothing is computed again").isEqualTo(uplink);

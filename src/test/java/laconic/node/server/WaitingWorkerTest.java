@@ -1,5 +1,6 @@
 package laconic.node.server;
 
+import static laconic.Contents.contentsOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
@@ -80,12 +81,12 @@ class WaitingWorkerTest {
         gradients.there = true;
         completeFuture();
         Message.Uplink uplink = out.next(Message.Uplink.class);
-        assertThat(uplink).isEqualTo(fixture.answer(0, first)); // that of a worker which did not wait
+        assertThat(uplink).has(contentsOf(fixture.answer(0, first))); // that of a worker which did not wait
         assertThat(uplink.repeatedBits()).isZero();
         completeFuture();
         assertThat(out.sent).isEmpty();
         receive(first);
-        assertThat(out.next(Message.Uplink.class)).isEqualTo(uplink);
+        assertThat(out.next(Message.Uplink.class)).has(contentsOf(uplink));
     }
 
     /** Without a heartbeat the server would resend the whole request. */
@@ -171,7 +172,7 @@ class WaitingWorkerTest {
         WorkerNode next = new WorkerNode(fixture.method, fixture.plan, 0, others, 0, false);
         next.restore(state, List.of());
         next.onMessage(fixture.plan.hub(), first, out);
-        assertThat(out.next(Message.Uplink.class)).isEqualTo(fixture.answer(0, first));
+        assertThat(out.next(Message.Uplink.class)).has(contentsOf(fixture.answer(0, first)));
     }
 
     @Test
