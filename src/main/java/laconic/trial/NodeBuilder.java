@@ -2,7 +2,6 @@ package laconic.trial;
 
 import java.util.Collections;
 import java.util.SortedMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import laconic.experiment.Experiment;
 import laconic.experiment.ExperimentKeys;
@@ -25,8 +24,8 @@ import laconic.node.Gradients;
 import laconic.node.Node;
 import laconic.node.Plan;
 import laconic.node.RemoteEvaluation;
-import laconic.node.RetryBounds;
 import laconic.node.Schedule;
+import laconic.node.WorkerDisk;
 import laconic.node.gossip.AsynchronousCoordinatorNode;
 import laconic.node.gossip.AsynchronousPeerNode;
 import laconic.node.gossip.CoordinatorNode;
@@ -58,27 +57,11 @@ final class NodeBuilder {
     private final int n;
     private final Problem problem;
     private final ScriptModel script;
-    private final Randomness randomness;
-    private final RetryBounds retry;
-    private final WorkerStorage storage;
-    private final BooleanSupplier cancelled;
 
-    /** @param script null if no script runs on this machine */
-    NodeBuilder(
-            Trial trial,
-            Problem problem,
-            ScriptModel script,
-            Randomness randomness,
-            RetryBounds retry,
-            WorkerStorage storage,
-            BooleanSupplier cancelled) {
+    NodeBuilder(Trial trial) {
         this.trial = trial;
-        this.problem = problem;
-        this.script = script;
-        this.randomness = randomness;
-        this.retry = retry;
-        this.storage = storage;
-        this.cancelled = cancelled;
+        problem = trial.sharedProblem();
+        script = trial.script();
         experiment = trial.experiment();
         method = trial.method();
         slices = trial.slices();
@@ -86,7 +69,7 @@ final class NodeBuilder {
     }
 
     Plan plan() {
-        return plan(randomness);
+        return plan(trial.randomness());
     }
 
     Gradients gradients(int number) {
@@ -95,7 +78,11 @@ final class NodeBuilder {
 
     private Plan plan(Randomness choices) {
         return new Plan(
-                n, choices, experiment.wire(), retry, experiment.participation().lost());
+                n,
+                choices,
+                experiment.wire(),
+                trial.retry(),
+                experiment.participation().lost());
     }
 
     private Gradients weighted(int number, Gradients own) {
@@ -108,7 +95,7 @@ final class NodeBuilder {
             return script.worker(number);
         }
         int batch = SampleKeys.batch(experiment.problem().settings());
-        LocalData data = new LocalData(problem.local(number).fresh(), batch, randomness, number);
+        LocalData data = new LocalData(problem.local(number).fresh(), batch, trial.randomness(), number);
         int steps = experiment.localSteps();
         return steps == 0
                 ? data
@@ -120,58 +107,53 @@ final class NodeBuilder {
     }
 
     Node start(int number, long process, boolean returning, UnaryOperator<Gradients> watch) {
-        Node node = node(number, process, returning, watch);
-        if (number == n) {
-            Node hub = experiment.hasLoop()
-                    ? new LoopHub(
-                            node, plan(), experiment.workersMin(), process, trial.isAlone() || experiment.sendsModel())
-                    : node;
-            return trial.isAlone() || experiment.sendsModel() ? hub : new CountingHub(hub);
+        if (number < n) {
+            Node node = worker(number, process, returning, watch);
+            return experiment.hasLoop() ? withLoop(node, number, process, returning) : node;
         }
-        if (!experiment.hasLoop()) {
-            return node;
+        boolean everyModel = trial.isAlone() || experiment.sendsModel();
+        Node hub = hub(returning ? process : 0);
+        if (experiment.hasLoop()) {
+            hub = new LoopHub(hub, plan(), experiment.workersMin(), process, everyModel);
         }
-        int firstRound = method instanceof ServerMethod server ? server.firstRound() : 0;
-        boolean sampled = experiment.participation().fraction() < 1;
-        return new LoopNode(
-                node,
-                script.processes(),
-                number,
-                plan(),
-                new LoopSettings(
-                        process,
-                        returning,
-                        sampled,
-                        firstRound,
-                        trial.durability().keeps() && trial.keepsEnd(),
-                        slices != null,
-                        storage.folder().get()));
+        return everyModel ? hub : new CountingHub(hub);
     }
 
-    private Node node(int number, long process, boolean returning, UnaryOperator<Gradients> watch) {
-        if (number < n) {
-            Gradients own = own(number);
-            Gradients data = watch.apply(weighted(number, own));
-            Node node = slices != null
-                    ? new SlicedNode(
-                            sliceSetup(),
-                            number,
-                            data,
-                            process,
-                            returning,
-                            storage.disks().apply(number))
-                    : method instanceof ServerMethod server
-                            ? new WorkerNode(server, plan(), number, data, process, returning)
-                            : peer((GossipMethod) method, number, process, returning, data);
-            return own instanceof AsyncEvaluator evaluator ? new EvaluatingNode(node, evaluator, plan()) : node;
+    private Node withLoop(Node node, int number, long process, boolean returning) {
+        LoopSettings settings = new LoopSettings(
+                process,
+                returning,
+                experiment.participation().fraction() < 1,
+                method instanceof ServerMethod server ? server.firstRound() : 0,
+                trial.durability().keeps() && trial.keepsEnd(),
+                slices != null,
+                trial.storage().folder().get());
+        return new LoopNode(node, script.processes(), number, plan(), settings);
+    }
+
+    private Node worker(int number, long process, boolean returning, UnaryOperator<Gradients> watch) {
+        Gradients own = own(number);
+        Gradients data = watch.apply(weighted(number, own));
+        Node node;
+        if (slices != null) {
+            WorkerDisk disk = trial.storage().disks().apply(number);
+            node = new SlicedNode(sliceSetup(), number, data, process, returning, disk);
+        } else if (method instanceof ServerMethod server) {
+            node = new WorkerNode(server, plan(), number, data, process, returning);
+        } else {
+            node = peer((GossipMethod) method, number, process, returning, data);
         }
+        return own instanceof AsyncEvaluator evaluator ? new EvaluatingNode(node, evaluator, plan()) : node;
+    }
+
+    private Node hub(long term) {
         Plan plan = plan();
         if (slices != null) {
             SliceSetup setup = sliceSetup();
             return new SlicedHubNode(setup, schedule(), setup.sendsModel() ? problem.start() : new double[0]);
         }
         if (method instanceof ServerMethod server) {
-            return server(server, plan, returning ? Math.toIntExact(process) : 0);
+            return server(server, plan, Math.toIntExact(term));
         }
         GossipMethod gossip = (GossipMethod) method;
         double[][] starts = problem.starts();
@@ -195,7 +177,7 @@ final class NodeBuilder {
                 slices,
                 plan(),
                 slice -> plan(new SeededRandomness(SeededRandomness.mix(experiment.seed()) + slice, n)),
-                experiment.participation().of(n, randomness),
+                experiment.participation().of(n, trial.randomness()),
                 experiment.evaluateEvery(),
                 experiment.stop().rounds(),
                 experiment.durability(Durable.Mode.RELAXED).every(),
@@ -206,8 +188,9 @@ final class NodeBuilder {
 
     private Node server(ServerMethod method, Plan plan, int term) {
         int buffer = experiment.buffer();
-        RoundPolicy policy =
-                buffer == 0 ? new Barrier(experiment.participation().of(n, randomness), n) : new BufferedRounds(buffer);
+        RoundPolicy policy = buffer == 0
+                ? new Barrier(experiment.participation().of(n, trial.randomness()), n)
+                : new BufferedRounds(buffer);
         return new ServerNode(method, plan, policy, schedule(), term);
     }
 
@@ -232,7 +215,7 @@ final class NodeBuilder {
                                 && trial.dimension()
                                         <= RangeRules.LARGE, // The report compares it with the peers' distance.
                         OpenFile::temporary,
-                        cancelled,
+                        trial.cancelled()::get,
                         false);
     }
 

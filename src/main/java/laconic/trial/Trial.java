@@ -45,56 +45,35 @@ import laconic.topology.Mixing;
 /**
  * An experiment that is ready to run: the problem with its data, the method, and a factory of the run's nodes. Every {@code theory} of
  * the file is a number here. One trial can make any number of runs, also at the same time, because nodes share immutable data only.
+ *
+ * @param experiment with every number that was computed. Its {@link Experiment#text} gives the same bits elsewhere
+ * @param sharedProblem the problem that all nodes copy from. To compute with it, take {@link #problem}
+ * @param script null if no script runs on this machine
+ * @param rows for each node the numbers of its training samples, in its order; read only. Null if this process has no data
+ * @param slices the servers that share the coordinates; null if there is one server, or none
+ * @param mixing the mixing weights of a method without a server; null if there is one
+ * @param optimumNote how exact the optimum is, or why there is none, in one sentence
+ * @param memory null for a built-in problem
+ * @param durability when the hub stores its state
+ * @param cancelled set by {@link #cancelSoon}
+ * @param storage where the workers store their state
  */
-public final class Trial implements NodeFactory {
-
-    private final Experiment experiment;
-    private final Problem problem;
-    private final ScriptModel script;
-    private final int[][] rows;
-    private final Method method;
-    private final Slices slices;
-    private final Mixing mixing;
-    private final Randomness randomness;
-    private final String optimumNote;
-    /** Null for a built-in problem. */
-    private final MemoryPlan memory;
-
-    private final AtomicBoolean cancelled;
-    private final RetryBounds retry;
-    private final Durable.Policy durability;
-    private final WorkerStorage storage;
-
-    Trial(
-            Experiment experiment,
-            Problem problem,
-            ScriptModel script,
-            int[][] rows,
-            Method method,
-            Slices slices,
-            Mixing mixing,
-            Randomness randomness,
-            String optimumNote,
-            MemoryPlan memory,
-            RetryBounds retry,
-            Durable.Policy durability,
-            AtomicBoolean cancelled,
-            WorkerStorage storage) {
-        this.storage = storage;
-        this.memory = memory;
-        this.cancelled = cancelled;
-        this.experiment = experiment;
-        this.problem = problem;
-        this.script = script;
-        this.rows = rows;
-        this.method = method;
-        this.slices = slices;
-        this.mixing = mixing;
-        this.randomness = randomness;
-        this.optimumNote = optimumNote;
-        this.retry = retry;
-        this.durability = durability;
-    }
+public record Trial(
+        Experiment experiment,
+        Problem sharedProblem,
+        ScriptModel script,
+        int[][] rows,
+        Method method,
+        Slices slices,
+        Mixing mixing,
+        Randomness randomness,
+        String optimumNote,
+        MemoryPlan memory,
+        RetryBounds retry,
+        Durable.Policy durability,
+        AtomicBoolean cancelled,
+        WorkerStorage storage)
+        implements NodeFactory {
 
     /** Assembles an experiment without a cache of optima. */
     public static Trial of(Experiment experiment) {
@@ -119,12 +98,12 @@ public final class Trial implements NodeFactory {
 
     /** The same trial with a fixed time-out for retries, for a host that knows how long an answer takes at most. */
     public Trial retryingAfter(long nanos) {
-        return with(RetryBounds.fixed(nanos), durability);
+        return with(RetryBounds.fixed(nanos), durability, storage);
     }
 
     /** The same trial whose hub stores its state as {@code durability} says, for hosts with a disk. */
     public Trial withCheckpoints() {
-        return with(retry, experiment.durability(Durable.Mode.RELAXED));
+        return with(retry, experiment.durability(Durable.Mode.RELAXED), storage);
     }
 
     /** The same for one JVM, where a checkpoint has all nodes. {@code strict} then means a checkpoint as often as the disk allows. */
@@ -139,7 +118,8 @@ public final class Trial implements NodeFactory {
                 retry,
                 configured.mode() == Durable.Mode.STRICT
                         ? new Durable.Policy(Durable.Mode.RELAXED, 1, now)
-                        : new Durable.Policy(configured.mode(), configured.every(), now));
+                        : new Durable.Policy(configured.mode(), configured.every(), now),
+                storage);
     }
 
     /**
@@ -152,7 +132,8 @@ public final class Trial implements NodeFactory {
                 retry,
                 experiment.gossips() || slices != null
                         ? new Durable.Policy(Durable.Mode.STRICT, configured.every())
-                        : configured);
+                        : configured,
+                storage);
     }
 
     /** The same trial whose workers store their state for a restart. */
@@ -160,14 +141,10 @@ public final class Trial implements NodeFactory {
         return with(retry, durability, where);
     }
 
-    private Trial with(RetryBounds again, Durable.Policy policy) {
-        return with(again, policy, storage);
-    }
-
     private Trial with(RetryBounds again, Durable.Policy policy, WorkerStorage where) {
         return new Trial(
                 experiment,
-                problem,
+                sharedProblem,
                 script,
                 rows,
                 method,
@@ -185,16 +162,6 @@ public final class Trial implements NodeFactory {
     /** Whether the final state is retained, if the host has a disk. */
     public boolean keepsEnd() {
         return KeepConfig.retainsFinalState(experiment.settings().get(ExperimentKeys.KEEP), (n() + 1L) * dimension());
-    }
-
-    /** When the hub stores its state. */
-    public Durable.Policy durability() {
-        return durability;
-    }
-
-    /** The experiment with every number that was computed. Its {@link Experiment#text} gives the same bits elsewhere. */
-    public Experiment experiment() {
-        return experiment;
     }
 
     /** The 64-bit hash of the samples as 16 hexadecimal digits; empty where the problem has none. */
@@ -217,68 +184,44 @@ public final class Trial implements NodeFactory {
                 .collect(Collectors.joining(" "));
     }
 
-    /** For each node the numbers of its training samples, in its order; read only. Null if this process has no data. */
-    public int[][] rows() {
-        return rows;
-    }
-
     /** What is minimised, with the data of all nodes. */
     public Problem problem() {
-        return problem.copy();
+        return sharedProblem.copy();
     }
 
     /** n: workers or peers; node n is the hub. */
     public int n() {
-        return problem.n();
+        return sharedProblem.n();
     }
 
     /** d. */
     public int dimension() {
-        return problem.dimension();
+        return sharedProblem.dimension();
     }
 
     /** The named parts of the model in their order, without gaps. */
     public List<Layer> layers() {
-        return problem.layers();
+        return sharedProblem.layers();
     }
 
     /** The data's labels of the classes, as {@link Problem#classes} gives them. */
     public List<String> classes() {
-        return problem.classes();
+        return sharedProblem.classes();
     }
 
     /** The names of the data's features, as {@link Problem#features} gives them. */
     public List<String> features() {
-        return problem.features();
+        return sharedProblem.features();
     }
 
     /** Warnings about the data or the file, one sentence each: what makes training slow, or its result meaningless. */
     public List<String> warnings() {
-        return TrialNotes.warnings(experiment, problem, method);
-    }
-
-    public Method method() {
-        return method;
-    }
-
-    /** The servers that share the coordinates; null if there is one server, or none. */
-    public Slices slices() {
-        return slices;
-    }
-
-    /** The mixing weights of a method without a server; null if there is one. */
-    public Mixing mixing() {
-        return mixing;
+        return TrialNotes.warnings(experiment, sharedProblem, method);
     }
 
     /** f*, or NaN if it is unknown. */
     public double optimum() {
         return experiment.optimum().value();
-    }
-
-    /** How exact the optimum is, or why there is none, in one sentence. */
-    public String optimumNote() {
-        return optimumNote;
     }
 
     /** The step size; empty if the method has none, or one that changes. */
@@ -290,8 +233,9 @@ public final class Trial implements NodeFactory {
 
     /** Epochs in a round: the samples of its gradients, divided by all samples. Empty without samples, or if another process has them. */
     public OptionalDouble epochsPerRound() {
-        double all =
-                IntStream.range(0, n()).mapToLong(i -> problem.local(i).rows()).sum();
+        double all = IntStream.range(0, n())
+                .mapToLong(i -> sharedProblem.local(i).rows())
+                .sum();
         if (script != null || all == 0) {
             return OptionalDouble.empty();
         }
@@ -305,7 +249,7 @@ public final class Trial implements NodeFactory {
 
     /** The numbers that were computed, one sentence each, such as {@code step = 0.21 (theory: 1/L with L = 4.7, n = 20)}. */
     public List<String> notes() {
-        return TrialNotes.computed(experiment, problem, script, memory, optimumNote);
+        return TrialNotes.computed(experiment, sharedProblem, script, memory, optimumNote);
     }
 
     /**
@@ -359,7 +303,7 @@ public final class Trial implements NodeFactory {
     }
 
     private NodeBuilder nodes() {
-        return new NodeBuilder(this, problem, script, randomness, retry, storage, cancelled::get);
+        return new NodeBuilder(this);
     }
 
     @Override
