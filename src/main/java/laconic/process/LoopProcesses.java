@@ -94,26 +94,6 @@ final class LoopProcesses implements ModelProcesses.Backend {
         return loop(worker).ask(request, x, state, into);
     }
 
-    @Override
-    public CompletableFuture<byte[]> buffers(int worker, long round) {
-        return loop(worker).mean(round, false);
-    }
-
-    @Override
-    public CompletableFuture<byte[]> completed(int worker, byte[] buffers, long round, String request) {
-        return loop(worker).completed(buffers, round, request);
-    }
-
-    @Override
-    public CompletableFuture<Void> saveState(int worker) {
-        return launcher.canStart() ? loop(worker).process().saveState() : CompletableFuture.completedFuture(null);
-    }
-
-    @Override
-    public void suspend() {
-        // Stopping a training loop would lose its state.
-    }
-
     /** Aborts scripts that the hub has not ended. A hub of release 467f363 ends none, so there each script gets the last model. */
     @Override
     public void close(Parameters last) {

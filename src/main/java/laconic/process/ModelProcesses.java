@@ -30,24 +30,6 @@ public final class ModelProcesses implements AutoCloseable {
         CompletableFuture<Map<String, Double>> ask(
                 int worker, ScriptRequest request, Parameters x, float[] state, float[] into) throws IOException;
 
-        /** The workers' {@link BufferMean} after {@code round} rounds. A served model has none. */
-        default CompletableFuture<byte[]> buffers(int worker, long round) {
-            return CompletableFuture.completedFuture(JsonChannel.NO_BYTES);
-        }
-
-        /** As {@link TrainingLoop#completed}. */
-        default CompletableFuture<byte[]> completed(int worker, byte[] buffers, long round, String request) {
-            return CompletableFuture.completedFuture(buffers);
-        }
-
-        /** Makes a worker's process save its state other than the model. */
-        default CompletableFuture<Void> saveState(int worker) {
-            return CompletableFuture.completedFuture(null);
-        }
-
-        /** Stops stateless processes until the next request. */
-        void suspend();
-
         /** @param last the run's latest model; null if this JVM has not seen it */
         void close(Parameters last);
     }
@@ -69,12 +51,11 @@ public final class ModelProcesses implements AutoCloseable {
     private boolean failedStart;
     private boolean closed;
 
-    /** Starts a script, or connects to a process on a named socket. A served model's process limit of 0 means: fit the machine. */
-    public ModelProcesses(Script script, ScriptSetup setup, int maxProcesses, Duration timeout) throws IOException {
-        this(script, setup, maxProcesses, timeout, List.of());
-    }
-
-    /** @param localWorkers the workers of this machine; empty for all, or if not known yet */
+    /**
+     * Starts a script, or connects to a process on a named socket. A served model's process limit of 0 means: fit the machine.
+     *
+     * @param localWorkers the workers of this machine; empty for all, or if not known yet
+     */
     public ModelProcesses(
             Script script, ScriptSetup setup, int maxProcesses, Duration timeout, List<Integer> localWorkers)
             throws IOException {
@@ -130,7 +111,9 @@ public final class ModelProcesses implements AutoCloseable {
     void saveState(int worker) {
         CompletableFuture<Void> saved;
         synchronized (this) {
-            saved = kind == null ? CompletableFuture.completedFuture(null) : kind.saveState(worker);
+            saved = kind instanceof LoopProcesses all && launcher.canStart()
+                    ? all.loop(worker).process().saveState()
+                    : CompletableFuture.completedFuture(null);
         }
         saved.handle((done, e) -> done).join();
     }
@@ -160,17 +143,19 @@ public final class ModelProcesses implements AutoCloseable {
         }
     }
 
+    /** As {@link TrainingLoop#completed}, for the result of {@link #buffers}. */
     CompletableFuture<byte[]> completed(int worker, byte[] buffers, long round, String request) {
-        try {
-            return kind().completed(worker, buffers, round, request);
-        } catch (IOException e) {
-            return CompletableFuture.failedFuture(e);
-        }
+        return kind instanceof LoopProcesses all
+                ? all.loop(worker).completed(buffers, round, request)
+                : CompletableFuture.completedFuture(buffers);
     }
 
+    /** The workers' {@link BufferMean} after {@code round} rounds. A served model has none. */
     CompletableFuture<byte[]> buffers(int worker, long round) {
         try {
-            return kind().buffers(worker, round);
+            return kind() instanceof LoopProcesses all
+                    ? all.loop(worker).mean(round, false)
+                    : CompletableFuture.completedFuture(JsonChannel.NO_BYTES);
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -275,10 +260,10 @@ public final class ModelProcesses implements AutoCloseable {
                         : ", on " + model.device().name());
     }
 
-    /** Stops stateless processes until the next request, to free their resources. */
+    /** Stops stateless processes until the next request, to free their resources. A training loop would lose its state. */
     public synchronized void suspend() {
-        if (kind != null) {
-            kind.suspend();
+        if (kind instanceof ServingProcesses pool) {
+            pool.suspend();
         }
     }
 

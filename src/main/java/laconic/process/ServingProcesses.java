@@ -78,8 +78,7 @@ final class ServingProcesses implements ModelProcesses.Backend {
         starting.close();
     }
 
-    @Override
-    public void suspend() {
+    void suspend() {
         serving.forEach(ModelProcess::suspend);
     }
 

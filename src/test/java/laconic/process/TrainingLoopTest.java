@@ -70,7 +70,7 @@ class TrainingLoopTest {
         PythonScripts.assumePython("torch");
         ScriptSetup setup = new ScriptSetup(1, 2, ScriptSetup.Split.SHUFFLED, true);
         try (ModelProcesses opened =
-                new ModelProcesses(PythonScripts.write(directory, SCRIPT), setup, 0, ModelProcess.TIMEOUT)) {
+                new ModelProcesses(PythonScripts.write(directory, SCRIPT), setup, 0, ModelProcess.TIMEOUT, List.of())) {
             processes = opened;
             for (int worker = 0; worker < 2; worker++) {
                 processes.addWorker(worker);
