@@ -33,7 +33,8 @@ public record SummedGossip(GossipMethod method) implements GossipMethod {
                 Fold.NONE,
                 all.compressor(),
                 all.purpose(),
-                false);
+                false,
+                Stream.WHOLE);
     }
 
     @Override

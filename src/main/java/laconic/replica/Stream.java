@@ -36,21 +36,6 @@ public record Stream(
     /** In place of a range. */
     public static final int WHOLE = -1;
 
-    /** A stream for a whole model. */
-    public Stream(
-            String name,
-            Way way,
-            int copies,
-            Mode mode,
-            StartVector origin,
-            int width,
-            Fold fold,
-            Compressor compressor,
-            Purpose purpose,
-            boolean retainsBefore) {
-        this(name, way, copies, mode, origin, width, fold, compressor, purpose, retainsBefore, WHOLE);
-    }
-
     /** From whom to whom increments go. */
     public enum Way {
         /** Server to workers. */
@@ -71,70 +56,39 @@ public record Stream(
         MESSAGE
     }
 
+    /** A stream for a whole model that begins at {@code start}. */
+    private static Stream of(
+            String name, Way way, int copies, double[] start, Fold fold, Compressor compressor, Purpose purpose) {
+        Mode mode = way == Way.UP ? Mode.COMMIT : Mode.LOG;
+        StartVector origin = new StartVector(start);
+        return new Stream(name, way, copies, mode, origin, start.length, fold, compressor, purpose, false, WHOLE);
+    }
+
     /** A memory h_i, g_i that worker i writes and the server decides on. */
     public static Stream memory(String name, int n, double[] start, Fold fold, Compressor compressor) {
-        return new Stream(
-                name,
-                Way.UP,
-                n,
-                Mode.COMMIT,
-                new StartVector(start),
-                start.length,
-                fold,
-                compressor,
-                Purpose.UP,
-                false);
+        return of(name, Way.UP, n, start, fold, compressor, Purpose.UP);
     }
 
     /** Uplinks without shared state; {@code dimension} is d. */
     public static Stream messages(String name, int n, int dimension, Compressor compressor) {
         StartVector none = new StartVector(new double[0]);
-        return new Stream(name, Way.UP, n, Mode.MESSAGE, none, dimension, Fold.NONE, compressor, Purpose.UP, false);
+        return new Stream(
+                name, Way.UP, n, Mode.MESSAGE, none, dimension, Fold.NONE, compressor, Purpose.UP, false, WHOLE);
     }
 
     /** A vector that the server broadcasts to all workers. */
     public static Stream broadcast(String name, double[] start, Fold fold, Compressor compressor) {
-        return new Stream(
-                name,
-                Way.DOWN,
-                1,
-                Mode.LOG,
-                new StartVector(start),
-                start.length,
-                fold,
-                compressor,
-                Purpose.DOWN,
-                false);
+        return perWorker(name, 1, start, fold, compressor);
     }
 
     /** A vector of which every worker i holds a version of its own, w_i. */
     public static Stream perWorker(String name, int n, double[] start, Fold fold, Compressor compressor) {
-        return new Stream(
-                name,
-                Way.DOWN,
-                n,
-                Mode.LOG,
-                new StartVector(start),
-                start.length,
-                fold,
-                compressor,
-                Purpose.DOWN,
-                false);
+        return of(name, Way.DOWN, n, start, fold, compressor, Purpose.DOWN);
     }
 
     /** A vector that a peer shows to its neighbours. */
     public static Stream edge(String name, double[] start, Fold fold, Compressor compressor) {
-        return new Stream(
-                name,
-                Way.EDGE,
-                1,
-                Mode.LOG,
-                new StartVector(start),
-                start.length,
-                fold,
-                compressor,
-                Purpose.GOSSIP,
-                false);
+        return of(name, Way.EDGE, 1, start, fold, compressor, Purpose.GOSSIP);
     }
 
     /** The same stream, whose readers may read the state before the newest increment (MCM's ŵ = H + Ω). */

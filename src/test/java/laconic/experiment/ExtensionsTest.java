@@ -98,7 +98,17 @@ class ExtensionsTest {
         Stream edge = Stream.edge("e", X0, Fold.add(1), new Identity());
         Stream few = Stream.messages("c", N - 1, N, new Identity());
         Stream logged = new Stream(
-                "h", Stream.Way.UP, N, Stream.Mode.LOG, x.origin(), N, x.fold(), x.compressor(), g.purpose(), false);
+                "h",
+                Stream.Way.UP,
+                N,
+                Stream.Mode.LOG,
+                x.origin(),
+                N,
+                x.fold(),
+                x.compressor(),
+                g.purpose(),
+                false,
+                Stream.WHOLE);
         Stream blocks = up("b", Blocks.of(new Qsgd(4, Norm.L2), List.of(1, 1)));
         return java.util.stream.Stream.of(
                 arguments(List.of(x), "no stream goes from its workers to the server"),
