@@ -144,13 +144,13 @@ final class UplinkMethods {
                     optimising(STEP),
                     "",
                     r -> new Scaffold(
-                                    r.n(),
-                                    r.x0(),
-                                    r.optimiser("1/L", () -> 1 / r.l()),
-                                    r.localSteps(),
-                                    r.localStep(),
-                                    r.copies())
-                            .delayed(r.localDelay())),
+                            r.n(),
+                            r.x0(),
+                            r.optimiser("1/L", () -> 1 / r.l()),
+                            r.localSteps(),
+                            r.localStep(),
+                            r.localDelay(),
+                            r.copies())),
             entry(
                     Scaffnew.class,
                     "scaffnew",

@@ -36,17 +36,9 @@ public record DoubleSqueeze(Optimiser.Sgd optimiser, Stream x, Stream c, Residua
         IN_LOOP
     }
 
-    /** With the residual beside the model. */
-    public DoubleSqueeze(Optimiser.Sgd optimiser, Stream x, Stream c) {
-        this(optimiser, x, c, Residual.BESIDE_MODEL);
-    }
-
-    /** As published, without momentum. */
-    public DoubleSqueeze(int n, double[] x0, StepSize gamma, Compressor up, Compressor down) {
-        this(n, x0, Optimiser.plain(gamma), up, down);
-    }
-
     /**
+     * With the residual beside the model.
+     *
      * @param n workers
      * @param x0 the start, shape (d)
      * @param optimiser step size, and the server's momentum
@@ -57,7 +49,8 @@ public record DoubleSqueeze(Optimiser.Sgd optimiser, Stream x, Stream c, Residua
         this(
                 optimiser,
                 Stream.broadcast("x", x0, Fold.add(t -> -optimiser.gamma().at(t)), down),
-                Stream.messages("c", n, x0.length, up));
+                Stream.messages("c", n, x0.length, up),
+                Residual.BESIDE_MODEL);
     }
 
     /** The same with the workers' residuals in another place. */

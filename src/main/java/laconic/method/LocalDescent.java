@@ -22,37 +22,15 @@ public final class LocalDescent {
     /**
      * Writes D_i to {@code into}. It sums D itself: the difference x − y_H would be rounded to the precision of x.
      *
+     * @param end where the node's last round ended, and then this one; null without a delay
+     * @param delay τ, from 0 to H
      * @param shift s, which corrects every gradient; shape (d)
      * @param steps H ≥ 1
      * @param step η &gt; 0
      */
-    public void from(double[] x, double[] shift, int steps, double step, Oracle oracle, double[] into) {
-        from(x, x, 0, shift, steps, step, oracle, into);
-    }
-
-    /**
-     * The same with a delay.
-     *
-     * @param end where the node's last round ended, and then this one; null without a delay
-     * @param delay τ, from 0 to H
-     */
     public void from(
             double[] x, Local end, int delay, double[] shift, int steps, double step, Oracle oracle, double[] into) {
-        from(x, end != null && end.known() ? end.now() : x, delay, shift, steps, step, oracle, into);
-        if (end != null) {
-            Vectors.subtract(x, into, end.next());
-        }
-    }
-
-    private void from(
-            double[] x,
-            double[] early,
-            int delay,
-            double[] shift,
-            int steps,
-            double step,
-            Oracle oracle,
-            double[] into) {
+        double[] early = end != null && end.known() ? end.now() : x;
         Vectors.zero(into);
         for (int h = 0; h < steps; h++) {
             Vectors.subtract(h < delay ? early : x, into, y);
@@ -60,6 +38,9 @@ public final class LocalDescent {
             for (int j = 0; j < into.length; j++) {
                 into[j] += step * (gradient[j] + shift[j]);
             }
+        }
+        if (end != null) {
+            Vectors.subtract(x, into, end.next());
         }
     }
 }

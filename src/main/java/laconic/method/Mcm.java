@@ -27,20 +27,6 @@ public final class Mcm implements ServerMethod.Asynchronous, ServerMethod.Coordi
     private final Stream downMemory;
     private final Stream h;
 
-    /** MCM; its parameters are those below. */
-    public Mcm(
-            int n,
-            double[] x0,
-            Optimiser optimiser,
-            double upMemoryRate,
-            double downMemoryRate,
-            Compressor up,
-            Compressor down,
-            double[] downMemory0,
-            boolean gradientStart) {
-        this(n, x0, optimiser, upMemoryRate, downMemoryRate, 0, up, down, downMemory0, gradientStart);
-    }
-
     /**
      * @param n workers
      * @param x0 the start, shape (d), known to all

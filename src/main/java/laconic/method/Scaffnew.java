@@ -67,7 +67,7 @@ public record Scaffnew(double gamma, double syncProbability, Stream x, Stream a)
                 minusH[j] = syncProbability / gamma * (x0[j] - x.now()[j] - a.now()[j]);
             }
             int steps = steps(ends.common(Purpose.COIN, t).uniform(0));
-            descent.from(x.now(), minusH, steps, gamma, oracle, far);
+            descent.from(x.now(), null, 0, minusH, steps, gamma, oracle, far);
             a.write(t, far);
         };
     }

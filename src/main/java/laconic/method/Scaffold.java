@@ -23,32 +23,24 @@ import laconic.replica.Writer;
 public record Scaffold(Optimiser optimiser, int steps, double step, Stream x, Stream c, Stream ci, int delay)
         implements ServerMethod, Method.OfLocalSteps {
 
-    /** As published, without a delay. */
-    public Scaffold(Optimiser optimiser, int steps, double step, Stream x, Stream c, Stream ci) {
-        this(optimiser, steps, step, x, c, ci, 0);
-    }
-
     /**
      * @param n workers
      * @param x0 the start, shape (d)
      * @param optimiser of x, whose step 1 takes the mean of where the workers are
      * @param steps H ≥ 1, local ones a round
      * @param step η &gt; 0, of the local steps
+     * @param delay in steps, see {@link LocalDescent}; 0 for the method as published
      * @param copies x̂ and ĉ that the server shows: 1 where every round asks everybody, n where not
      */
-    public Scaffold(int n, double[] x0, Optimiser optimiser, int steps, double step, int copies) {
+    public Scaffold(int n, double[] x0, Optimiser optimiser, int steps, double step, int delay, int copies) {
         this(
                 optimiser,
                 steps,
                 step,
                 Model.dense(x0, copies),
                 Stream.perWorker("c", copies, new double[x0.length], Fold.add(1), new Identity()),
-                Stream.memory("c_i", n, new double[x0.length], Fold.add(1), new Identity()));
-    }
-
-    /** The same with a delay of so many steps, see {@link LocalDescent}. */
-    public Scaffold delayed(int by) {
-        return new Scaffold(optimiser, steps, step, x, c, ci, by);
+                Stream.memory("c_i", n, new double[x0.length], Fold.add(1), new Identity()),
+                delay);
     }
 
     @Override

@@ -115,7 +115,16 @@ public non-sealed interface ServerMethod extends Method {
          * @param model gives the model for {@link #model}
          */
         static ServerHalf of(Supplier<double[]> model, Opening opening, Closing closing) {
+            return of(model, (round, participants) -> {}, opening, closing);
+        }
+
+        private static ServerHalf of(Supplier<double[]> model, Opening publishing, Opening opening, Closing closing) {
             return new ServerHalf() {
+                @Override
+                public void publish(long round, int[] participants) {
+                    publishing.open(round, participants);
+                }
+
                 @Override
                 public void open(long round, int[] participants) {
                     opening.open(round, participants);
@@ -135,30 +144,10 @@ public non-sealed interface ServerMethod extends Method {
 
         /** A half whose rounds open by sending this model. */
         static ServerHalf sending(Model model, Closing closing) {
-            return new ServerHalf() {
-                @Override
-                public void publish(long round, int[] participants) {
-                    model.open(round, participants);
-                }
-
-                @Override
-                public void open(long round, int[] participants) {
-                    model.open(round, participants);
-                }
-
-                @Override
-                public void close(long round, Responders responders) {
-                    closing.close(round, responders);
-                }
-
-                @Override
-                public double[] model() {
-                    return model.x();
-                }
-            };
+            return of(model::x, model::open, model::open, closing);
         }
 
-        /** The same with nothing to do before the workers are asked. */
+        /** A half with nothing to do before the workers are asked. */
         static ServerHalf of(Supplier<double[]> model, Closing closing) {
             return of(model, (round, participants) -> {}, closing);
         }

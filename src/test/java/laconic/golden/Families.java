@@ -30,6 +30,7 @@ import laconic.method.Marina;
 import laconic.method.MarinaP;
 import laconic.method.Mcm;
 import laconic.method.Motef;
+import laconic.method.Optimiser;
 import laconic.method.PpMarina;
 import laconic.method.Scaffnew;
 import laconic.method.Scaffold;
@@ -75,7 +76,7 @@ final class Families {
                         f.up(),
                         f.gradientStart("h0", "zero"),
                         1));
-        server("mcm", Families::mcm);
+        server("mcm", f -> mcm(f, 0));
         gossip("choco_sgd", f -> choco(f, f.number("eta")));
         gossip("choco_gossip", f -> choco(f, 0));
         gossip("dpsgd", f -> new DPsgd(f.starts(), f.step("eta"), order(f), false));
@@ -84,13 +85,15 @@ final class Families {
         gossip("deepsqueeze", Families::deepSqueeze);
         gossip("beer", Families::motef);
         gossip("motef", Families::motef);
-        server("mcm_pp", Families::randMcm);
-        server("rand_mcm", Families::randMcm);
+        server("mcm_pp", f -> mcm(f, f.n()));
+        server("rand_mcm", f -> mcm(f, f.n()));
         server("agd", f -> new Agd(f.n(), f.x0(), f.number("L"), f.number("mu"), 1));
         server("artemis", f -> artemis(f, f.number("alpha")));
         server("biqsgd", f -> artemis(f, 0));
-        server("doublesqueeze", f -> new DoubleSqueeze(f.n(), f.x0(), f.step("gamma"), f.up(), f.down()));
-        server("inmodel", f -> new DoubleSqueeze(f.n(), f.x0(), f.step("gamma"), f.up(), f.down())
+        server(
+                "doublesqueeze",
+                f -> new DoubleSqueeze(f.n(), f.x0(), Optimiser.plain(f.step("gamma")), f.up(), f.down()));
+        server("inmodel", f -> new DoubleSqueeze(f.n(), f.x0(), Optimiser.plain(f.step("gamma")), f.up(), f.down())
                 .with(DoubleSqueeze.Residual.IN_MODEL));
         server("dore", Families::dore);
         server("ef21p", f -> new Ef21P(f.n(), f.x0(), f.optimiser("gamma"), 0, new Identity(), f.down(), false));
@@ -132,10 +135,10 @@ final class Families {
 
     private static Scaffold scaffold(GoldenFile f) {
         int steps = (int) f.number("local_steps");
-        return new Scaffold(f.n(), f.x0(), f.optimiser("gamma"), steps, f.number("local_step"), f.n());
+        return new Scaffold(f.n(), f.x0(), f.optimiser("gamma"), steps, f.number("local_step"), 0, f.n());
     }
 
-    private static Mcm mcm(GoldenFile f) {
+    private static Mcm mcm(GoldenFile f, int groups) {
         double[] start = f.text("H0", "zero").equals("x0") ? f.x0() : new double[f.dimension()];
         return new Mcm(
                 f.n(),
@@ -143,21 +146,7 @@ final class Families {
                 f.optimiser("gamma"),
                 f.number("alpha_up"),
                 f.number("alpha_dwn"),
-                f.up(),
-                f.down(),
-                start,
-                f.gradientStart("h0", "zero"));
-    }
-
-    private static Mcm randMcm(GoldenFile f) {
-        double[] start = f.text("H0", "zero").equals("x0") ? f.x0() : new double[f.dimension()];
-        return new Mcm(
-                f.n(),
-                f.x0(),
-                f.optimiser("gamma"),
-                f.number("alpha_up"),
-                f.number("alpha_dwn"),
-                f.n(),
+                groups,
                 f.up(),
                 f.down(),
                 start,

@@ -20,6 +20,7 @@ import laconic.experiment.Experiment;
 import laconic.math.Ranges;
 import laconic.math.Span;
 import laconic.method.DoubleSqueeze;
+import laconic.method.Optimiser;
 import laconic.method.Oracle;
 import laconic.method.RangedMethod;
 import laconic.method.ServerMethod;
@@ -155,7 +156,7 @@ class LoopVectorTest {
         for (int first = from; first < to; first += RANGE) {
             Span range = new Span(first, Math.min(to, first + RANGE));
             Compressor signs = fragments.compressor(range, round -> new BlockSigns(4));
-            ranges.add(new DoubleSqueeze(WORKERS, new double[range.length()], t -> 1, signs, signs)
+            ranges.add(new DoubleSqueeze(WORKERS, new double[range.length()], Optimiser.plain(1), signs, signs)
                     .with(DoubleSqueeze.Residual.IN_LOOP));
         }
         return new RangedMethod(ranges);

@@ -62,8 +62,9 @@ enum MethodCase {
     EF21_SGDM(
             p -> new Ef21Sgdm(p.n, p.start(), Optimiser.plain(0.1), 0.3, 1, top(), p.n),
             (plain, schedule) -> plain.uplink().ef21Sgdm(0.1, 0.3, top(), plain.n, schedule)),
-    SCAFFOLD(p -> new Scaffold(p.n, p.start(), Optimiser.plain(0.9), 3, 0.1, p.n), (plain, schedule) -> plain.uplink()
-            .scaffold(0.9, 3, 0.1, plain.n, schedule)),
+    SCAFFOLD(
+            p -> new Scaffold(p.n, p.start(), Optimiser.plain(0.9), 3, 0.1, 0, p.n),
+            (plain, schedule) -> plain.uplink().scaffold(0.9, 3, 0.1, plain.n, schedule)),
     SCAFFNEW(p -> new Scaffnew(p.n, p.start(), 0.3, 0.4, p.n), (plain, schedule) -> plain.uplink()
             .scaffnew(0.3, 0.4, plain.n, schedule)),
     EF21_MUON(
@@ -89,7 +90,7 @@ enum MethodCase {
                     p.n, p.start(), StepSize.constant(0.1), 0.2, qsgd(), qsgd(), Artemis.Correction.PP2, false),
             (plain, schedule) -> plain.downlink().artemis(0.1, 0.2, qsgd(), qsgd(), schedule)),
     DOUBLE_SQUEEZE(
-            p -> new DoubleSqueeze(p.n, p.start(), StepSize.constant(0.1), top(), top()),
+            p -> new DoubleSqueeze(p.n, p.start(), Optimiser.plain(0.1), top(), top()),
             (plain, schedule) -> plain.downlink().doubleSqueeze(0.1, 0, top(), top(), schedule)),
     DOUBLE_SQUEEZE_MOMENTUM(
             p -> new DoubleSqueeze(
@@ -99,7 +100,7 @@ enum MethodCase {
             p -> new Dore(p.n, p.start(), StepSize.constant(0.1), 0.2, 0.2, 0.3, qsgd(), qsgd(), false),
             (plain, schedule) -> plain.downlink().dore(0.1, 0.2, 0.2, 0.3, qsgd(), qsgd(), schedule)),
     MCM(
-            p -> new Mcm(p.n, p.start(), Optimiser.plain(0.2), 0.25, 0.25, qsgd(), qsgd(), new double[p.d], false),
+            p -> new Mcm(p.n, p.start(), Optimiser.plain(0.2), 0.25, 0.25, 0, qsgd(), qsgd(), new double[p.d], false),
             (plain, schedule) -> plain.downlink().mcm(0.2, 0.25, 0.25, qsgd(), qsgd(), schedule)),
     RAND_MCM(
             p -> new Mcm(p.n, p.start(), Optimiser.plain(0.2), 0.25, 0.25, p.n, qsgd(), qsgd(), new double[p.d], false),

@@ -96,7 +96,7 @@ public final class Programs {
         int d = problem.dimension();
         Qsgd qsgd = new Qsgd(1, Norm.L2);
         double rate = 1 / (2 * (qsgd.omega(d) + 1));
-        Mcm mcm = new Mcm(n, new double[d], Optimiser.plain(0.1), rate, rate, qsgd, qsgd, new double[d], false);
+        Mcm mcm = new Mcm(n, new double[d], Optimiser.plain(0.1), rate, rate, 0, qsgd, qsgd, new double[d], false);
         return served(mcm, problem, batch, ending, participation);
     }
 

@@ -307,7 +307,7 @@ class ServerProtocolTest {
         double[] zero = new double[100];
         ServerMethod dense = new Gd(2, zero, Optimiser.plain(0.5), new Identity(), 1);
         TopK one = new TopK(Size.count(1));
-        ServerMethod sparse = new Mcm(2, zero, Optimiser.plain(0.5), 1, 1, new Identity(), one, zero, false);
+        ServerMethod sparse = new Mcm(2, zero, Optimiser.plain(0.5), 1, 1, 0, new Identity(), one, zero, false);
 
         ServerFixture behindByDense = afterFourRoundsWithoutTheFirst(dense);
         assertThat(firstOffer(behindByDense)).isInstanceOf(CatchUp.Snapshot.class);
