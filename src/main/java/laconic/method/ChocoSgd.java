@@ -76,8 +76,7 @@ public record ChocoSgd(
         double[][] memories = optimiser.memories() == 0 ? null : new double[][] {ends.vector(new double[start.length])};
         double[] step = new double[start.length];
         double[] mixed = order == Order.MIX_FIRST ? mix : x;
-        return new PeerHalf() {
-            private long prepared = -1;
+        return new PreparingHalf(x, step) {
 
             @Override
             public void absorb(double weight, double[] mine, double[] theirs) {
@@ -89,16 +88,13 @@ public record ChocoSgd(
             @Override
             public void prepare(long tick, Oracle oracle) {
                 if (order == Order.MIX_FIRST) {
-                    oracle.gradient(x, step);
-                    prepared = tick;
+                    super.prepare(tick, oracle);
                 }
             }
 
             @Override
             public void step(long tick, Oracle oracle) {
-                if (prepared != tick) {
-                    oracle.gradient(x, step);
-                }
+                takeGradient(tick, oracle);
                 if (weightDecay > 0) {
                     Vectors.axpy(weightDecay, x, step);
                 }
@@ -115,11 +111,6 @@ public record ChocoSgd(
                     }
                 };
                 xHat.write(tick, difference, step);
-            }
-
-            @Override
-            public double[] model() {
-                return x;
             }
         };
     }

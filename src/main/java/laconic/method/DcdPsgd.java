@@ -36,20 +36,11 @@ public record DcdPsgd(StepSize gamma, Stream stream) implements GossipMethod {
         Writer x = ends.show();
         double[] mix = ends.vector(new double[x.now().length]);
         double[] g = new double[mix.length];
-        return new PeerHalf() {
-            private long prepared = -1;
-
-            @Override
-            public void prepare(long tick, Oracle oracle) {
-                oracle.gradient(x.now(), g);
-                prepared = tick;
-            }
+        return new PreparingHalf(x.now(), g) {
 
             @Override
             public void step(long tick, Oracle oracle) {
-                if (prepared != tick) {
-                    oracle.gradient(x.now(), g);
-                }
+                takeGradient(tick, oracle);
                 Vectors.axpy(-gamma.at(tick), g, mix);
                 x.write(tick, mix);
                 Vectors.zero(mix);
@@ -58,11 +49,6 @@ public record DcdPsgd(StepSize gamma, Stream stream) implements GossipMethod {
             @Override
             public void absorb(double weight, double[] mine, double[] theirs) {
                 Vectors.addDifference(weight, theirs, mine, mix);
-            }
-
-            @Override
-            public double[] model() {
-                return x.now();
             }
         };
     }

@@ -50,20 +50,11 @@ public record EcdPsgd(StepSize gamma, Stream stream) implements GossipMethod {
         double[] mix = ends.vector(new double[x.length]);
         double[] g = new double[x.length];
         double[] z = new double[x.length];
-        return new PeerHalf() {
-            private long prepared = -1;
-
-            @Override
-            public void prepare(long tick, Oracle oracle) {
-                oracle.gradient(x, g);
-                prepared = tick;
-            }
+        return new PreparingHalf(x, g) {
 
             @Override
             public void step(long tick, Oracle oracle) {
-                if (prepared != tick) {
-                    oracle.gradient(x, g);
-                }
+                takeGradient(tick, oracle);
                 double eta = gamma.at(tick);
                 double half = (xTilde.version() + 1) / 2.0;
                 for (int j = 0; j < x.length; j++) {
@@ -78,11 +69,6 @@ public record EcdPsgd(StepSize gamma, Stream stream) implements GossipMethod {
             @Override
             public void absorb(double weight, double[] mine, double[] theirs) {
                 Vectors.addDifference(weight, theirs, mine, mix);
-            }
-
-            @Override
-            public double[] model() {
-                return x;
             }
         };
     }

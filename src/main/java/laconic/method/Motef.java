@@ -71,8 +71,7 @@ public record Motef(
         double[] mix = ends.vector(new double[2 * d]);
         double[] g = new double[d];
         double[] delta = new double[2 * d];
-        return new PeerHalf() {
-            private long prepared = -1;
+        return new PreparingHalf(x, g) {
             private boolean restored;
 
             @Override
@@ -83,16 +82,8 @@ public record Motef(
             }
 
             @Override
-            public void prepare(long tick, Oracle oracle) {
-                oracle.gradient(x, g);
-                prepared = tick;
-            }
-
-            @Override
             public void step(long tick, Oracle oracle) {
-                if (prepared != tick) {
-                    oracle.gradient(x, g);
-                }
+                takeGradient(tick, oracle);
                 double lambda = tick == 0 || restored ? 1 : momentumRate;
                 double eta = gamma.at(tick);
                 double[] hat = shown.now();
@@ -107,11 +98,6 @@ public record Motef(
                 Vectors.zero(mix);
                 restored = false;
                 shown.write(tick, delta);
-            }
-
-            @Override
-            public double[] model() {
-                return x;
             }
 
             @Override
