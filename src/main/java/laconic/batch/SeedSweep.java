@@ -134,7 +134,7 @@ public final class SeedSweep {
         Trial trial = Trial.of(read(overrides));
         if (trial.method() instanceof GossipMethod gossip) {
             boolean free = gossip.needsTicks() == null && trial.mixing().period() == 1;
-            return new Swarm.Abilities(true, gossip.survives(), free, false);
+            return new Swarm.Abilities(true, gossip.survives(), free, false, false);
         }
         ServerMethod method = (ServerMethod) trial.method();
         return new Swarm.Abilities(false, true, method.runsAsynchronously(), !method.needsEveryone(), sliced);

@@ -27,12 +27,7 @@ public final class Swarm {
      * @param leaving whether lost workers can leave its means, as they do in half of the seeds then
      * @param sliced whether its server is in slices, of which each seed then draws the number or the shares
      */
-    public record Abilities(boolean gossips, boolean survives, boolean asynchronous, boolean leaving, boolean sliced) {
-
-        public Abilities(boolean gossips, boolean survives, boolean asynchronous, boolean leaving) {
-            this(gossips, survives, asynchronous, leaving, false);
-        }
-    }
+    public record Abilities(boolean gossips, boolean survives, boolean asynchronous, boolean leaving, boolean sliced) {}
 
     private final SplittableRandom random;
     private final boolean faults;

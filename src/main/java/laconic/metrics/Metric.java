@@ -260,7 +260,9 @@ public enum Metric {
     private final Where where;
     private final Kind kind;
     private final String id;
+    /** bytes, seconds, or empty for a plain number. */
     private final String unit;
+
     private final String meaning;
     private final List<String> tags;
 
@@ -280,11 +282,6 @@ public enum Metric {
 
     public Kind kind() {
         return kind;
-    }
-
-    /** bytes, seconds, or empty for a plain number. */
-    public String unit() {
-        return unit;
     }
 
     /** One sentence. */

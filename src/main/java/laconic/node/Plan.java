@@ -22,13 +22,9 @@ public record Plan(int n, Randomness randomness, Wire wire, RetryBounds retry, P
         LEAVE
     }
 
-    public Plan(int n, Randomness randomness, Wire wire, RetryBounds retry) {
-        this(n, randomness, wire, retry, Plan.Lost.STAND_IN);
-    }
-
     /** A plan with a fixed time-out. */
     public Plan(int n, Randomness randomness, Wire wire, long retryNanos) {
-        this(n, randomness, wire, RetryBounds.fixed(retryNanos));
+        this(n, randomness, wire, RetryBounds.fixed(retryNanos), Lost.STAND_IN);
     }
 
     /** The interval at which messages without a payload are resent, and at which the time-outs of others are checked. */

@@ -18,20 +18,9 @@ public record Schedule(
         ModelRetention retention,
         RemoteEvaluation remote) {
 
-    /** A schedule in which the hub sends the model with each evaluation request. */
-    public Schedule(
-            Evaluator evaluator,
-            long evaluateEvery,
-            double optimum,
-            Stop stop,
-            Durable.Policy durability,
-            ModelRetention retention) {
-        this(evaluator, evaluateEvery, optimum, stop, durability, retention, RemoteEvaluation.SENDING);
-    }
-
-    /** A schedule that saves only the final model. */
+    /** A schedule that saves only the final model, and in which the hub sends the model with each evaluation request. */
     public Schedule(Evaluator evaluator, long evaluateEvery, double optimum, Stop stop, Durable.Policy durability) {
-        this(evaluator, evaluateEvery, optimum, stop, durability, ModelRetention.NOTHING);
+        this(evaluator, evaluateEvery, optimum, stop, durability, ModelRetention.NOTHING, RemoteEvaluation.SENDING);
     }
 
     /** A schedule without checkpoints. */

@@ -19,12 +19,8 @@ public record ScriptSetup(
     /** The most ranges of a model. A run can check this only after the process has described its model. */
     public static final int RANGES_MAX = 4096;
 
-    public ScriptSetup(long seed, int workers, Split split, Double alpha, boolean steps) {
-        this(seed, workers, split, alpha, steps, RANGE, false);
-    }
-
     public ScriptSetup(long seed, int workers, Split split, boolean steps) {
-        this(seed, workers, split, null, steps);
+        this(seed, workers, split, null, steps, RANGE, false);
     }
 
     /** How the training rows are divided among the workers. */

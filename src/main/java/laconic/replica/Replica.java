@@ -271,14 +271,10 @@ public class Replica implements Reader {
     /**
      * Brings this copy to the version that the writer offers. It skips increments that it already has.
      *
+     * @param changing gets coordinates just before they change, if the fold {@linkplain Fold#adds adds}
      * @return false if increments between the two versions are missing; nothing has changed then
      * @throws DecodeException if the stream's encoder does not write such an increment, or the state has another length
      */
-    public final boolean accept(CatchUp catchUp) throws DecodeException {
-        return accept(catchUp, span -> {});
-    }
-
-    /** The same for a fold that {@linkplain Fold#adds adds}. {@code changing} gets coordinates just before they change. */
     public final boolean accept(CatchUp catchUp, Consumer<Span> changing) throws DecodeException {
         if (catchUp instanceof CatchUp.Snapshot snapshot) {
             if (snapshot.version() > version) {

@@ -27,12 +27,8 @@ public final class LocalSteps implements Gradients {
     /**
      * @param steps H ≥ 1
      * @param step η &gt; 0
+     * @param delay τ, from 0 to H
      */
-    public LocalSteps(LocalData data, int steps, double step) {
-        this(data, steps, step, 0);
-    }
-
-    /** @param delay τ, from 0 to H */
     public LocalSteps(LocalData data, int steps, double step, int delay) {
         this.delay = delay;
         end = delay == 0 ? null : new Local(new double[data.dimension()]);

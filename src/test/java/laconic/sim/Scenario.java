@@ -100,7 +100,7 @@ final class Scenario {
         this.method = method;
         this.problem = problem;
         this.participation = participation;
-        plan = new Plan(problem.n, new SeededRandomness(seed, problem.n), Wire.FLOAT32, retry);
+        plan = new Plan(problem.n, new SeededRandomness(seed, problem.n), Wire.FLOAT32, retry, Plan.Lost.STAND_IN);
         workers = new WorkerNode[problem.n];
         for (int k = 0; k < method.streams().size() * problem.n; k++) {
             digests.add(new HashMap<>());

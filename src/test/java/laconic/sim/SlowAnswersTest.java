@@ -158,7 +158,7 @@ class SlowAnswersTest {
         incidents.clear();
         finished = null;
         toHub = 0;
-        Plan plan = new Plan(N, new SeededRandomness(1, N), Wire.FLOAT32, retry);
+        Plan plan = new Plan(N, new SeededRandomness(1, N), Wire.FLOAT32, retry, Plan.Lost.STAND_IN);
         double[][] starts = new double[N][];
         Arrays.fill(starts, problem.start());
         GossipMethod choco = new ChocoSgd(

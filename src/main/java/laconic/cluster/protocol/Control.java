@@ -56,9 +56,6 @@ public sealed interface Control {
     /** The longest experiment text, in characters. With this limit every control message fits into an Akka frame. */
     int EXPERIMENT_MAX = 200_000;
 
-    /** The most nodes that a run on a cluster may have: {@link Begin} names them all. */
-    int NODES_MAX = 4_000;
-
     /** Client to any member: list the cluster's servers and hosting members. */
     record Find(ActorRef<Found> client) implements Control, Commands.Contact {}
 

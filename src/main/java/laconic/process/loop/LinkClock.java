@@ -46,6 +46,7 @@ final class LinkClock {
     /** Retries are not recorded, so a lost message counts as in transit until its retry arrives. */
     private final TreeMap<Long, Map<Note, Long>> rounds = new TreeMap<>();
 
+    /** The round of the last message; -1 before the first. */
     private long newest = -1;
     /** Payload bits since the last {@link #answer}, retries included. */
     private long sentBits;
@@ -64,11 +65,6 @@ final class LinkClock {
                 rounds.pollFirstEntry();
             }
         }
-    }
-
-    /** The round of the last message; -1 before the first. */
-    long newest() {
-        return newest;
     }
 
     /** Sums the rounds before {@code end} for each other node, and removes them. */
