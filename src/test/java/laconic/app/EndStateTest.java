@@ -44,7 +44,7 @@ class EndStateTest {
         reports.clear();
         try (Checkpoint checkpoint = Checkpoint.open(directory, "test", trial.n() + 1)) {
             checkpoint.untilEnd();
-            EmbeddedRun.run(trial.n(), processes, reports::add, checkpoint, InjectedFaults.NONE);
+            EmbeddedRun.run(trial.n(), processes, List.of(), reports::add, checkpoint, InjectedFaults.NONE);
         }
         return (Report.Finished) reports.get(reports.size() - 1);
     }

@@ -175,6 +175,7 @@ class RangesTest {
                 EmbeddedRun.run(
                         2,
                         trial.withSnapshots(),
+                        List.of(),
                         report -> {
                             reports.add(report);
                             if (report instanceof Report.Evaluated evaluated

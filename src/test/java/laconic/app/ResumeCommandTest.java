@@ -72,6 +72,7 @@ class ResumeCommandTest {
             assertThatThrownBy(() -> EmbeddedRun.run(
                             trial.n(),
                             trial.withCheckpoints(),
+                            List.of(),
                             report -> {
                                 recorder.accept(report);
                                 if (now(moment, checkpoint)) {

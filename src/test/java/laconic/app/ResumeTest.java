@@ -350,6 +350,7 @@ class ResumeTest {
             EmbeddedRun.run(
                     trial.n(),
                     trial.withCheckpoints(),
+                    List.of(),
                     report -> {
                         if (left[0]-- == 0) {
                             throw new Killed();

@@ -70,7 +70,7 @@ class InjectedFaultsTest {
         InjectedFaults injectedFaults = new InjectedFaults(
                 trial.experiment().faults(), trial.experiment().seed());
         List<Report> reports = new ArrayList<>();
-        EmbeddedRun.run(trial.n(), trial, reports::add, null, injectedFaults);
+        EmbeddedRun.run(trial.n(), trial, List.of(), reports::add, null, injectedFaults);
         ServerShadow plain = new ServerShadow(trial);
         for (Report report : reports) {
             if (report instanceof Report.Incident incident) {

@@ -106,21 +106,10 @@ public final class EmbeddedRun {
         }
     }
 
-    /** The same for a new run. */
-    public static void run(
-            int n,
-            NodeFactory processes,
-            Consumer<Report> reports,
-            Checkpoint checkpoint,
-            InjectedFaults injectedFaults)
-            throws InterruptedException, IOException {
-        run(n, processes, List.of(), reports, checkpoint, injectedFaults);
-    }
-
-    /** The same without a checkpoint and without faults. */
+    /** The same for a new run without a checkpoint and without faults. */
     public static void run(int n, NodeFactory processes, Consumer<Report> reports) throws InterruptedException {
         try {
-            run(n, processes, reports, null, InjectedFaults.NONE);
+            run(n, processes, List.of(), reports, null, InjectedFaults.NONE);
         } catch (IOException e) {
             throw new IllegalStateException("a run without a disk", e);
         }

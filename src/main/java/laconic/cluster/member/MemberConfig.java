@@ -47,21 +47,6 @@ public record MemberConfig(
         Config akka,
         Site site) {
 
-    /** For a member that the others reach by its address. */
-    public MemberConfig(
-            Role role,
-            String host,
-            int port,
-            List<String> seeds,
-            Duration joinTimeout,
-            Duration membersTimeout,
-            Metrics metrics,
-            Recovery recovery,
-            Scripts scripts,
-            Config akka) {
-        this(role, host, port, seeds, joinTimeout, membersTimeout, metrics, recovery, scripts, akka, null);
-    }
-
     /** This member in a run with a token. It has the site's name, and opens no port for the cluster or for runs. */
     public MemberConfig in(Site of) {
         return new MemberConfig(
@@ -99,18 +84,7 @@ public record MemberConfig(
      * @param serverTimeout how long a worker or peer member retains its nodes after losing the server
      * @param workers where workers store their state
      */
-    public record Recovery(Path states, int httpPort, Duration serverTimeout, WorkerFolders workers) {
-
-        /** Without the workers' state. */
-        public Recovery(Path states, int httpPort, Duration serverTimeout) {
-            this(states, httpPort, serverTimeout, WorkerFolders.NONE);
-        }
-
-        /** Without HTTP. */
-        public Recovery(Path states, Duration serverTimeout) {
-            this(states, -1, serverTimeout);
-        }
-    }
+    public record Recovery(Path states, int httpPort, Duration serverTimeout, WorkerFolders workers) {}
 
     /** Where metrics and health are served. Port 0 is any port, and -1 disables them. */
     public record Metrics(String host, int port, NodeMetrics.Limits limits) {}
@@ -296,7 +270,8 @@ public record MemberConfig(
                         Duration.ofNanos(settings.get(SERVER_TIMEOUT)),
                         workers(settings)),
                 scripts(settings.get(PROCESS)),
-                akka(settings));
+                akka(settings),
+                null);
     }
 
     private static WorkerFolders workers(Settings settings) {

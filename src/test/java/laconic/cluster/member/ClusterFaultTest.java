@@ -310,7 +310,8 @@ class ClusterFaultTest {
                 Members.metrics(-1),
                 Members.NO_RECOVERY,
                 null,
-                ConfigFactory.empty());
+                ConfigFactory.empty(),
+                null);
         assertThatThrownBy(() -> ClusterMember.start(lonely, "test", this::assemble))
                 .isInstanceOf(ClusterException.class)
                 .hasMessageStartingWith("no cluster let this member in within 0 s")

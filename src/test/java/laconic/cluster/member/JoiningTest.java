@@ -79,7 +79,8 @@ class JoiningTest {
                         Members.metrics(0),
                         Members.NO_RECOVERY,
                         null,
-                        settings.withFallback(Members.LONG_FAILURE_TIMEOUT)),
+                        settings.withFallback(Members.LONG_FAILURE_TIMEOUT),
+                        null),
                 "test",
                 text -> null);
     }

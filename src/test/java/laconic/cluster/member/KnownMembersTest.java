@@ -13,6 +13,7 @@ import laconic.Ports;
 import laconic.cluster.host.Program;
 import laconic.cluster.host.Programs;
 import laconic.node.server.Participation;
+import laconic.store.WorkerFolders;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,8 +39,8 @@ class KnownMembersTest {
     }
 
     private ClusterMember start(Members of, MemberConfig.Role role, int port) throws Exception {
-        MemberConfig.Recovery recovery =
-                new MemberConfig.Recovery(role == MemberConfig.Role.SERVER ? states : null, Duration.ZERO);
+        MemberConfig.Recovery recovery = new MemberConfig.Recovery(
+                role == MemberConfig.Role.SERVER ? states : null, -1, Duration.ZERO, WorkerFolders.NONE);
         return of.start(role, port, KnownMembersTest::assemble, recovery, ConfigFactory.empty());
     }
 

@@ -22,6 +22,7 @@ import laconic.metrics.RunOutline;
 import laconic.node.Durable;
 import laconic.node.server.Participation;
 import laconic.objective.Problem;
+import laconic.store.WorkerFolders;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -78,7 +79,7 @@ class ManyRunsTest {
                     MemberConfig.Role.SERVER,
                     members.seedPort(0),
                     TINY,
-                    new MemberConfig.Recovery(states, 0, Duration.ZERO),
+                    new MemberConfig.Recovery(states, 0, Duration.ZERO, WorkerFolders.NONE),
                     ConfigFactory.empty());
             members.worker();
             URI runs = URI.create("http://127.0.0.1:" + server.httpPort() + "/runs");

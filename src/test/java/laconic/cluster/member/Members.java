@@ -12,6 +12,7 @@ import laconic.cluster.host.Program;
 import laconic.cluster.protocol.ClusterException;
 import laconic.metrics.NodeMetrics;
 import laconic.node.Report;
+import laconic.store.WorkerFolders;
 
 /** Starts cluster members on loopback as actor systems of this JVM. They stay as those of {@code laconic node} do. */
 public final class Members {
@@ -24,7 +25,8 @@ public final class Members {
             ConfigFactory.parseString("akka.cluster.failure-detector.acceptable-heartbeat-pause = 5m");
 
     /** Nothing outlives the server. */
-    public static final MemberConfig.Recovery NO_RECOVERY = new MemberConfig.Recovery(null, Duration.ZERO);
+    public static final MemberConfig.Recovery NO_RECOVERY =
+            new MemberConfig.Recovery(null, -1, Duration.ZERO, WorkerFolders.NONE);
 
     /** A client without TLS. */
     public static final ClusterSubmission.Client PLAIN = new ClusterSubmission.Client(null, null);
@@ -115,7 +117,8 @@ public final class Members {
                         metrics(0),
                         recovery,
                         null,
-                        settings.withFallback(LONG_FAILURE_TIMEOUT)),
+                        settings.withFallback(LONG_FAILURE_TIMEOUT),
+                        null),
                 "test",
                 own);
         synchronized (running) {

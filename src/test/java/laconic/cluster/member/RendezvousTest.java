@@ -38,7 +38,8 @@ class RendezvousTest {
                 AkkaSettings.discovery("config", "laconic", 2, "127.0.0.1", contact)
                         .withFallback(ConfigFactory.parseString(
                                 quick + "akka.discovery.config.services.laconic.endpoints = " + endpoints))
-                        .withFallback(Members.LONG_FAILURE_TIMEOUT));
+                        .withFallback(Members.LONG_FAILURE_TIMEOUT),
+                null);
     }
 
     private static ClusterMember start(MemberConfig config) throws Exception {

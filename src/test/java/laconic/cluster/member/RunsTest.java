@@ -24,6 +24,7 @@ import laconic.node.NodeFactory;
 import laconic.node.Report;
 import laconic.node.server.Participation;
 import laconic.objective.Problem;
+import laconic.store.WorkerFolders;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -51,7 +52,7 @@ class RunsTest {
                 MemberConfig.Role.SERVER,
                 members.seedPort(0),
                 this::assemble,
-                new MemberConfig.Recovery(states, Duration.ZERO),
+                new MemberConfig.Recovery(states, -1, Duration.ZERO, WorkerFolders.NONE),
                 ConfigFactory.empty());
         members.worker();
         members.worker();
@@ -162,7 +163,7 @@ class RunsTest {
                 MemberConfig.Role.SERVER,
                 0,
                 this::assemble,
-                new MemberConfig.Recovery(others, Duration.ZERO),
+                new MemberConfig.Recovery(others, -1, Duration.ZERO, WorkerFolders.NONE),
                 ConfigFactory.empty());
         long here = submit("name = long-here", 2, false);
         long there = submit("127.0.0.1:" + other.port(), "name = long-there", 2, false);

@@ -38,6 +38,7 @@ import laconic.node.Schedule;
 import laconic.node.Stop;
 import laconic.node.server.Participation;
 import laconic.objective.Problem;
+import laconic.store.WorkerFolders;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -104,7 +105,7 @@ class ServerReturnTest {
                 MemberConfig.Role.SERVER,
                 members.seedPort(0),
                 ServerReturnTest::assemble,
-                new MemberConfig.Recovery(states, Duration.ZERO),
+                new MemberConfig.Recovery(states, -1, Duration.ZERO, WorkerFolders.NONE),
                 ConfigFactory.parseString("akka.coordinated-shutdown.run-by-actor-system-terminate = off")
                         .withFallback(ALERT));
     }
@@ -114,7 +115,7 @@ class ServerReturnTest {
                 MemberConfig.Role.WORKER,
                 port,
                 ServerReturnTest::assemble,
-                new MemberConfig.Recovery(null, Duration.ofMinutes(10)),
+                new MemberConfig.Recovery(null, -1, Duration.ofMinutes(10), WorkerFolders.NONE),
                 ALERT);
     }
 
