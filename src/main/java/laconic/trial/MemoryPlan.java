@@ -80,7 +80,7 @@ record MemoryPlan(int dimension, double slices, int n, boolean ranged, Need serv
         sample.server(ofServer);
         WorkerStreams ofWorker = new WorkerStreams(plan, sample.streams(), 0);
         sample.worker(0, ofWorker);
-        double server = STATE * (ofServer.vectorCount() + copies(sample));
+        double server = STATE * (ofServer.vectors().size() + copies(sample));
         double worker = STATE * ofWorker.locals().size() + Float.BYTES;
         double replicas = 0;
         double up = 0;

@@ -136,7 +136,7 @@ enum Mutant {
     DIGEST_IGNORED("node/server/WorkerNode.java", "digest != downlink.digest()", "false"),
     ROUND_NOT_LOGGED(
             "node/server/ServerNode.java",
-            "hub.checkpointer().logRound(closedRounds, this::entry, this::state, out);",
+            "hub.checkpointer().logRound(closedRounds, this::entry, this::save, out);",
             ""),
     EPOCH_NOT_RAISED(
             "node/server/Uplinks.java",

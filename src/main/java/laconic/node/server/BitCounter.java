@@ -6,6 +6,8 @@ import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 import laconic.compress.Payload;
 import laconic.compress.Wire;
+import laconic.node.Column;
+import laconic.node.Row;
 import laconic.replica.CatchUp;
 import laconic.replica.Outlet;
 
@@ -16,7 +18,9 @@ final class BitCounter {
     private long up;
     private long down;
     private long resync;
+    /** The number of resends and joins. */
     private long resyncs;
+
     private double theory;
 
     BitCounter(Wire wire) {
@@ -35,25 +39,14 @@ final class BitCounter {
         theory = in.real();
     }
 
-    long up() {
-        return up;
-    }
-
-    long down() {
-        return down;
-    }
-
-    long resync() {
-        return resync;
-    }
-
-    /** The number of resends and joins. */
-    long resyncs() {
-        return resyncs;
-    }
-
-    double theory() {
-        return theory;
+    /** A row with these counts, and with the uplink bits that workers have reported as {@code lost} or {@code repeated}. */
+    Row row(long lost, long repeated) {
+        return new Row()
+                .set(Column.UP_BITS, up + lost + repeated)
+                .set(Column.DOWN_BITS, down)
+                .set(Column.RESYNC_BITS, resync + repeated)
+                .set(Column.THEORY_BITS, theory)
+                .set(Column.RESYNCS, resyncs);
     }
 
     /** Counts an accepted uplink. */

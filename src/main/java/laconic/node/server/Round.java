@@ -33,6 +33,11 @@ public final class Round {
         return number;
     }
 
+    /** The round that is open, or that opens next. */
+    long next() {
+        return isOpen ? number : number + 1;
+    }
+
     void begin() {
         number++;
         counted = 0;

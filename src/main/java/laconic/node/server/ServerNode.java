@@ -101,7 +101,7 @@ public final class ServerNode implements Node {
 
     /** The round that is open, or that opens next. */
     public long nextRound() {
-        return round.number() + (round.isOpen() ? 0 : 1);
+        return round.next();
     }
 
     /** Replaces a lost server, before {@link #onStart}: continues in round {@code next} from a worker's replicas. */
@@ -127,18 +127,14 @@ public final class ServerNode implements Node {
     }
 
     /** The state between two rounds. */
-    private SavedState state() {
+    @Override
+    public SavedState save() {
         StateWriter out = new StateWriter().borrowing(ranged).number(round.number());
         history.save(out);
         hub.save(out);
         uplinks.save(out);
         ends.save(out);
         return out.saved();
-    }
-
-    @Override
-    public SavedState save() {
-        return state();
     }
 
     @Override
@@ -255,12 +251,12 @@ public final class ServerNode implements Node {
         }
         if (starting) {
             starting = false;
-            hub.checkpointer().atStart(closedRounds, this::state, out);
+            hub.checkpointer().atStart(closedRounds, this::save, out);
             open(out);
             // Workers that were asked in an earlier round must learn of this server, too.
             askAll(round.waiting().stream().filter(i -> history.askedAt(i) < round.number()), true, out);
         } else {
-            hub.checkpointer().ifDue(closedRounds, this::state, out);
+            hub.checkpointer().ifDue(closedRounds, this::save, out);
             open(out);
         }
     }
@@ -529,10 +525,10 @@ public final class ServerNode implements Node {
         }
         uplinks.attendance().report(round.number(), round::absenceReason, out);
         closedRounds = Math.max(0, round.number() + 1);
-        hub.checkpointer().logRound(closedRounds, this::entry, this::state, out);
+        hub.checkpointer().logRound(closedRounds, this::entry, this::save, out);
         reportClosed(out);
         if (round.number() < 0) {
-            hub.checkpointer().ifDue(closedRounds, this::state, out);
+            hub.checkpointer().ifDue(closedRounds, this::save, out);
             open(out);
         } else {
             continueRun(out);

@@ -1,6 +1,7 @@
 package laconic.node.server;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.function.ToLongBiFunction;
@@ -132,9 +133,7 @@ public final class ServerStreams implements ServerMethod.ServerEnds {
 
     /** Records the versions before the method closes a round. */
     void beforeClose() {
-        for (int s = 0; s < copies.length; s++) {
-            versionsBeforeClose[s] = versions(s);
-        }
+        Arrays.setAll(versionsBeforeClose, this::versions);
     }
 
     /**
@@ -193,13 +192,8 @@ public final class ServerStreams implements ServerMethod.ServerEnds {
     }
 
     /** The server's private vectors themselves, in the order in which the method has made them. */
-    List<double[]> vectors() {
+    public List<double[]> vectors() {
         return vectors;
-    }
-
-    /** The number of the server's private vectors. */
-    public int vectorCount() {
-        return vectors.size();
     }
 
     /** This round's coin tosses, one bit each. */

@@ -36,23 +36,19 @@ final class SharedModel implements HubModel {
         return half.ranges();
     }
 
-    /** The round whose downlinks carry the model. It is already open if workers left during it. */
-    private long next() {
-        return round.number() + (round.isOpen() ? 0 : 1);
-    }
-
     @Override
     public void share(boolean last, Outbox out) {
         holders.clear();
         if (!canShare) {
             return;
         }
-        int[] workers = round.isOpen() ? round.open().stream().toArray() : policy.next(next(), new int[0], half);
+        // The next round carries the model. It is already open if workers left during it.
+        int[] workers = round.isOpen() ? round.open().stream().toArray() : policy.next(round.next(), new int[0], half);
         if (last && Arrays.stream(workers).distinct().count() < round.workers()) {
             return; // All scripts are to end with the same bits, so all get them from the server.
         }
         try {
-            half.publish(next(), workers);
+            half.publish(round.next(), workers);
         } catch (NonFiniteException e) {
             return; // The evaluation finds that the run has diverged.
         }
@@ -61,16 +57,16 @@ final class SharedModel implements HubModel {
                 .filter(i -> !round.isMissing(i) && !hasAnswered(i))
                 // A single server can send its model with the evaluation request. A hub of slices has no model.
                 .filter(i -> policy.isOfSlice() || !uplinks.link(i).needsWholeState())
-                .forEach(i -> uplinks.update(i, next(), out));
+                .forEach(i -> uplinks.update(i, round.next(), out));
     }
 
     private boolean hasAnswered(int worker) {
-        return uplinks.link(worker).askedRound() == next() && (round.hasLeft(worker) || uplinks.counts(worker));
+        return uplinks.link(worker).askedRound() == round.next() && (round.hasLeft(worker) || uplinks.counts(worker));
     }
 
     @Override
     public boolean isHeldBy(int worker) {
         return holders.get(worker)
-                && (hasAnswered(worker) || uplinks.link(worker).updateRound() == next());
+                && (hasAnswered(worker) || uplinks.link(worker).updateRound() == round.next());
     }
 }

@@ -268,21 +268,13 @@ final class Uplinks {
 
     /** The run's current counters. */
     Row counts(int participants, int responders, int stalenessMax, Outbox out) {
-        long up = bitCounter.up();
-        long repeated = 0;
-        for (WorkerLink link : links) {
-            up += link.lostBits() + link.repeatedBits();
-            repeated += link.repeatedBits();
-        }
-        return new Row()
-                .set(Column.UP_BITS, up)
-                .set(Column.DOWN_BITS, bitCounter.down())
-                .set(Column.RESYNC_BITS, bitCounter.resync() + repeated)
-                .set(Column.THEORY_BITS, bitCounter.theory())
+        long lost = Arrays.stream(links).mapToLong(WorkerLink::lostBits).sum();
+        long repeated = Arrays.stream(links).mapToLong(WorkerLink::repeatedBits).sum();
+        return bitCounter
+                .row(lost, repeated)
                 .set(Column.WIRE_BYTES, out.wireBytes())
                 .set(Column.PARTICIPANTS, participants)
                 .set(Column.RESPONDERS, responders)
-                .set(Column.RESYNCS, bitCounter.resyncs())
                 .set(Column.STALENESS_MAX, stalenessMax);
     }
 }

@@ -267,12 +267,7 @@ final class WorkerLink {
         for (int s = 0; s < sent.length; s++) {
             Replica replica = ends.shared(s, worker);
             long have = updated ? Math.max(acknowledged[s], updateVersions[s]) : acknowledged[s];
-            offers.add(
-                    needsState
-                            ? replica.sharedSnapshot()
-                            : replica instanceof Outlet outlet
-                                    ? outlet.since(have)
-                                    : new CatchUp.Replay(replica.version(), List.of()));
+            offers.add(needsState ? replica.sharedSnapshot() : offer(replica, have));
             updateVersions[s] = replica.version();
             digest = Message.Downlink.digest(digest, replica.digest());
         }
@@ -310,15 +305,18 @@ final class WorkerLink {
                     s < sent.length && (added < REPLY_BITS || !(ends.shared(s, worker) instanceof Outlet));
                     s++) {
                 Replica replica = ends.shared(s, worker);
-                CatchUp offer = replica instanceof Outlet outlet
-                        ? outlet.since(acknowledged[s])
-                        : new CatchUp.Replay(replica.version(), List.of());
+                CatchUp offer = offer(replica, acknowledged[s]);
                 added += offer instanceof CatchUp.Snapshot ? REPLY_BITS : s < request.held() ? 0 : offer.bits();
                 offers.add(offer);
                 digest = Message.Downlink.digest(digest, replica.digest());
             }
         }
         return new Message.Downlink(term, incarnation, round, 0, applied, offers, digest);
+    }
+
+    /** What a worker at version {@code have} lacks. Of an uplink stream it lacks nothing. */
+    private static CatchUp offer(Replica replica, long have) {
+        return replica instanceof Outlet outlet ? outlet.since(have) : new CatchUp.Replay(replica.version(), List.of());
     }
 
     /** Handles the acknowledgement of an update. Returns whether the downlink was held back for it. */

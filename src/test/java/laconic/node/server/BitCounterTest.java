@@ -37,10 +37,10 @@ class BitCounterTest {
     }
 
     private void counts(long down, long resync, long resyncs, double theory) {
-        assertThat(tally.down()).isEqualTo(down);
-        assertThat(tally.resync()).isEqualTo(resync);
-        assertThat(tally.resyncs()).isEqualTo(resyncs);
-        assertThat(tally.theory()).isEqualTo(theory);
+        assertThat(tally.row(0, 0).downBits()).isEqualTo(down);
+        assertThat(tally.row(0, 0).resyncBits()).isEqualTo(resync);
+        assertThat(tally.row(0, 0).resyncs()).isEqualTo(resyncs);
+        assertThat(tally.row(0, 0).theoryBits()).isEqualTo(theory);
     }
 
     @Test
