@@ -66,16 +66,12 @@ public final class AsynchronousCoordinatorNode extends Coordinator {
         }
     }
 
-    private SavedState state() {
+    @Override
+    public SavedState save() {
         StateWriter out = new StateWriter().count(evaluatedRound).count(requestNumber);
         epoch.save(out);
         save(out.numbers(began));
         return out.saved();
-    }
-
-    @Override
-    public SavedState save() {
-        return state();
     }
 
     @Override
@@ -99,11 +95,8 @@ public final class AsynchronousCoordinatorNode extends Coordinator {
             hub.evaluateConcurrently(0, counts, evaluators(), out);
         }
         if (restored || hub.isEvaluating() || hub.continues(0, counts, evaluators(), out)) {
-            hub.checkpointer()
-                    .ifStrict(
-                            evaluatedRound,
-                            this::state,
-                            out); // A successor must not reuse request numbers that peers have received.
+            // A successor must not reuse request numbers that peers have received.
+            hub.checkpointer().ifStrict(evaluatedRound, this::save, out);
             grantAll(out);
             out.wakeAfter(plan.retryNanos(), new Timer(Timer.Cause.RETRY, 0));
         }
@@ -111,11 +104,7 @@ public final class AsynchronousCoordinatorNode extends Coordinator {
 
     /** The reported steps of all peers together. */
     private long steps() {
-        long steps = 0;
-        for (Message.PeerStatus each : statuses) {
-            steps += each.tick();
-        }
-        return steps;
+        return Arrays.stream(statuses).mapToLong(Message.PeerStatus::tick).sum();
     }
 
     @Override
@@ -184,7 +173,7 @@ public final class AsynchronousCoordinatorNode extends Coordinator {
         out.report(new Report.RoundClosed(
                 evaluatedRound - 1, plan.n(), live().stream().toArray(), 0, 0, gossipBits()));
         boolean met = hub.seemsMet(evaluatedRound, counts, out);
-        hub.checkpointer().ifStrict(evaluatedRound, this::state, out);
+        hub.checkpointer().ifStrict(evaluatedRound, this::save, out);
         if (met || hub.checkpointer().isDue(evaluatedRound) && lost.isEmpty()) {
             pauseAll(out);
         } else {
@@ -212,7 +201,7 @@ public final class AsynchronousCoordinatorNode extends Coordinator {
         }
         if (hub.continues(evaluatedRound, counts(out), evaluators(), out)) {
             if (lost.isEmpty()) {
-                hub.checkpointer().ifDue(evaluatedRound, this::state, out);
+                hub.checkpointer().ifDue(evaluatedRound, this::save, out);
             }
             pausing = false;
             grantAll(out);
@@ -241,7 +230,7 @@ public final class AsynchronousCoordinatorNode extends Coordinator {
             }
         }
         hub.onPeers(evaluators(), out);
-        hub.checkpointer().ifStrict(evaluatedRound, this::state, out);
+        hub.checkpointer().ifStrict(evaluatedRound, this::save, out);
         grantAll(out);
         if (pausing) {
             settle(out);

@@ -3,6 +3,8 @@ package laconic.node.gossip;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import laconic.coding.DecodeException;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
@@ -221,12 +223,6 @@ final class AsynchronousEdge extends Edge {
     /** The halves that the neighbour may lack, oldest first. */
     List<Message.AsyncExchange> halvesToResend(long nanos) {
         timeout.onRetry(nanos);
-        List<Message.AsyncExchange> halves = new ArrayList<>();
-        for (Message.AsyncExchange half : new Message.AsyncExchange[] {previousHalf, sentHalf}) {
-            if (half != null) {
-                halves.add(half);
-            }
-        }
-        return halves;
+        return Stream.of(previousHalf, sentHalf).filter(Objects::nonNull).toList();
     }
 }

@@ -61,7 +61,8 @@ abstract class Coordinator implements Node {
         this.plan = plan;
         this.method = method;
         this.mixing = mixing;
-        hub = new Hub(plan, schedule, this::meanModel, this::absent);
+        mean = new double[starts[0].length];
+        hub = new Hub(plan, schedule, () -> Ranges.of(mean), this::absent);
         statuses = new Message.PeerStatus[plan.n()];
         formerCounts = new Message.PeerStatus[plan.n()];
         for (int i = 0; i < plan.n(); i++) {
@@ -69,15 +70,10 @@ abstract class Coordinator implements Node {
             formerCounts[i] = statuses[i];
         }
         newest = new long[plan.n()];
-        mean = new double[starts[0].length];
         reachable.set(0, plan.n());
         hosted.or(reachable);
         last.or(reachable);
         epoch = Epoch.first(plan.n());
-    }
-
-    private Ranges meanModel() {
-        return Ranges.of(mean);
     }
 
     /** The mean of the live peers' last reported models. */

@@ -139,11 +139,8 @@ public abstract class Peer<E extends Edge> implements Node {
                 broken = new Message.NodeFailure(e.outcome(), e.getMessage());
                 out.send(plan.hub(), broken);
             } else {
-                stop(
-                        e.outcome(),
-                        Report.Incident.Kind.DECLINED,
-                        e.getMessage(),
-                        out); // No other peer can replace this one.
+                // No other peer can replace this one.
+                stop(e.outcome(), Report.Incident.Kind.DECLINED, e.getMessage(), out);
             }
         }
         return false;
