@@ -312,7 +312,7 @@ public final class FrameCodec {
         int first = in.u8();
         Kind kind = KINDS[first & (1 << KIND_BITS) - 1];
         boolean fits = first >>> KIND_BITS == version && kind != Kind.SLICES && in.number() == hub - from;
-        Message message = fits ? content(kind, from, in).message : null;
+        Message message = fits ? message(kind, from, in) : null;
         if (message == null) {
             throw new DecodeException("a slice's frame has no message of its sender");
         }
@@ -320,56 +320,56 @@ public final class FrameCodec {
     }
 
     private Envelope content(Kind kind, int from, FrameReader in) throws DecodeException {
+        Message message = message(kind, from, in);
+        return new Envelope(from, message, message == null ? report(kind, in) : null);
+    }
+
+    /** Null for the kind of a report. */
+    private Message message(Kind kind, int from, FrameReader in) throws DecodeException {
         return switch (kind) {
-            case SLICES -> message(from, SliceFrames.read(in, () -> inner(from, in)));
-            case DOWNLINK -> message(from, ServerFrames.downlink(in));
-            case UPLINK -> message(from, ServerFrames.uplink(in));
-            case JOIN -> message(from, new Message.Join(in.fixed64()));
-            case WELCOME -> message(from, new Message.Welcome(in.fixed64(), in.number(), in.number()));
-            case EXCHANGE -> message(from, PeerFrames.exchange(in));
-            case GRANT -> message(from, PeerFrames.grant(in));
-            case PEER_STATUS -> message(from, PeerFrames.status(in));
-            case MEETING -> message(from, PeerFrames.meeting(in));
-            case ASK -> message(from, PeerFrames.ask(in));
-            case PROGRESS -> message(from, PeerFrames.progress(in));
-            case RECALL -> message(from, PeerFrames.recall(in));
-            case RECOLLECTION -> message(from, PeerFrames.recollection(in));
-            case BROKEN -> message(from, new Message.NodeFailure(in.choice(Report.Outcome.values()), in.text()));
-            case WORKING -> message(from, new Message.Heartbeat(in.zigzag(), in.varint()));
-            case EVALUATION_REQUEST -> message(from, evaluationRequest(in));
-            case EVALUATION_RESULT -> message(from, ReportFrames.result(in));
-            case EVALUATION_FAILURE -> message(from, new Message.EvaluationFailure(in.varint(), in.text()));
-            case PART -> message(from, ReportFrames.part(in));
-            case UPDATE -> message(from, new Message.Update(ServerFrames.downlink(in)));
-            case UPDATED -> message(from, new Message.Updated(in.number(), in.zigzag()));
-            case FETCH -> message(from, new Message.Fetch(in.zigzag(), in.number()));
-            case FILE_CHUNK ->
-                message(from, new Message.FileChunk(in.zigzag(), in.number(), in.number(), Chunks.Chunk.of(in.blob())));
+            case SLICES -> SliceFrames.read(in, () -> inner(from, in));
+            case DOWNLINK -> ServerFrames.downlink(in);
+            case UPLINK -> ServerFrames.uplink(in);
+            case JOIN -> new Message.Join(in.fixed64());
+            case WELCOME -> new Message.Welcome(in.fixed64(), in.number(), in.number());
+            case EXCHANGE -> PeerFrames.exchange(in);
+            case GRANT -> PeerFrames.grant(in);
+            case PEER_STATUS -> PeerFrames.status(in);
+            case MEETING -> PeerFrames.meeting(in);
+            case ASK -> PeerFrames.ask(in);
+            case PROGRESS -> PeerFrames.progress(in);
+            case RECALL -> PeerFrames.recall(in);
+            case RECOLLECTION -> PeerFrames.recollection(in);
+            case BROKEN -> new Message.NodeFailure(in.choice(Report.Outcome.values()), in.text());
+            case WORKING -> new Message.Heartbeat(in.zigzag(), in.varint());
+            case EVALUATION_REQUEST -> evaluationRequest(in);
+            case EVALUATION_RESULT -> ReportFrames.result(in);
+            case EVALUATION_FAILURE -> new Message.EvaluationFailure(in.varint(), in.text());
+            case PART -> ReportFrames.part(in);
+            case UPDATE -> new Message.Update(ServerFrames.downlink(in));
+            case UPDATED -> new Message.Updated(in.number(), in.zigzag());
+            case FETCH -> new Message.Fetch(in.zigzag(), in.number());
+            case FILE_CHUNK -> new Message.FileChunk(in.zigzag(), in.number(), in.number(), Chunks.Chunk.of(in.blob()));
             case SEGMENT -> throw new DecodeException("a segment where a whole message is due");
-            case CALL -> message(from, new Message.Call(in.fixed64(), in.number(), in.text(), in.blob(), in.number()));
+            case CALL -> new Message.Call(in.fixed64(), in.number(), in.text(), in.blob(), in.number());
             case REPLY ->
-                message(
-                        from,
-                        new Message.Reply(
-                                in.fixed64(),
-                                in.number(),
-                                in.number() + Message.Reply.PENDING,
-                                in.number(),
-                                in.blob()));
+                new Message.Reply(
+                        in.fixed64(), in.number(), in.number() + Message.Reply.PENDING, in.number(), in.blob());
+            case SCRIPT, MODEL_FILE, ROUND_CLOSED, EVALUATED, INCIDENT, FINISHED -> null;
+        };
+    }
+
+    private static Report report(Kind kind, FrameReader in) throws DecodeException {
+        return switch (kind) {
             case SCRIPT ->
-                report(
-                        from,
-                        new Report.Script(
-                                in.choice(Report.Script.Kind.values()),
-                                in.number(),
-                                in.varint(),
-                                in.number(),
-                                in.text()));
-            case MODEL_FILE -> report(from, new Report.ModelFile(in.varint(), in.blob()));
-            case ROUND_CLOSED -> report(from, ReportFrames.closed(in));
-            case EVALUATED -> report(from, new Report.Evaluated(ReportFrames.row(in)));
-            case INCIDENT -> report(from, ReportFrames.incident(in));
-            case FINISHED -> report(from, ReportFrames.finished(in));
+                new Report.Script(
+                        in.choice(Report.Script.Kind.values()), in.number(), in.varint(), in.number(), in.text());
+            case MODEL_FILE -> new Report.ModelFile(in.varint(), in.blob());
+            case ROUND_CLOSED -> ReportFrames.closed(in);
+            case EVALUATED -> new Report.Evaluated(ReportFrames.row(in));
+            case INCIDENT -> ReportFrames.incident(in);
+            case FINISHED -> ReportFrames.finished(in);
+            default -> throw new IllegalArgumentException(kind + " is no report");
         };
     }
 
@@ -384,13 +384,5 @@ public final class FrameCodec {
             throw new DecodeException("an evaluation request has an empty float64 model");
         }
         return new Message.EvaluationRequest(request.round(), request.x(), wide);
-    }
-
-    private static Envelope message(int from, Message message) {
-        return new Envelope(from, message, null);
-    }
-
-    private static Envelope report(int from, Report report) {
-        return new Envelope(from, null, report);
     }
 }

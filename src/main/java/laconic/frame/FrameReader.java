@@ -131,6 +131,21 @@ final class FrameReader {
         return count;
     }
 
+    /** Reads one value from the frame. */
+    @FunctionalInterface
+    interface Item<T> {
+        T read() throws DecodeException;
+    }
+
+    /** A {@link #count}, and so many items. */
+    <T> List<T> list(int bytesEach, Item<T> item) throws DecodeException {
+        List<T> items = new ArrayList<>();
+        for (int left = count(bytesEach); left > 0; left--) {
+            items.add(item.read());
+        }
+        return items;
+    }
+
     long fixed64() throws DecodeException {
         return next(8).getLong();
     }

@@ -1,6 +1,5 @@
 package laconic.frame;
 
-import java.util.ArrayList;
 import java.util.List;
 import laconic.coding.DecodeException;
 import laconic.node.Message;
@@ -63,11 +62,7 @@ final class ServerFrames {
         if (flags >>> 1 > Integer.MAX_VALUE) {
             throw new DecodeException("coins beyond 2^31 - 1");
         }
-        int streams = in.count(2);
-        List<CatchUp> offers = new ArrayList<>(streams);
-        for (int s = 0; s < streams; s++) {
-            offers.add(offer(round, in));
-        }
+        List<CatchUp> offers = in.list(2, () -> offer(round, in));
         return new Message.Downlink(term, incarnation, round, (int) (flags >>> 1), acknowledged, offers, in.fixed64());
     }
 

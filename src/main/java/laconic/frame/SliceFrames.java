@@ -1,6 +1,5 @@
 package laconic.frame;
 
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.Consumer;
@@ -27,12 +26,6 @@ final class SliceFrames {
         RANGES_REPLY,
         RESIDUAL,
         RESIDUAL_REPLY
-    }
-
-    /** Reads the message inside an {@link SliceMessage.Addressed}. */
-    @FunctionalInterface
-    interface Inner {
-        Message read() throws DecodeException;
     }
 
     private SliceFrames() {}
@@ -92,7 +85,8 @@ final class SliceFrames {
         }
     }
 
-    static SliceMessage read(FrameReader in, Inner inner) throws DecodeException {
+    /** @param inner reads the message inside an {@link SliceMessage.Addressed} */
+    static SliceMessage read(FrameReader in, FrameReader.Item<Message> inner) throws DecodeException {
         return switch (in.choice(Kind.values())) {
             case ADDRESSED -> new SliceMessage.Addressed(in.number(), in.number(), inner.read());
             case ADDRESSED_TRANSFER -> new SliceMessage.Addressed(in.number(), in.number(), transfer(in));
@@ -100,26 +94,21 @@ final class SliceFrames {
             case PRESENCE -> new SliceMessage.Presence(in.varint(), flag(in));
             case ASSIGNMENT -> assignment(false, in);
             case FREEZING_ASSIGNMENT -> assignment(true, in);
-            case STATUS -> status(in);
+            case STATUS ->
+                new SliceMessage.Status(
+                        in.varint(), in.list(3, () -> new SliceMessage.Holding(in.zigzag(), flag(in), in.zigzag())));
             case AHEAD -> new SliceMessage.Ahead(in.varint(), in.zigzag());
         };
     }
 
     private static SliceMessage transfer(FrameReader in) throws DecodeException {
         return switch (in.choice(TransferKind.values())) {
-            case RANGES_REQUEST -> new SliceMessage.RangesRequest(in.varint(), in.number(), in.number(), versions(in));
+            case RANGES_REQUEST ->
+                new SliceMessage.RangesRequest(in.varint(), in.number(), in.number(), in.list(1, in::varint));
             case RANGES_REPLY -> new SliceMessage.RangesReply(in.varint(), ServerFrames.downlink(in));
             case RESIDUAL -> new SliceMessage.Residual(in.number(), in.floats());
             case RESIDUAL_REPLY -> new SliceMessage.ResidualReply(in.number());
         };
-    }
-
-    private static List<Long> versions(FrameReader in) throws DecodeException {
-        List<Long> versions = new ArrayList<>();
-        for (int left = in.count(1); left > 0; left--) {
-            versions.add(in.varint());
-        }
-        return versions;
     }
 
     private static boolean flag(FrameReader in) throws DecodeException {
@@ -133,28 +122,13 @@ final class SliceFrames {
     private static SliceMessage assignment(boolean freezes, FrameReader in) throws DecodeException {
         long number = in.varint();
         long round = in.zigzag();
-        List<Long> processes = new ArrayList<>();
-        for (int left = in.count(1); left > 0; left--) {
-            processes.add(in.zigzag());
-        }
+        List<Long> processes = in.list(1, in::zigzag);
         BitSet reachable = PeerFrames.set(processes.size(), in);
-        List<SliceMessage.Host> hosts = new ArrayList<>();
-        for (int left = in.count(2); left > 0; left--) {
-            hosts.add(new SliceMessage.Host(in.number(), in.number()));
-        }
+        List<SliceMessage.Host> hosts = in.list(2, () -> new SliceMessage.Host(in.number(), in.number()));
         BitSet frozen = freezes ? PeerFrames.set(hosts.size(), in) : new BitSet();
         if (freezes && frozen.isEmpty()) {
             throw new DecodeException("an assignment that freezes no slice");
         }
         return new SliceMessage.Assignment(number, round, reachable, processes, hosts, frozen);
-    }
-
-    private static SliceMessage status(FrameReader in) throws DecodeException {
-        long number = in.varint();
-        List<SliceMessage.Holding> slices = new ArrayList<>();
-        for (int left = in.count(3); left > 0; left--) {
-            slices.add(new SliceMessage.Holding(in.zigzag(), flag(in), in.zigzag()));
-        }
-        return new SliceMessage.Status(number, slices);
     }
 }
