@@ -1,6 +1,7 @@
 package laconic.compress;
 
 import java.util.Arrays;
+import java.util.stream.IntStream;
 import laconic.math.Draw;
 
 /**
@@ -93,7 +94,8 @@ public sealed interface Bernoulli extends Sparsifier {
         boolean vector = spec.each() == Each.VECTOR;
         return new NodeEncoder(dimension, wire, part.depth()) {
 
-            private final int[] all = vector && inner != null ? range(dimension) : null;
+            private final int[] all =
+                    vector && inner != null ? IntStream.range(0, dimension).toArray() : null;
 
             @Override
             boolean write(double[] x, int offset, int m, Draw draw, Output out) {
@@ -114,14 +116,6 @@ public sealed interface Bernoulli extends Sparsifier {
                 return part.write(x, offset, position, position.length, factor, draw, out);
             }
         };
-    }
-
-    private static int[] range(int m) {
-        int[] range = new int[m];
-        for (int j = 0; j < m; j++) {
-            range[j] = j;
-        }
-        return range;
     }
 
     /** The coordinates of m whose uniforms lie below the probability, ascending. */

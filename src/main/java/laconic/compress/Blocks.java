@@ -1,5 +1,7 @@
 package laconic.compress;
 
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import laconic.math.Draw;
 
@@ -38,20 +40,16 @@ public sealed interface Blocks extends Compressor {
 
         @Override
         public double omega(int dimension) {
-            double most = 0;
-            for (int size : split(sizes, dimension)) {
-                most = Math.max(most, inner.omega(size));
-            }
-            return most;
+            return Arrays.stream(split(sizes, dimension))
+                    .mapToDouble(inner::omega)
+                    .reduce(0, Math::max);
         }
 
         @Override
         public double theta(int dimension, int n) {
-            double most = 0;
-            for (int size : split(sizes, dimension)) {
-                most = Math.max(most, inner.theta(size, n));
-            }
-            return most;
+            return Arrays.stream(split(sizes, dimension))
+                    .mapToDouble(size -> inner.theta(size, n))
+                    .reduce(0, Math::max);
         }
 
         @Override
@@ -69,11 +67,9 @@ public sealed interface Blocks extends Compressor {
 
         @Override
         public double alpha(int dimension) {
-            double least = 1;
-            for (int size : split(sizes, dimension)) {
-                least = Math.min(least, inner.alpha(size));
-            }
-            return least;
+            return Arrays.stream(split(sizes, dimension))
+                    .mapToDouble(inner::alpha)
+                    .reduce(1, Math::min);
         }
 
         @Override
@@ -134,10 +130,8 @@ public sealed interface Blocks extends Compressor {
         if (sizes.isEmpty()) {
             throw new IllegalArgumentException("blocks = [] has no size");
         }
-        for (int size : sizes) {
-            if (size < 1) {
-                throw new IllegalArgumentException("blocks = " + sizes + " holds a size below 1");
-            }
+        if (Collections.min(sizes) < 1) {
+            throw new IllegalArgumentException("blocks = " + sizes + " holds a size below 1");
         }
         return List.copyOf(sizes);
     }
@@ -147,10 +141,7 @@ public sealed interface Blocks extends Compressor {
         if (sizes.size() == 1) {
             return BlocksCode.uniform(Math.min(sizes.get(0), dimension), dimension);
         }
-        long sum = 0;
-        for (int size : sizes) {
-            sum += size;
-        }
+        long sum = sizes.stream().mapToLong(Integer::longValue).sum();
         if (sum != dimension) {
             throw new IllegalArgumentException(
                     "blocks = " + sizes + " hold " + sum + " coordinates where there are " + dimension);

@@ -40,44 +40,37 @@ public record PowerSgd(int rank) implements Compressor.Contractive {
 
     @Override
     public Encoder encoder(int dimension, Wire wire) {
-        return new PowerEncoder(dimension, wire);
-    }
-
-    private final class PowerEncoder extends NodeEncoder {
-
-        PowerEncoder(int dimension, Wire wire) {
-            super(dimension, wire);
-        }
-
-        @Override
-        boolean write(double[] x, int offset, int m, Draw draw, Output out) {
-            double norm = out.finite(Norm.LINF.of(x, offset, m));
-            if (norm == 0) {
-                return false;
-            }
-            int rows = rows(m);
-            int cols = cols(m);
-            int r = Math.min(rank, cols);
-            double[][] p = product(x, offset, m, norm, gaussian(r, cols, draw), rows, cols);
-            orthonormalise(p);
-            out.tag(Kind.LOW_RANK);
-            out.sink.varint(r);
-            boolean any = false;
-            for (double[] column : p) {
-                for (int i = 0; i < rows; i++) {
-                    column[i] = out.wire.round(column[i]);
-                    out.value(column[i]);
+        return new NodeEncoder(dimension, wire) {
+            @Override
+            boolean write(double[] x, int offset, int m, Draw draw, Output out) {
+                double norm = out.finite(Norm.LINF.of(x, offset, m));
+                if (norm == 0) {
+                    return false;
                 }
-            }
-            for (double[] column : transposed(x, offset, m, norm, p, rows, cols)) {
-                for (double entry : column) {
-                    double value = out.round(entry * norm);
-                    any |= value != 0;
-                    out.value(value);
+                int rows = rows(m);
+                int cols = cols(m);
+                int r = Math.min(rank, cols);
+                double[][] p = product(x, offset, m, norm, gaussian(r, cols, draw), rows, cols);
+                orthonormalise(p);
+                out.tag(Kind.LOW_RANK);
+                out.sink.varint(r);
+                boolean any = false;
+                for (double[] column : p) {
+                    for (int i = 0; i < rows; i++) {
+                        column[i] = out.wire.round(column[i]);
+                        out.value(column[i]);
+                    }
                 }
+                for (double[] column : transposed(x, offset, m, norm, p, rows, cols)) {
+                    for (double entry : column) {
+                        double value = out.round(entry * norm);
+                        any |= value != 0;
+                        out.value(value);
+                    }
+                }
+                return any;
             }
-            return any;
-        }
+        };
     }
 
     /** r columns of independent normal entries (Box, Muller 1958). */

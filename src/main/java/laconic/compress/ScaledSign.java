@@ -17,49 +17,42 @@ public record ScaledSign() implements Compressor.Contractive {
 
     @Override
     public Encoder encoder(int dimension, Wire wire) {
-        return new SignEncoder(dimension, wire);
+        return new NodeEncoder(dimension, wire) {
+            @Override
+            boolean write(double[] x, int offset, int m, Draw draw, Output out) {
+                return writeSigns(Formula.written(), x, offset, m, out);
+            }
+
+            @Override
+            boolean write(Formula formula, double[] x, Draw draw, Output out) {
+                return writeSigns(formula, x, 0, x.length, out);
+            }
+        };
     }
 
     /** Computes the scale, the signs and the zeros in one pass. */
-    private static final class SignEncoder extends NodeEncoder {
-
-        SignEncoder(int dimension, Wire wire) {
-            super(dimension, wire);
+    private static boolean writeSigns(Formula formula, double[] x, int offset, int m, Output out) {
+        int whole = m / Integer.SIZE;
+        int[] below = new int[(m + Integer.SIZE - 1) / Integer.SIZE];
+        int[] zero = new int[below.length];
+        double[] lane = new double[4];
+        for (int from = 0; from < m; from += Formula.PART) {
+            int count = Math.min(Formula.PART, m - from);
+            formula.write(x, offset + from, offset + from + count);
+            Kernels.of(x.length).signs(x, offset, from / Integer.SIZE, count / Integer.SIZE, below, zero, lane);
         }
-
-        @Override
-        boolean write(double[] x, int offset, int m, Draw draw, Output out) {
-            return write(Formula.written(), x, offset, m, out);
+        int fours = m & -4;
+        for (int j = whole * Integer.SIZE; j < m; j++) {
+            double value = x[offset + j];
+            lane[j < fours ? j & 3 : 0] += Math.abs(value);
+            below[whole] |= (value <= 0 ? 1 : 0) << j;
+            zero[whole] |= (value == 0 ? 1 : 0) << j;
         }
-
-        @Override
-        boolean write(Formula formula, double[] x, Draw draw, Output out) {
-            return write(formula, x, 0, x.length, out);
+        double scale = out.round((lane[0] + lane[1] + lane[2] + lane[3]) / m);
+        if (scale == 0) {
+            return false;
         }
-
-        private static boolean write(Formula formula, double[] x, int offset, int m, Output out) {
-            int whole = m / Integer.SIZE;
-            int[] below = new int[(m + Integer.SIZE - 1) / Integer.SIZE];
-            int[] zero = new int[below.length];
-            double[] lane = new double[4];
-            for (int from = 0; from < m; from += Formula.PART) {
-                int count = Math.min(Formula.PART, m - from);
-                formula.write(x, offset + from, offset + from + count);
-                Kernels.of(x.length).signs(x, offset, from / Integer.SIZE, count / Integer.SIZE, below, zero, lane);
-            }
-            int fours = m & -4;
-            for (int j = whole * Integer.SIZE; j < m; j++) {
-                double value = x[offset + j];
-                lane[j < fours ? j & 3 : 0] += Math.abs(value);
-                below[whole] |= (value <= 0 ? 1 : 0) << j;
-                zero[whole] |= (value == 0 ? 1 : 0) << j;
-            }
-            double scale = out.round((lane[0] + lane[1] + lane[2] + lane[3]) / m);
-            if (scale == 0) {
-                return false;
-            }
-            SignCode.write(m, scale, below, zero, out);
-            return true;
-        }
+        SignCode.write(m, scale, below, zero, out);
+        return true;
     }
 }

@@ -1,5 +1,6 @@
 package laconic.objective;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
 
@@ -46,11 +47,7 @@ public final class Constants {
 
     /** L_max = max_i L_i. */
     public double maxSmoothness() {
-        double max = 0;
-        for (double value : localSmoothness()) {
-            max = Math.max(max, value);
-        }
-        return max;
+        return Arrays.stream(localSmoothness()).reduce(0, Math::max);
     }
 
     /** L̃ = √((1/n) Σ L_i²). */
