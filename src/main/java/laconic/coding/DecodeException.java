@@ -3,8 +3,6 @@ package laconic.coding;
 /** Thrown for bytes that are no valid encoding; checked, because the bytes come from outside and the caller decides. */
 public final class DecodeException extends Exception {
 
-    private static final long serialVersionUID = 1;
-
     public DecodeException(String message) {
         super(message);
     }

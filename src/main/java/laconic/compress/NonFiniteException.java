@@ -3,8 +3,6 @@ package laconic.compress;
 /** Thrown when a vector cannot be sent because it holds an infinity, NaN, or a value too large for the wire type. */
 public final class NonFiniteException extends RuntimeException {
 
-    private static final long serialVersionUID = 1;
-
     public NonFiniteException(String message) {
         super(message);
     }

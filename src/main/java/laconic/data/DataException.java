@@ -2,8 +2,6 @@ package laconic.data;
 
 /** Thrown for an unusable data file; the message is one sentence that names the file, the line, the token and what is allowed. */
 public final class DataException extends RuntimeException {
-    private static final long serialVersionUID = 1;
-
     public DataException(String message) {
         super(message);
     }

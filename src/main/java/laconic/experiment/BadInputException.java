@@ -6,8 +6,6 @@ package laconic.experiment;
  */
 public final class BadInputException extends RuntimeException {
 
-    private static final long serialVersionUID = 1;
-
     private final String unknownKey;
 
     public BadInputException(String sentence) {

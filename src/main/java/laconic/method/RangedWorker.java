@@ -26,7 +26,6 @@ final class RangedWorker implements ServerMethod.WorkerHalf {
 
     /** Ends a range's step where it asks for the gradient. */
     private static final class Asked extends Error {
-        private static final long serialVersionUID = 1;
         private static final Asked SIGNAL = new Asked();
 
         private Asked() {

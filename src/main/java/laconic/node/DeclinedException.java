@@ -3,8 +3,6 @@ package laconic.node;
 /** Signals that a node has no gradient for this round, or has left the run. The run continues without the node. */
 public final class DeclinedException extends RuntimeException {
 
-    private static final long serialVersionUID = 1;
-
     private final Report.Outcome outcome;
 
     /** Declines this round only. The message is a clause, which an incident shows. */

@@ -20,7 +20,6 @@ public final class StepGradients {
     /** Aborts a step whose gradient is not ready. It is an error, so that a method's {@code catch (Exception e)} lets it pass. */
     private static final class NotReady extends Error {
 
-        private static final long serialVersionUID = 1;
         private static final NotReady SIGNAL = new NotReady();
 
         private NotReady() {

@@ -24,8 +24,6 @@ public interface WorkerDisk {
     /** The disk is full, or the file is damaged. */
     final class Failure extends Exception {
 
-        private static final long serialVersionUID = 1;
-
         public Failure(Exception cause) {
             super(cause.getMessage(), cause);
         }

@@ -5,8 +5,6 @@ import java.io.IOException;
 /** Signals that a checkpoint cannot be used; the message is one sentence naming the file and the defect. */
 public class CheckpointException extends IOException {
 
-    private static final long serialVersionUID = 1;
-
     public CheckpointException(String message) {
         super(message);
     }

@@ -280,8 +280,6 @@ final class RecordFile implements Closeable {
     /** A record whose writing a crash may have interrupted. */
     private static final class Unfinished extends CheckpointException {
 
-        private static final long serialVersionUID = 1;
-
         Unfinished(String message) {
             super(message);
         }

@@ -17,8 +17,6 @@ public final class CountedMailbox implements MailboxType, ProducesMessageQueue<C
 
     public static final class Queue extends UnboundedMailbox.MessageQueue {
 
-        private static final long serialVersionUID = 1;
-
         private final transient ActorSystem system;
 
         Queue(ActorSystem system) {

@@ -3,8 +3,6 @@ package laconic.cluster.protocol;
 /** A failure that ends a cluster member or client, with a one-sentence message for the user and an exit code. */
 public final class ClusterException extends Exception {
 
-    private static final long serialVersionUID = 1;
-
     /** Bad input: a file, an option, a port. */
     public static final int BAD_INPUT = 2;
 

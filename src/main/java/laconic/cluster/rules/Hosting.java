@@ -71,8 +71,6 @@ public final class Hosting<S, N> {
     private final Map<Long, Session<S, N>> sessions = new LinkedHashMap<>();
     /** The newest process of each run that has ended here, so that a late request does not restart the run. */
     private final Map<Long, Long> ended = new LinkedHashMap<>() {
-        private static final long serialVersionUID = 1;
-
         @Override
         protected boolean removeEldestEntry(Map.Entry<Long, Long> eldest) {
             return size() > ENDED_MAX;

@@ -55,8 +55,6 @@ final class Connection implements AutoCloseable {
 
     /** The other end will never accept this site. The message is a sentence for the user. */
     static final class Refused extends IOException {
-        private static final long serialVersionUID = 1L;
-
         Refused(String sentence) {
             super(sentence);
         }

@@ -134,9 +134,7 @@ final class Identity {
     }
 
     /** The dialled end has shown another certificate than the expected one. */
-    static final class Unexpected extends CertificateException {
-        private static final long serialVersionUID = 1L;
-    }
+    static final class Unexpected extends CertificateException {}
 
     private record Pin(Predicate<byte[]> isExpected) implements X509TrustManager {
 

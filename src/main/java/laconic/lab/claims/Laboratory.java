@@ -38,17 +38,13 @@ public record Laboratory(Path data, SeedRange seeds, Path files) {
 
     /** A claim's data file is absent. */
     static final class MissingException extends RuntimeException {
-        private static final long serialVersionUID = 1;
-
         MissingException(String message) {
             super(message);
         }
     }
 
     /** All experiments of a claim are written, and the rest would be to run them. */
-    static final class WrittenException extends RuntimeException {
-        private static final long serialVersionUID = 1;
-    }
+    static final class WrittenException extends RuntimeException {}
 
     /**
      * What is known of a problem before a method runs.

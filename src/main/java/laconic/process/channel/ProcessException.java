@@ -5,8 +5,6 @@ import java.util.List;
 /** Thrown when a request to a script process fails for good. The message is one sentence with the cause and the remedy. */
 public final class ProcessException extends RuntimeException {
 
-    private static final long serialVersionUID = 1;
-
     private final List<String> output;
 
     private final int code;

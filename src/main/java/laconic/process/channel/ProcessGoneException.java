@@ -3,8 +3,6 @@ package laconic.process.channel;
 /** Thrown when a script process exits or times out before it replies. The request may be retried on a new process. */
 public final class ProcessGoneException extends Exception {
 
-    private static final long serialVersionUID = 1;
-
     public ProcessGoneException(String sentence) {
         super(sentence);
     }
