@@ -46,6 +46,8 @@ public final class SlicedHubNode implements Node {
     private final Plan plan;
     private final Hub hub;
     private final SliceAssigner assigner;
+    /** Whether the slices send their coordinates. Otherwise the workers hold the model, and the slices send only digests. */
+    private final boolean sendsModel;
     /** The model. It is empty in a run whose workers hold the model. */
     private final double[] x;
     /** The parts of the last evaluation. */
@@ -70,6 +72,7 @@ public final class SlicedHubNode implements Node {
 
     /** @param start of the model, shape (d); empty where the workers hold the model, and the slices send only digests */
     public SlicedHubNode(SliceSetup setup, Schedule schedule, double[] start) {
+        sendsModel = setup.sendsModel();
         slices = setup.slices();
         plan = setup.plan();
         assigner = new SliceAssigner(setup, new Changes());
@@ -100,7 +103,7 @@ public final class SlicedHubNode implements Node {
         StateReader in = new StateReader(snapshot);
         released = in.number();
         hub.load(in, Math.max(0, released));
-        if (x.length > 0) {
+        if (sendsModel) {
             in.vector(x);
         } else {
             in.vector(); // Earlier releases stored the model here.
@@ -236,8 +239,8 @@ public final class SlicedHubNode implements Node {
     /** Called when all slices have closed this many rounds and wait. */
     private void pauseAtBarrier(long round, Outbox out) {
         paused = round;
-        evaluated = x.length > 0 ? List.of() : List.of(parts);
-        for (int s = 0; s < parts.length && x.length > 0; s++) {
+        evaluated = sendsModel ? List.of() : List.of(parts);
+        for (int s = 0; s < parts.length && sendsModel; s++) {
             System.arraycopy(parts[s].x().whole(), 0, x, slices.bounds()[s], slices.width(s));
         }
         counts = counts(out);
@@ -364,14 +367,14 @@ public final class SlicedHubNode implements Node {
 
         @Override
         public Ranges ranges() {
-            return x.length > 0
+            return sendsModel
                     ? Ranges.of(x)
                     : Ranges.joined(evaluated.stream().map(Message.Part::x).toList());
         }
 
         @Override
         public long digest() {
-            return x.length > 0
+            return sendsModel
                     ? Vectors.digest(x)
                     : evaluated.stream()
                             .mapToLong(part -> part.digest().orElseThrow())
@@ -380,7 +383,7 @@ public final class SlicedHubNode implements Node {
 
         @Override
         public boolean isHeldBy(int worker) {
-            return x.length == 0;
+            return !sendsModel;
         }
     }
 }
