@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -13,16 +12,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
-import java.util.stream.Collectors;
-import laconic.frame.FrameVersions;
 import org.junit.jupiter.api.Test;
 
 /** Tests how a cluster for one run places late members, and refuses those that are too many. The run has four nodes. */
-class GrowingPlacementTest implements Placement.Effects<String, String> {
+class GrowingPlacementTest extends RecordedEffects {
 
-    private static final FrameVersions WIRES = FrameVersions.OURS;
-
-    private final List<String> done = new ArrayList<>();
     private final Queue<Runnable> answers = new ArrayDeque<>();
     private final Set<String> killed = new HashSet<>();
     private final Map<String, List<Integer>> held = new HashMap<>();
@@ -134,10 +128,6 @@ class GrowingPlacementTest implements Placement.Effects<String, String> {
                         "reachable {0, 1, 2, 4}");
     }
 
-    private static Map<Integer, String> nodes(List<Integer> slots) {
-        return slots.stream().collect(Collectors.toMap(slot -> slot, slot -> "node"));
-    }
-
     @Override
     public void ask(String member, Placement.Request request) {
         if (killed.contains(member)) {
@@ -159,28 +149,8 @@ class GrowingPlacementTest implements Placement.Effects<String, String> {
     }
 
     @Override
-    public void release(String member) {
-        done.add("release " + member);
-    }
-
-    @Override
     public void connect(Map<Integer, String> nodes) {}
 
     @Override
-    public void begin() {
-        done.add("begin");
-    }
-
-    @Override
-    public void reachable(BitSet slots) {
-        done.add("reachable " + slots);
-    }
-
-    @Override
     public void notice(String text) {}
-
-    @Override
-    public void end(int exitCode, String reason) {
-        done.add(reason);
-    }
 }

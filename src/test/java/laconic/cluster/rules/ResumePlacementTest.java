@@ -3,23 +3,14 @@ package laconic.cluster.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
-import laconic.frame.FrameVersions;
 import org.junit.jupiter.api.Test;
 
 /** Tests which nodes a restarted server waits for when it resumes a run. The run has four nodes on members a and b. */
-class ResumePlacementTest implements Placement.Effects<String, String> {
-
-    private static final FrameVersions WIRES = FrameVersions.OURS;
-
-    private final List<String> done = new ArrayList<>();
+class ResumePlacementTest extends RecordedEffects {
 
     private Placement<String, String> placement(int... lost) {
         return placement(0, lost);
@@ -40,7 +31,7 @@ class ResumePlacementTest implements Placement.Effects<String, String> {
     }
 
     private static void held(Placement<String, String> placement, String member, Integer... slots) {
-        placement.held(member, 7, Arrays.stream(slots).collect(Collectors.toMap(slot -> slot, slot -> "node")), WIRES);
+        placement.held(member, 7, nodes(List.of(slots)), WIRES);
     }
 
     @Test
@@ -101,35 +92,5 @@ class ResumePlacementTest implements Placement.Effects<String, String> {
     @Override
     public void ask(String member, Placement.Request request) {
         done.add(member + ": " + request.getClass().getSimpleName());
-    }
-
-    @Override
-    public void release(String member) {
-        done.add("release " + member);
-    }
-
-    @Override
-    public void connect(Map<Integer, String> nodes) {
-        done.add("connect " + nodes.keySet().stream().sorted().toList());
-    }
-
-    @Override
-    public void begin() {
-        done.add("begin");
-    }
-
-    @Override
-    public void reachable(BitSet slots) {
-        done.add("reachable " + slots);
-    }
-
-    @Override
-    public void notice(String text) {
-        done.add(text);
-    }
-
-    @Override
-    public void end(int exitCode, String reason) {
-        done.add(reason);
     }
 }

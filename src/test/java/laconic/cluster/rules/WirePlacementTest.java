@@ -3,22 +3,19 @@ package laconic.cluster.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import laconic.frame.FrameVersions;
 import org.junit.jupiter.api.Test;
 
 /** Tests the wire version of a run with two peers, on members a and b, when a member of an earlier release comes. */
-class WirePlacementTest implements Placement.Effects<String, String> {
+class WirePlacementTest extends RecordedEffects {
 
     private static final FrameVersions EARLIER = new FrameVersions(1, 2);
     private static final FrameVersions INSISTING = new FrameVersions(3, 3);
 
-    private final List<String> done = new ArrayList<>();
     private Placement<String, String> placement;
 
     private void start(FrameVersions server, int term) {
@@ -84,21 +81,6 @@ class WirePlacementTest implements Placement.Effects<String, String> {
         if (request instanceof Placement.Begin) {
             done.add(member + " begins " + placement.wires().newest());
         }
-    }
-
-    @Override
-    public void release(String member) {
-        done.add("release " + member);
-    }
-
-    @Override
-    public void notice(String text) {
-        done.add(text);
-    }
-
-    @Override
-    public void end(int exitCode, String reason) {
-        done.add(reason);
     }
 
     @Override
