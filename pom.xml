@@ -32,19 +32,19 @@
     <excludedGroups>long</excludedGroups>
 
     <!-- 2.8.5 is the newest Akka whose Change Date (2026-09-20) has passed; see NOTICE before raising it. -->
-    <bouncycastle.version>1.87</bouncycastle.version>
     <akka.version>2.8.5</akka.version>
     <scala.binary.version>2.13</scala.binary.version>
     <scala.version>2.13.18</scala.version>
     <!-- Found by the same rule: Change Dates 2026-10-16 and 2026-05-09. -->
     <akka.http.version>10.5.3</akka.http.version>
     <akka.management.version>1.4.0</akka.management.version>
-    <slf4j.version>2.0.18</slf4j.version>
-    <logback.version>1.5.18</logback.version>
-    <jackson.version>2.21.2</jackson.version>
-    <config.version>1.4.9</config.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
+    <slf4j.version>2.0.20</slf4j.version>
+    <logback.version>1.6.10</logback.version>
+    <jackson.version>2.23.1</jackson.version>
+    <config.version>1.4.10</config.version>
     <ojalgo.version>57.1.0</ojalgo.version>
-    <micrometer.version>1.17.2</micrometer.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <picocli.version>4.7.7</picocli.version>
     <fastcsv.version>4.4.0</fastcsv.version>
     <fastdoubleparser.version>2.0.1</fastdoubleparser.version>
@@ -185,6 +185,13 @@
       <groupId>com.typesafe.akka</groupId>
       <artifactId>akka-serialization-jackson_${scala.binary.version}</artifactId>
       <version>${akka.version}</version>
+      <exclusions>
+        <!-- Only Akka's own Jackson serializers use LZ4. No message is bound to them, so they refuse a frame before they inflate it. -->
+        <exclusion>
+          <groupId>org.lz4</groupId>
+          <artifactId>lz4-java</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>com.typesafe.akka</groupId>
@@ -524,13 +531,6 @@
                   <excludes>
                     <exclude>org/apache/fontbox/cmap/Adobe-*</exclude>
                     <exclude>org/apache/fontbox/cmap/Uni*</exclude>
-                  </excludes>
-                </filter>
-                <filter>
-                  <!-- Native code for compressed messages, which members refuse. -->
-                  <artifact>*:lz4-java</artifact>
-                  <excludes>
-                    <exclude>net/jpountz/util/*/**</exclude>
                   </excludes>
                 </filter>
                 <filter>
