@@ -35,6 +35,8 @@ JAVA = "-Xmx160m -XX:+UseSerialGC -XX:TieredStopAtLevel=1"
 KINDS = ["kill", "kill", "pause", "partition", "block-up", "block-down", "slow", "reset"]
 RESTART_P95 = 15.0
 LOSS_APART = 0.01
+# The line of a member's log that names its slots. Earlier releases, which --laconic may name, say "hosts".
+HOSTING = re.compile(r"(?:this machine runs|hosts nodes|hosts slots) ([^;]*)")
 
 
 def network(*words):
@@ -209,8 +211,8 @@ def restarts(members, struck, counted):
     """What became of each restart: seconds to a counted uplink, "killed again" before it, "censored" by the run's end, or "never"."""
     found = []
     for worker, member in enumerate(members[1:], start=1):
-        hosting = [(at, [int(slot) for slot in re.findall(r"\d+", text.split("slots")[1].split("]")[0])])
-                   for at, text in lines(member.output, member.lives[0]["began"]) if "hosts slots" in text]
+        hosting = [(at, [int(slot) for slot in re.findall(r"\d+", said[1])])
+                   for at, text in lines(member.output, member.lives[0]["began"]) if (said := HOSTING.search(text))]
         ends = [counted.began + at + seconds for at, kind, target, seconds in struck
                 if target == worker and kind not in ("kill", "reset")]
         since = None
