@@ -28,8 +28,8 @@
     <!-- Set by the profiles below, per JDK. -->
     <javac.lint.newer></javac.lint.newer>
     <jvm.unsafe></jvm.unsafe>
-    <!-- Surefire's: tests that are tagged "long" wait for the profile of that name. -->
-    <excludedGroups>long</excludedGroups>
+    <!-- Surefire's: tests that are tagged "long" or "chaos" wait for the profile of that name. -->
+    <excludedGroups>long,chaos</excludedGroups>
 
     <!-- 2.8.5 is the newest Akka whose Change Date (2026-09-20) has passed; see NOTICE before raising it. -->
     <akka.version>2.8.5</akka.version>
@@ -630,20 +630,10 @@
     <profile>
       <!-- mvn -Pchaos test: ten minutes of faults on a cluster of real processes in network namespaces (Linux, root). -->
       <id>chaos</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <test>ChaosTest</test>
-              <systemPropertyVariables>
-                <laconic.chaos>600</laconic.chaos>
-              </systemPropertyVariables>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
+      <properties>
+        <test>ChaosTest</test>
+        <excludedGroups></excludedGroups>
+      </properties>
     </profile>
     <profile>
       <!-- target/laconic-image.tar, without a daemon and without a registry: Laconic on a JDK trimmed from this machine's. -->

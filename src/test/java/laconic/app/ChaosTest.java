@@ -5,12 +5,15 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/** Injects faults into a cluster of real processes for {@code -Dlaconic.chaos=SECONDS}. The Maven profile chaos sets 600. */
-@EnabledIfSystemProperty(named = "laconic.chaos", matches = "\\d+")
+/**
+ * Injects faults into a cluster of real processes: {@code mvn -Pchaos test}. That takes ten minutes, or {@code -Dlaconic.chaos=SECONDS}. No
+ * other test may run beside this one, because it has deadlines, and its network namespaces have the names of theirs.
+ */
+@Tag("chaos")
 class ChaosTest {
 
     private static final int UNABLE = 77;
@@ -24,7 +27,9 @@ class ChaosTest {
         Process script = new ProcessBuilder(
                         "cluster-config/lab/chaos.py",
                         "--seconds",
-                        System.getProperty("laconic.chaos"),
+                        System.getProperty("laconic.chaos", "600"),
+                        "--seed",
+                        System.getProperty("laconic.chaos.seed", "1"),
                         "--laconic",
                         laconic)
                 .inheritIO()

@@ -1,0 +1,40 @@
+"""Tests .ci/check-skips on reports in Surefire's format."""
+
+from __future__ import annotations
+
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+CHECK = Path(__file__).resolve().parents[4] / ".ci/check-skips"
+
+
+def check(directory: Path) -> subprocess.CompletedProcess[str]:
+    return subprocess.run([sys.executable, CHECK, directory], capture_output=True, text=True, check=False)
+
+
+@pytest.mark.parametrize(("suite", "method", "inside", "code", "said"), [
+    ("a.BTest", "c", "", 0, ""),
+    ("a.BTest", "c(Path)[2]", "<skipped>no promtool\nat a.BTest</skipped>", 1,
+     "FAILED: a.BTest#c was skipped, and .ci/skipped-tests does not list it: no promtool\n"),
+    ("a.BTest", None, "", 1, "FAILED: a.BTest was skipped, and .ci/skipped-tests does not list it: none of its tests has run\n"),
+    ("laconic.math.WideKernelsTest", "c", "<skipped/>", 0, "skipped: laconic.math.WideKernelsTest#c\n"),
+    ("laconic.app.PageCommandsTest", "run(Block, Path)[18]", "<skipped/>", 0, "skipped: laconic.app.PageCommandsTest#run\n"),
+    ("laconic.app.PageCommandsTest", "other", '<skipped message="why"/>', 1,
+     "FAILED: laconic.app.PageCommandsTest#other was skipped, and .ci/skipped-tests does not list it: why\n"),
+])
+def test_only_listed_tests_may_be_skipped(tmp_path, suite, method, inside, code, said):
+    case = f'<testcase name="{method}" classname="{suite}">{inside}</testcase>' if method else ""
+    (tmp_path / f"TEST-{suite}.xml").write_text(f'<testsuite name="{suite}">{case}</testsuite>')
+
+    ran = check(tmp_path)
+
+    assert (ran.returncode, ran.stdout) == (code, said)
+
+
+def test_a_run_without_reports_has_failed(tmp_path):
+    ran = check(tmp_path)
+
+    assert (ran.returncode, ran.stderr) == (1, f"{tmp_path} holds no report of a test\n")
