@@ -10,7 +10,7 @@ from argparse import Namespace
 from contextlib import closing
 
 from settings import GRADIENTS
-from sides import Laconic, Torch, rows
+from sides import PATIENCE, Laconic, Torch, rows
 
 VICTIM = 3
 HANGS = 60  # seconds after which a trainer is not waited for
@@ -47,7 +47,11 @@ def laconic(options: Namespace) -> None:
         for name in ("undisturbed", "disturbed"):
             client = cluster.start(SETTING, PATIENT)
             if name == "disturbed":
+                end = time.monotonic() + PATIENCE
                 while client.poll() is None and not any(int(row["round"]) >= ROUNDS / 4 for row in rows(cluster.rounds)):
+                    if time.monotonic() > end:
+                        client.kill()
+                        raise SystemExit(f"the run has not done a quarter of its rounds within {PATIENCE} s")
                     time.sleep(0.1)
                 kill_host()
                 cluster.members[VICTIM].start()

@@ -11,6 +11,7 @@ import shlex
 import shutil
 import subprocess
 import sys
+import threading
 from argparse import Namespace
 
 from settings import HOSTS, Setting
@@ -47,9 +48,14 @@ class Torch:
             print(json.dumps([name, setting, until]), file=trainer.stdin, flush=True)
 
     def _answers(self) -> list[Readings]:
+        # Killing the trainers ends the wait for their lines.
+        watchdog = threading.Timer(PATIENCE, self.close)
+        watchdog.daemon = True
+        watchdog.start()
         lines = [trainer.stdout.readline() for trainer in self.trainers]
+        watchdog.cancel()
         if not all(lines):
-            sys.exit(self.log.read_text())
+            sys.exit(f"a process of PyTorch has ended, or has not answered within {PATIENCE} s:\n{self.log.read_text()}")
         return [json.loads(line) for line in lines]
 
     def course(self, name: str, setting: Setting) -> dict[int, float]:

@@ -2,7 +2,6 @@ package laconic.lab.bench;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -52,13 +51,7 @@ final class BenchCluster implements AutoCloseable {
                 config,
                 "role = " + role + ", port = " + port + ", seeds = [\"" + address + "\"]\n"
                         + (role.equals("server") ? "state = \"\"\n" : "") + "metrics.enabled = off\n");
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
-        command.addAll(
-                List.of("-cp", System.getProperty("java.class.path"), BenchMember.class.getName(), program.getName()));
-        command.addAll(List.of("node", "--config", config.toString()));
-        members.add(new ProcessBuilder(command)
+        members.add(Children.java(BenchMember.class, program.getName(), "node", "--config", config.toString())
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start());
     }
@@ -84,11 +77,12 @@ final class BenchCluster implements AutoCloseable {
     }
 
     /** The nanoseconds of each stage between two marks, of all members together. */
-    Map<CpuProfile.Stage, Double> stages() throws IOException {
+    Map<CpuProfile.Stage, Double> stages() throws IOException, InterruptedException {
         order(BenchMember.REPORT);
         Map<CpuProfile.Stage, Double> nanos = new EnumMap<>(CpuProfile.Stage.class);
         for (Process member : members) {
-            String[] words = answer(member).split(" ");
+            String[] words = Children.await(member, "a member", Children.PATIENCE, () -> answer(member))
+                    .split(" ");
             for (CpuProfile.Stage stage : CpuProfile.Stage.values()) {
                 nanos.merge(stage, Double.valueOf(words[1 + stage.ordinal()]), Double::sum);
             }

@@ -1,12 +1,8 @@
 package laconic.lab.bench;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
-import java.lang.management.RuntimeMXBean;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -102,21 +98,17 @@ public final class KernelBench {
 
     private static void fork(String group, Sample sample, int d, boolean json, PrintStream out)
             throws IOException, InterruptedException {
-        RuntimeMXBean here = ManagementFactory.getRuntimeMXBean();
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(here.getInputArguments());
-        command.addAll(List.of("-cp", here.getClassPath(), KernelBench.class.getName()));
-        command.addAll(List.of(group, sample.name(), Integer.toString(d), Boolean.toString(json)));
-        Process process = new ProcessBuilder(command)
+        Process process = Children.java(
+                        KernelBench.class, group, sample.name(), Integer.toString(d), Boolean.toString(json))
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
-        try (InputStream lines = process.getInputStream()) {
-            lines.transferTo(out);
-        }
-        if (process.waitFor() != 0) {
-            throw new IllegalStateException(
-                    "the process that measures " + group + " ended with " + process.exitValue());
+        String name = "the process that measures " + group;
+        int code = Children.await(process, name, Children.PATIENCE, () -> {
+            process.getInputStream().transferTo(out);
+            return process.waitFor();
+        });
+        if (code != 0) {
+            throw new IllegalStateException(name + " ended with " + code);
         }
     }
 

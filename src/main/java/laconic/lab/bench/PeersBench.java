@@ -6,15 +6,19 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import laconic.cluster.protocol.ClusterException;
 import laconic.experiment.BadInputException;
-import laconic.trial.Trial;
 
 /**
  * The benchmark {@code bench peers}: compares Laconic's rounds of two workers with PyTorch's all-reduce over gloo. Laconic has three
- * processes, PyTorch two; both use the loopback and are warmed up.
+ * processes, PyTorch two; both use the loopback.
+ *
+ * <p>Gloo and all methods take turns, and each keeps its best time. The compiler, a growing heap and other programs only ever add time, and
+ * they last longer than one measurement.
  */
 public final class PeersBench {
 
@@ -23,6 +27,8 @@ public final class PeersBench {
      * @param problem of the experiment
      */
     private record Case(String name, String problem, int rounds) {}
+
+    private static final int TURNS = 3;
 
     private static final List<Case> CASES = List.of(
             new Case("logistic", "type = logistic, data { type = synthetic, rows = 32562, features = 123 }", 2000),
@@ -38,7 +44,12 @@ public final class PeersBench {
     }
 
     /** Milliseconds of a round, and of the all-reduce of its d numbers alone. */
-    record Gloo(double round, double allReduce) {}
+    record Gloo(double round, double allReduce) {
+
+        Gloo best(Gloo other) {
+            return new Gloo(Math.min(round, other.round), Math.min(allReduce, other.allReduce));
+        }
+    }
 
     private PeersBench() {}
 
@@ -65,23 +76,33 @@ public final class PeersBench {
         }
         try (BenchCluster cluster = new BenchCluster(program, LargeBench.WORKERS)) {
             for (Case each : cases) {
-                // Not measured: the first run has the heaps grow and the code compiled.
-                Trial warm = LargeBench.trial(LargeBench.CASES.get(0), each.problem, each.rounds);
-                cluster.run(warm, report -> {});
-                Gloo gloo = gloo(script, each, warm.dimension());
-                for (LargeBench.Case method : LargeBench.CASES) {
-                    Trial trial = LargeBench.trial(method, each.problem, each.rounds);
-                    Stopwatch watch = new Stopwatch(each.rounds);
-                    cluster.run(trial, watch);
-                    out.println(line(json, each.name, method.name(), trial.dimension(), watch.wall(), gloo));
-                    out.flush();
-                }
+                compare(each, cluster, script, json, out);
             }
         } finally {
             Files.deleteIfExists(directory.resolve("store"));
             Files.delete(script);
             Files.delete(directory);
         }
+    }
+
+    private static void compare(Case each, BenchCluster cluster, Path script, boolean json, PrintStream out)
+            throws IOException, InterruptedException, ClusterException {
+        int d = LargeBench.trial(LargeBench.CASES.get(0), each.problem, each.rounds)
+                .dimension();
+        Gloo gloo = new Gloo(Double.POSITIVE_INFINITY, Double.POSITIVE_INFINITY);
+        Map<String, Double> walls = new LinkedHashMap<>();
+        for (int turn = 0; turn < TURNS; turn++) {
+            gloo = gloo.best(gloo(script, each, d));
+            for (LargeBench.Case method : LargeBench.CASES) {
+                Stopwatch watch = new Stopwatch(each.rounds);
+                cluster.run(LargeBench.trial(method, each.problem, each.rounds), watch);
+                walls.merge(method.name(), watch.wall(), Math::min);
+            }
+        }
+        for (Map.Entry<String, Double> wall : walls.entrySet()) {
+            out.println(line(json, each.name, wall.getKey(), d, wall.getValue(), gloo));
+        }
+        out.flush();
     }
 
     /** @param wall milliseconds of a round here */
@@ -122,8 +143,12 @@ public final class PeersBench {
                         store.toString())
                 .redirectErrorStream(true)
                 .start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-        if (process.waitFor() != 0) {
+        String output = Children.await(process, "gloo", Children.PATIENCE, () -> {
+            byte[] printed = process.getInputStream().readAllBytes();
+            process.waitFor();
+            return new String(printed, StandardCharsets.UTF_8).strip();
+        });
+        if (process.exitValue() != 0) {
             throw new BadInputException("bench peers needs a " + python + " with PyTorch, or LACONIC_PYTHON names one: "
                     + output.substring(output.lastIndexOf('\n') + 1));
         }

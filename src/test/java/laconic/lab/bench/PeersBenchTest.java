@@ -17,4 +17,10 @@ class PeersBenchTest {
         assertThat(PeersBench.line(false, "mlp", "gd", 7, 3, gloo).split(" +"))
                 .containsExactly("mlp", "gd", "7", "3.000", "2.000", "1.50", "0.500");
     }
+
+    @Test
+    void glooKeepsItsBestTimes() {
+        assertThat(new PeersBench.Gloo(2, 0.5).best(new PeersBench.Gloo(3, 0.25)))
+                .isEqualTo(new PeersBench.Gloo(2, 0.25));
+    }
 }

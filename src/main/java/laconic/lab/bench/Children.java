@@ -1,0 +1,52 @@
+package laconic.lab.bench;
+
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** Starts the child processes of benchmarks, and limits the wait for them. */
+final class Children {
+
+    /** Far longer than a measurement takes. */
+    static final Duration PATIENCE = Duration.ofMinutes(30);
+
+    /** Reads from a child, or waits for its end. */
+    interface Wait<T> {
+        T get() throws IOException, InterruptedException;
+    }
+
+    private Children() {}
+
+    /** A JVM with this one's options and class path. */
+    static ProcessBuilder java(Class<?> main, String... arguments) {
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
+        command.addAll(List.of(arguments));
+        return new ProcessBuilder(command);
+    }
+
+    /** At the limit, kills the child and its descendants. That ends the wait, and this method throws. */
+    static <T> T await(Process child, String name, Duration limit, Wait<T> wait)
+            throws IOException, InterruptedException {
+        CompletableFuture<Void> answered = new CompletableFuture<>();
+        answered.orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS).exceptionally(late -> {
+            child.descendants().forEach(ProcessHandle::destroyForcibly);
+            child.toHandle().destroyForcibly();
+            return null;
+        });
+        try {
+            return wait.get();
+        } finally {
+            if (!answered.complete(null)) {
+                throw new IOException(name + " has not answered within " + limit.toSeconds() + " s, and was killed");
+            }
+        }
+    }
+}
