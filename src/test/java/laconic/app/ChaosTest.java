@@ -3,11 +3,13 @@ package laconic.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Injects faults into a cluster of real processes: {@code mvn -Pchaos test}. That takes ten minutes, or {@code -Dlaconic.chaos=SECONDS}. No
@@ -21,7 +23,8 @@ class ChaosTest {
     /** Other tests have ten minutes. */
     @Test
     @Timeout(value = 1, unit = TimeUnit.HOURS)
-    void aClusterUnderFaultsEndsAtThePlainMethodsModel() throws Exception {
+    void aClusterUnderFaultsEndsAtThePlainMethodsModel(@TempDir Path directory) throws Exception {
+        Path verdict = directory.resolve("verdict");
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         String laconic = java + " -cp " + System.getProperty("java.class.path") + " " + Main.class.getName();
         Process script = new ProcessBuilder(
@@ -32,12 +35,13 @@ class ChaosTest {
                         System.getProperty("laconic.chaos.seed", "1"),
                         "--laconic",
                         laconic)
-                .inheritIO()
+                .redirectErrorStream(true)
+                .redirectOutput(verdict.toFile())
                 .start();
         try {
             int code = script.waitFor();
-            assumeTrue(code != UNABLE, "no network namespaces here; the script says why");
-            assertThat(code).isZero();
+            assumeTrue(code != UNABLE, Files.readString(verdict));
+            assertThat(code).as(Files.readString(verdict)).isZero();
         } finally {
             script.destroy();
         }
