@@ -39,8 +39,9 @@ public final class PeersBench {
             vectors("vector-1e6", 1_000_000),
             vectors("vector-1e7", 10_000_000));
 
+    /** With half of the rounds of {@code bench large}, because the earlier turns warm up, too. */
     private static Case vectors(String name, int d) {
-        return new Case(name, LargeBench.vectors(d), LargeBench.rounds(d));
+        return new Case(name, LargeBench.vectors(d), Math.max(16, LargeBench.rounds(d) / 2));
     }
 
     /** Milliseconds of a round, and of the all-reduce of its d numbers alone. */
