@@ -129,3 +129,16 @@ def test_workers_with_loaders_of_different_lengths_are_level_after_a_meeting(fin
     script = SCRIPT.format(steps="range(10 + 20 * run.rank)") + "        toy.step(optimizer)\n"
     run = finished(script, local_steps=1, delay=-1, fragments=2)
     assert [[each["level"] for each in run.statuses[rank] if each["steps"]][-1]["step"] for rank in (0, 1)] == [11, 11]
+
+
+def test_a_restarted_worker_knows_that_it_was_level_at_the_last_meeting(new_run):
+    """Worker 1 is 20 steps further at the meeting. Both then post the same step at the end."""
+    more = "        for step in range(max(run.step, own), own + 200):\n            toy.step(optimizer)\n"
+    script = SCRIPT.format(steps="range(run.step, 10 + 20 * run.rank)").replace(
+        "run.average()", "own = 10 + 20 * run.rank\n        if run.step <= own: run.average()"
+    )
+    run = new_run(script + more, local_steps=1, delay=-1, fragments=2).start()
+    while not run.statuses[0] or run.statuses[0][-1]["step"] <= 10:
+        run.train(1)
+    run.resume().train().finish()
+    assert [[each["level"] for each in run.statuses[rank] if each["steps"]][-1]["step"] for rank in (0, 1)] == [210, 210]

@@ -138,3 +138,22 @@ def test_a_group_comes_late_and_departs(new_run):
     assert run.train(1, departing=[1]).departed == {1}
     assert run.workers.pop(1).end() == 0 and "Traceback" not in run.output(1)
     assert run.train().finish().codes == {0: 0} and not run.warnings
+
+
+@pytest.mark.parametrize("restarts", [True, False], ids=["new process", "live"])
+def test_a_worker_saves_its_state_beside_a_checkpoint_of_the_round_in_which_it_returns(new_run, restarts):
+    """Worker 0 has taken 8 steps when worker 1 copies its position. Worker 1 then has the only state, and goes on there."""
+    run = new_run(adam()).start().train(1)
+    run.kill(1) if restarts else None
+    run.train(2, without=[1])
+    (run.start(1, returning=True) if restarts else run).prepare_return(1).train(1, keep=True).train(2).kill()
+    saved = torch.load(run.folder / "worker-1.state-3", weights_only=False)
+    assert (saved["round"], saved["position"]["step"]) == (3, 8)
+    del run.rounds[3:], run.warnings[:]
+    run.start(1, returning=True).train(1)
+    assert not run.warnings and run.statuses[1][-1]["step"] == 10
+
+
+def test_a_folder_that_cannot_be_written_is_a_warning_and_a_restarted_script_still_finds_its_state(new_run, tmp_path):
+    run = new_run(adam(), workers=1).start().train(2, folder=str(tmp_path / "missing")).resume().train(folder=str(tmp_path / "missing")).finish()
+    assert {each.partition(",")[0] for each in run.warnings} == {f"Worker 0 cannot write to {tmp_path / 'missing'}"} and len(run.rounds) == 16

@@ -40,27 +40,26 @@ public record WorkerFolders(Path root) {
         return new WorkerFolders(directory.toAbsolutePath().resolve("workers"));
     }
 
-    /** Creates a run's folder. On failure, logs it and returns null. */
+    /** Creates a run's folder; null if nothing is stored. After a failure the workers cannot write there, and warn the run. */
     public Path of(long session) {
         if (root == null) {
             return null;
         }
+        Path folder = root.resolve(RunLogs.name(session));
         try {
             Files.createDirectories(root.getParent());
-            Path folder = root.resolve(RunLogs.name(session));
             if (!Files.isDirectory(folder)) {
                 Files.createDirectories(
                         folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
                 removeAbandoned();
             }
-            return folder;
         } catch (IOException e) {
             LOG.warn(
                     "{} cannot be written to, so the workers' state ends with this process; LACONIC_STATE can name another folder: {}",
                     root,
                     e.toString());
-            return null;
         }
+        return folder;
     }
 
     private void removeAbandoned() throws IOException {

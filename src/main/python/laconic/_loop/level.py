@@ -34,7 +34,7 @@ class Level:
 
     def __init__(self, connection: Connection, position: Position) -> None:
         self._connection, self._position = connection, position
-        self._surplus = 0  # this worker's steps beyond the others' at the last meeting
+        self.surplus = 0  # this worker's steps beyond the others' at the last meeting
         self._reported: dict[int, int] = {}  # by round, the step at its report
         self._slowest: tuple[int, int, int] | None = None  # a round, the slowest other worker's step at its report, and its steps in it
         self._count = 0  # the steps that a round requests
@@ -45,7 +45,7 @@ class Level:
 
     @property
     def _step(self) -> int:
-        return self._position.step - self._surplus
+        return self._position.step - self.surplus
 
     def count_step(self) -> None:
         self._has_stepped = True
@@ -105,4 +105,4 @@ class Level:
 
     def meet(self, lowest_step: int) -> None:
         """Workers that meet are level, whatever steps they have taken, as with loaders of different lengths."""
-        self._surplus, self._reported, self._slowest = self._position.step - lowest_step, {}, None
+        self.surplus, self._reported, self._slowest = self._position.step - lowest_step, {}, None

@@ -126,6 +126,8 @@ class Loop:
             with self.reporting_errors():
                 self.exchange.open(request["vector"], request["residual"] or request["delay"] != 0, self._ranges.dtype)
                 self.rounds.begin(request)
+                if request.get("keep"):
+                    self.recovery.keep()
                 self.recovery.join(request.get("returning", False), request.get("folder"), self._start.compare)
             self.rounds.start_clock()
 
@@ -221,7 +223,7 @@ class Loop:
         self._start.compare_update()
         self._buffer_rounds.load_for_round()
         if request.get("keep"):
-            self.recovery.save_beside_checkpoint(with_model=False)
+            self.recovery.keep()
         if request.get("depart") and not self.connection.departing:
             self.depart()
 

@@ -58,6 +58,7 @@ class Recovery:
         self._files = StateFiles(os.environ.get("LACONIC_LOOP_STATE"), connection.warn)
         self._restored: SavedState = {}
         self._save_again: SavedState | None = None
+        self._kept_round: int | None = None  # of a model checkpoint that still lacks this worker's state of that round
         self._read: tuple[int, SavedState | None] | None = None  # the round for which `prepare` has read the own state, and that state
         self._prepared: tuple[Mapping[str, Any], str] | None = None  # the moments that `prepare` has chosen, and whose they are
         self.skipped = 0  # the steps that this process has left out to catch up
@@ -71,6 +72,7 @@ class Recovery:
             "taken": self._rounds.taken if self._rounds.delay else 0,
             "unsent": self._rounds.unsent,
             "position": asdict(self._position),
+            "surplus": self._rounds.level.surplus,
             "states": checkpoint.states_of(self._objects.all),
             "groups": self._objects.groups(),
             "buffers": buffers.values(buffers.without(buffers.changed, self._mirrors_in_states())),
@@ -116,6 +118,22 @@ class Recovery:
             own = {"round": self._connection.round, "model": model and {**model, **waiting}, "followers_drawn": drawn[1:]}
             self._files.save_beside_checkpoint({**self._saved(), **own})
             self._save_again = own if self._position.unfinished == "epoch" else None
+
+    def keep(self) -> None:
+        """The JVM has written a checkpoint of the open round's common model."""
+        self._kept_round = self._connection.round
+        self._save_kept()
+
+    def _save_kept(self) -> None:
+        """A worker that is returning saves the state that it has restored. One that has missed rounds saves again when it has caught up."""
+        if self._kept_round is None or not self._connection.joined:
+            return
+        if not self.target:
+            self.save_beside_checkpoint(with_model=False)
+        elif not group.current.process:
+            self._files.save_beside_checkpoint({**self._restored, "round": self._kept_round, "model": None})
+        if self.target or not self._connection.missed:
+            self._kept_round = None
 
     def before_batch(self) -> None:
         """Rewrites a state that was saved before the last lines of an epoch, now that the script has run them."""
@@ -164,8 +182,11 @@ class Recovery:
         return {}
 
     def _use_folder(self, folder: str | None) -> None:
-        if folder:
-            self._files = StateFiles(os.path.join(folder, f"worker-{self._connection.sharing.worker}.state"), self._connection.warn)
+        worker, warn = self._connection.sharing.worker, self._connection.warn
+        if folder and os.access(folder, os.W_OK):
+            self._files = StateFiles(os.path.join(folder, f"worker-{worker}.state"), warn)
+        elif folder:
+            warn(f"Worker {worker} cannot write to {folder}, so its state ends with its member. LACONIC_STATE can name another folder.")
 
     def join(self, returning: bool, folder: str | None, compare_start: Callable[[], None]) -> None:
         """Restores the state for this process's first round.
@@ -202,6 +223,7 @@ class Recovery:
             if own.get("model") and not returning and rounds.restore(own["model"]):
                 self._merge_restored(own["model"])
         self._load_buffers()
+        self._save_kept()
         self._meetings.publish(connection.round)
 
     def _merge_restored(self, model: Mapping[str, Any]) -> None:
@@ -225,6 +247,7 @@ class Recovery:
             self._copy_peer(None if self._objects.sharded else checkpoint.states_of(self._objects.all), is_ahead)
             connection.joined, self._prepared = True, None
             self._load_buffers()
+            self._save_kept()
             self.skipped += self._position.step - step
         return is_due and self.target is not None
 
@@ -274,6 +297,7 @@ class Recovery:
         self._restored = saved
         self.target = target = checkpoint.position_of(saved)
         self._position.step, self._position.verdicts = target.step, target.verdicts
+        self._rounds.level.surplus = saved.get("surplus", 0)
         self._buffers.restore(saved.get("buffers", {}))
         self.reload_states(search=False)
         self._buffer_rounds.publish(self._connection.round, "meeting" if saved.get("averaging") else "round", {})

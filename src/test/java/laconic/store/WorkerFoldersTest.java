@@ -41,6 +41,16 @@ class WorkerFoldersTest {
     }
 
     @Test
+    void aFolderThatCannotBeMadeFailsTheWorkersCheckpoint() throws IOException {
+        Path file = Files.createFile(directory.resolve("file"));
+        WorkerDisk disk = WorkerFolders.disk(WorkerFolders.in(file).of(7), 2);
+
+        assertThatThrownBy(() -> disk.write(new StateWriter().saved()))
+                .isInstanceOf(WorkerDisk.Failure.class)
+                .hasMessageContaining(file.toString());
+    }
+
+    @Test
     void aNewRunRemovesOnlyFoldersThatNobodyHasUsedForAMonth() throws IOException {
         WorkerFolders folders = WorkerFolders.in(directory);
         Path old = folders.of(1);
