@@ -247,7 +247,7 @@ public final class ClusterMember {
         leave();
     }
 
-    /** Completes when a server has dismissed this member. */
+    /** Completes when a server has dismissed this member, or has made it leave without a word. */
     public CompletableFuture<Control.Dismiss> dismissal() {
         return dismissal.copy();
     }
@@ -315,6 +315,9 @@ public final class ClusterMember {
         Object reason = membership.reason();
         if (reason instanceof CoordinatedShutdown.ClusterLeavingReason$) {
             leaving = true;
+            dismissal.complete(new Control.Dismiss( // unless it has come
+                    ClusterException.NOT_FINISHED,
+                    "this member has missed the end of the run; the server's machine has the run's exit code"));
         } else if (membership.strayed() || reason instanceof CoordinatedShutdown.ClusterDowningReason$) {
             LOG.warn(
                     membership.strayed()

@@ -3,6 +3,7 @@ package laconic.cluster.member;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import akka.actor.Address;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Adapter;
@@ -159,6 +160,28 @@ class JoiningTest {
                     member.await();
                 });
             }
+        }
+    }
+
+    /** A server does that to a member that has not answered its dismissal. */
+    @Test
+    @Tag("long")
+    void aMemberThatIsMadeToLeaveWithoutADismissalHasNotFinished() throws Exception {
+        int port = Ports.reserve();
+        String seed = "127.0.0.1:" + port;
+        ActorSystem<Void> server = ActorSystems.create(
+                Behaviors.empty(),
+                AkkaSettings.member(Members.LONG_FAILURE_TIMEOUT, "server", "127.0.0.1", port, List.of(seed)));
+        try {
+            Cluster cluster = Cluster.get(Adapter.toClassic(server));
+            ClusterMember worker = start(MemberConfig.Role.WORKER, "127.0.0.1", 0, seed, ConfigFactory.empty());
+
+            cluster.leave(new Address("akka", server.name(), "127.0.0.1", worker.port()));
+
+            assertThat(worker.await()).as("the exit code of laconic node").isZero();
+            assertThat(worker.dismissal()).isCompletedWithValueMatching(dismiss -> dismiss.exitCode() == 3);
+        } finally {
+            server.terminate();
         }
     }
 
