@@ -184,6 +184,21 @@ def test_a_restarted_worker_is_refused(new_run):
     assert "cannot restore the counters" in run.errors[0]["error"]
 
 
+def test_the_others_go_on_when_a_worker_departs(new_run):
+    run = new_run(script(epoch=EVALUATION), workers=3, local_steps=1).start().train(1)
+    assert run.train(3, departing=[2]).departed == {2} and run.workers.pop(2).end() == 0
+    assert run.train().finish().codes == {0: 0, 1: 0} and not run.errors
+    first, second, _ = records(run.folder, "all")
+    assert first == second and first[0] == first[2] == [0, 1, 2, 3, 4, 5, 6, 7, 0, 1, 2, 3]
+    assert [len(each) for each in records(run.folder, "trained")[:2]] == [12, 12]
+    assert {each.partition(",")[0] for each in run.warnings} == {"Worker 2 is gone"}
+
+
+def test_a_worker_whose_script_ends_before_a_meeting_is_refused(new_run):
+    run = new_run(script(after="if toy.rank() == 0: accelerator.wait_for_everyone()")).start().train()
+    assert "worker 1 is at its end" in run.errors[0]["error"]
+
+
 def test_an_absent_worker_is_refused_before_the_first_step(new_run):
     run = new_run(script()).start(0).train()
     assert "worker 1 is absent" in run.errors[0]["error"] and not run.rounds

@@ -189,6 +189,7 @@ class AccelerateLoop(AccelerateMeetings):
     def _leave(self, leave: Method) -> None:
         """The run ends with the model that the script has, and may have saved. With a delay the last rounds would still move it."""
         loop = self.loop
+        loop.peers.offer_under("script ended", lambda: {"ended": True})
         self.count_step()
         if not self.is_common:
             loop.warn("After its last step the script had a worker's own model. Call accelerator.wait_for_everyone() there.")

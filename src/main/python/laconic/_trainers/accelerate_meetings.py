@@ -38,6 +38,7 @@ class AccelerateMeetings(TrainerLoop):
         self._turn = ExitStack()  # of `main_process_first`. It must end before this worker waits for the others.
         self._models: list[torch.nn.Module] = []
         self._met_at = self._meetings_in_a_row = 0
+        self._gone: set[int] = set()  # workers
 
     def is_prepared(self) -> bool:
         return bool(self._trained_models())
@@ -126,13 +127,24 @@ class AccelerateMeetings(TrainerLoop):
         here = f"{place} after step {self.steps}"
         found = self.meeting([here, value])
         for process, each in enumerate(found):
-            if not each or each[0] != here:
+            worker = process // group.current.size
+            if each[0] != here if each else not self._is_gone(worker):
                 self.refuse(
-                    f"worker {self.loop.sharing.worker} is at {here}, and worker {process // group.current.size} is"
-                    f" {f'at {each[0]}' if each else 'not there'}: as under accelerate launch, all workers must stay alive and"
-                    " make the same calls of the accelerator"
+                    f"worker {self.loop.sharing.worker} is at {here}, and worker {worker} is at {each[0] if each else 'its end'}:"
+                    " as under accelerate launch, all workers must make the same calls of the accelerator"
                 )
-        return [each[1] for each in found]
+        first = next(filter(None, found))  # It stands in for the absent ones, so all workers get the same values.
+        return [(each or first)[1] for each in found]
+
+    def _is_gone(self, worker: int) -> bool:
+        """Whether an absent worker has departed or died, in contrast to one whose script has ended. Warns once of that worker."""
+        if worker not in self._gone and not self.loop.peers.fetch(worker, "script ended"):
+            self._gone.add(worker)
+            self.loop.warn(
+                f"Worker {worker} is gone, and the others go on without its rows. In the accelerator's gather and reduce another"
+                " worker's values stand for its values, so an evaluation lacks its rows, too."
+            )
+        return worker in self._gone
 
 
 def _is_in_main_process(frame: FrameType | None) -> bool:
