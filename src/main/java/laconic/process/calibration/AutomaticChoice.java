@@ -1,5 +1,6 @@
 package laconic.process.calibration;
 
+import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.Locale;
 import java.util.Objects;
@@ -33,6 +34,16 @@ public record AutomaticChoice(int steps, int fragments, int bits) {
 
     private static final int STEPS_MAX = 1_000_000;
     private static final double OUTER_RATE_MAX = 1.5;
+
+    static final int BYTES = 3 * Integer.BYTES;
+
+    static AutomaticChoice read(ByteBuffer in) {
+        return new AutomaticChoice(in.getInt(), in.getInt(), in.getInt());
+    }
+
+    ByteBuffer write(ByteBuffer out) {
+        return out.putInt(steps).putInt(fragments).putInt(bits);
+    }
 
     /** The choice with the smallest messages, for slices of this length. */
     static AutomaticChoice smallest(int steps, int sliceLength) {

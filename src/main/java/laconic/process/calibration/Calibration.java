@@ -1,12 +1,14 @@
 package laconic.process.calibration;
 
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import laconic.compress.Compressor;
@@ -15,6 +17,7 @@ import laconic.node.Report;
 /**
  * Finds and follows the automatic settings while the loops train. Worker 0 leads: it collects the workers' times of the last rounds, asks
  * its {@link Chooser}, and tells all from which round on the new settings hold. If the calls of the leader stop, the next worker leads.
+ * A new leader keeps the choice of the last one, if any worker knows that choice.
  *
  * <p>The settings of a round never change once somebody has asked for them.
  */
@@ -35,7 +38,7 @@ public final class Calibration implements RoundSettings {
     private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(20);
 
     private static final int SCHEDULE_MAX = 64;
-    private static final int CALL_BYTES = 2 * Long.BYTES + 5 * Integer.BYTES;
+    private static final int CALL_BYTES = 2 * Long.BYTES + 2 * Integer.BYTES + AutomaticChoice.BYTES;
 
     private final int workers;
     /** The outer rate is that of so many workers. */
@@ -52,6 +55,9 @@ public final class Calibration implements RoundSettings {
 
     /** Null while this JVM follows. */
     private Chooser chooser;
+
+    /** The {@link Chooser#result} of the leader's last call. An empty call asks for it. */
+    private byte[] result = {};
 
     private int leader;
     /** The first round of the next measurement. */
@@ -130,34 +136,49 @@ public final class Calibration implements RoundSettings {
         }
     }
 
-    /** Later in a run the others have large messages, and must change before the first measurement. */
     private void lead(Worker worker, long round) {
         chooser = new Chooser(sliceLength);
         leader = worker.number();
-        change(newestRound + NOTICE_ROUNDS, AutomaticChoice.smallest(1, sliceLength));
-        measuredFrom = Math.max(round, schedule.lastKey());
+        measuredFrom = round;
         if (round > 0) {
-            measuredFrom = Math.max(measuredFrom, round + 1 + NOTICE_ROUNDS);
-            callAll(worker, measuredFrom, 0);
+            collect(callAll(worker, new byte[0]), results -> takeOver(worker, results));
         }
     }
 
-    private void measure(Worker worker, long from, long to) {
-        Chooser asking = chooser;
-        collecting = true;
-        measuredFrom = to;
-        List<CompletableFuture<byte[]>> replies = callAll(worker, from, (int) (to - from));
-        CompletableFuture.allOf(replies.toArray(CompletableFuture[]::new))
-                .thenRun(() -> onReplies(
-                        worker,
-                        asking,
-                        replies.stream().map(CompletableFuture::join).toList()));
+    /** Without a result a search begins. The others may have large messages, and must change before its first measurement. */
+    private void takeOver(Worker worker, List<byte[]> results) {
+        AutomaticChoice choice = results.stream()
+                .filter(each -> each != null && each.length == Chooser.RESULT_BYTES)
+                .findFirst()
+                .map(chooser::resume)
+                .orElse(AutomaticChoice.smallest(1, sliceLength));
+        change(newestRound + NOTICE_ROUNDS, choice);
+        measuredFrom = Math.max(schedule.lastKey(), newestRound + 1 + NOTICE_ROUNDS);
+        callAll(worker, measuredFrom, 0);
     }
 
-    private synchronized void onReplies(Worker worker, Chooser asking, List<byte[]> replies) {
-        collecting = false;
+    private void measure(Worker worker, long from, long to) {
+        measuredFrom = to;
+        collect(callAll(worker, from, (int) (to - from)), replies -> onTimes(worker, replies));
+    }
+
+    /** Passes the replies on, unless another worker leads by then. */
+    private void collect(List<CompletableFuture<byte[]>> replies, Consumer<List<byte[]>> then) {
+        Chooser asking = chooser;
+        collecting = true;
+        CompletableFuture.allOf(replies.toArray(CompletableFuture[]::new)).thenRun(() -> {
+            synchronized (this) {
+                collecting = false;
+                if (chooser == asking) {
+                    then.accept(replies.stream().map(CompletableFuture::join).toList());
+                }
+            }
+        });
+    }
+
+    private void onTimes(Worker worker, List<byte[]> replies) {
         Measurement measured = RecentTimes.combine(latest(), replies);
-        if (chooser != asking || Double.isNaN(measured.exchange())) {
+        if (Double.isNaN(measured.exchange())) {
             return;
         }
         AutomaticChoice next = chooser.next(measured);
@@ -175,15 +196,15 @@ public final class Calibration implements RoundSettings {
 
     /** Tells all workers the latest settings, and asks for their times of {@code count} rounds. */
     private List<CompletableFuture<byte[]>> callAll(Worker worker, long from, int count) {
-        byte[] argument = ByteBuffer.allocate(CALL_BYTES)
-                .putInt(leader)
-                .putLong(schedule.lastKey())
-                .putInt(latest().steps())
-                .putInt(latest().fragments())
-                .putInt(latest().bits())
-                .putLong(from)
-                .putInt(count)
-                .array();
+        result = chooser.result();
+        ByteBuffer out =
+                ByteBuffer.allocate(CALL_BYTES + result.length).putInt(leader).putLong(schedule.lastKey());
+        return callAll(
+                worker,
+                latest().write(out).putLong(from).putInt(count).put(result).array());
+    }
+
+    private List<CompletableFuture<byte[]>> callAll(Worker worker, byte[] argument) {
         return IntStream.range(0, workers)
                 .mapToObj(other -> worker.call(other, argument))
                 .toList();
@@ -191,14 +212,18 @@ public final class Calibration implements RoundSettings {
 
     @Override
     public synchronized byte[] answer(int worker, byte[] argument) {
+        if (argument.length == 0) {
+            return result;
+        }
         ByteBuffer in = ByteBuffer.wrap(argument);
         int caller = in.getInt();
         long begins = in.getLong();
-        AutomaticChoice choice = new AutomaticChoice(in.getInt(), in.getInt(), in.getInt());
+        AutomaticChoice choice = AutomaticChoice.read(in);
         if (caller < (chooser == null ? worker : leader)) {
             chooser = null;
             calledNanos = clock.getAsLong();
             silentRounds = 0;
+            result = Arrays.copyOfRange(argument, CALL_BYTES, argument.length);
             change(begins, choice);
         }
         return recent.getOrDefault(worker, new RecentTimes()).bytes(in.getLong(), in.getInt());

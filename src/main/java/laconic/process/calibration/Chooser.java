@@ -1,5 +1,7 @@
 package laconic.process.calibration;
 
+import java.nio.ByteBuffer;
+
 /**
  * Decides from one {@link Measurement} after the other which settings a run takes next.
  *
@@ -11,6 +13,8 @@ package laconic.process.calibration;
  */
 final class Chooser {
 
+    static final int RESULT_BYTES = 2 * Measurement.BYTES;
+
     /** The longest that a trial exchange can take, even if the last one was all transfer time. */
     private static final double TRIAL_SECONDS = 1;
 
@@ -18,6 +22,9 @@ final class Chooser {
     private static final double GROWTH_MIN = 2;
 
     private static final int TRIALS_MAX = 16;
+
+    /** A search ends after so many trials that were too large. On a lossy link it would else swing between small and large. */
+    private static final int RETREATS_MAX = 2;
 
     /** Another choice must lower the lateness by this factor to be worth a trial. */
     private static final double BETTER = 1.07;
@@ -37,8 +44,10 @@ final class Chooser {
     /** A step or an exchange has changed if it takes less than this share of its time at the choice. */
     private static final double SHORTER = 0.7;
 
-    /** A change is for good after so many measurements in a row. */
+    /** A change is for good after so many measurements in a row. Each new search doubles that, because losses look like changes. */
     private static final int PERSISTENT = 3;
+
+    private static final int PERSISTENT_MAX = 12;
 
     private enum Phase {
         SMALLEST,
@@ -57,7 +66,9 @@ final class Chooser {
     private AutomaticChoice announced;
     private double step = Double.NaN;
     private int trials;
+    private int retreats;
     private int changes;
+    private int persistent = PERSISTENT;
 
     Chooser(int sliceLength) {
         this.sliceLength = sliceLength;
@@ -65,6 +76,24 @@ final class Chooser {
 
     boolean hasChosen() {
         return phase == Phase.CHOSEN;
+    }
+
+    /** What another chooser needs to {@link #resume} the last finished search; empty during a search. */
+    byte[] result() {
+        return hasChosen()
+                ? chosen.write(smallest.write(ByteBuffer.allocate(RESULT_BYTES)))
+                        .array()
+                : new byte[0];
+    }
+
+    /** Takes over another chooser's {@link #result}, and returns its choice. */
+    AutomaticChoice resume(byte[] result) {
+        ByteBuffer in = ByteBuffer.wrap(result);
+        phase = Phase.CHOSEN;
+        smallest = Measurement.read(in);
+        chosen = Measurement.read(in);
+        announced = chosen.choice();
+        return announced;
     }
 
     /** The settings for the next rounds, after those of a measurement. */
@@ -78,7 +107,6 @@ final class Chooser {
         if (phase == Phase.SMALLEST) {
             phase = Phase.TRYING;
             smallest = now;
-            trials = 0;
             return proposal(larger == null ? now : larger);
         }
         larger = now;
@@ -86,7 +114,8 @@ final class Chooser {
         if (now.meeting() && (Double.isNaN(step) || isWorthTrying(proposal, now))) {
             return FEWER_FRAGMENTS * proposal.fragments() <= now.choice().fragments() ? proposal : now.choice();
         }
-        if (++trials < TRIALS_MAX && isWorthTrying(proposal, now)) {
+        if (++trials < TRIALS_MAX && retreats < RETREATS_MAX && isWorthTrying(proposal, now)) {
+            retreats += proposal.lateness() > now.choice().lateness() ? 1 : 0;
             return proposal;
         }
         phase = Phase.CHOSEN;
@@ -124,12 +153,14 @@ final class Chooser {
                 || now.exchangeShare() < SHORTER * chosen.exchangeShare() && gain > BETTER
                 || now.step() < SHORTER * chosen.step() && now.pauseShare() > TOLERANCE * AutomaticChoice.PAUSE_SHARE;
         changes = changed || gain > UNLIKE ? changes + 1 : 0;
-        if (changes < PERSISTENT) {
+        if (changes < persistent) {
             return now.choice();
         }
         phase = changed ? Phase.SMALLEST : Phase.TRYING;
         larger = now;
         trials = 0;
+        retreats = 0;
+        persistent = changed ? Math.min(2 * persistent, PERSISTENT_MAX) : persistent;
         return changed ? AutomaticChoice.smallest(now.choice().steps(), sliceLength) : proposal;
     }
 

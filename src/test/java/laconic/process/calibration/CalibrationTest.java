@@ -12,6 +12,7 @@ import laconic.compress.Identity;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the automatic settings on a model of two machines, whose exchange takes a latency plus its bits divided by the link's rate. */
 class CalibrationTest {
@@ -30,6 +31,8 @@ class CalibrationTest {
     private boolean stepless;
     /** An exchange takes up to this share more or less. */
     private double jitter;
+    /** This share of the exchanges takes a second longer, as after a lost packet. */
+    private double stalls;
 
     private final Random random = new Random(1);
     private final BitSet lost = new BitSet();
@@ -84,6 +87,7 @@ class CalibrationTest {
             disagreements += lost.get(0) || choice.equals(at(0)) ? 0 : 1;
             smallestRounds += choice.fragments() > 60_000 ? 1 : 0;
             double exchange = exchange(choice) * (1 + jitter * (2 * random.nextDouble() - 1));
+            exchange += stalls > 0 && random.nextDouble() < stalls ? 1 : 0;
             int steps = stepless ? 0 : Math.max(choice.steps(), (int) Math.ceil(exchange / step));
             longestExchange = Math.max(longestExchange, exchange);
             seconds += Math.max(exchange, steps * step);
@@ -241,11 +245,37 @@ class CalibrationTest {
     }
 
     @Test
-    void aLeaderThatReturnsFindsTheSameChoice() {
+    void aLeaderThatReturnsKeepsTheChoiceUntilTheLinkChanges() {
         AutomaticChoice before = train(60);
+        smallestRounds = 0;
+        lost.set(0);
+        assertThat(train(60)).as("while worker 1 leads").isEqualTo(before);
+        lost.clear();
         machines.set(0, machine());
 
-        assertThat(train(10)).isEqualTo(before);
+        assertThat(train(60)).isEqualTo(before);
+        assertThat(at(0)).isEqualTo(before);
+        assertThat(smallestRounds).isZero();
+        assertThat(announced).hasSize(1);
+        rate /= 10;
+        assertThat(linkShare(train(60))).isBetween(0.5, 0.92);
+    }
+
+    /** Every other exchange takes a second longer. A search has four rounds with the smallest messages. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3})
+    void aLossyLinkGetsItsChoiceSoonAndFewFurtherSearches(int seed) {
+        random.setSeed(7919 * seed + 13);
+        latency = 0.1;
+        jitter = 0.3;
+        stalls = 0.5;
+
+        train(70);
+        assertThat(announced).isNotEmpty();
+        smallestRounds = 0;
+        train(1800);
+
+        assertThat(smallestRounds).isLessThanOrEqualTo(4 * 4);
     }
 
     @Test
