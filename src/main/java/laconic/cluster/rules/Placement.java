@@ -323,7 +323,7 @@ public final class Placement<M, N> {
             roster.adopt(terms.n, recalling.tasks(), Math.max(1, terms.most));
             enter(Phase.HOSTING, SETUP_TIMEOUT, "the members did not get ready in time");
             if (terms.survives) { // Slots that a free member can host do not miss a round.
-                roster.assignUnhosted().forEach(this::host);
+                hostUnhosted();
             }
             beginIfHosted();
         }
@@ -340,6 +340,18 @@ public final class Placement<M, N> {
             reportWaiting("waiting for " + terms.least() + " members, " + here + " are here"
                     + (busy > 0 ? "; others are silent or have another run: " + busy : ""));
         }
+    }
+
+    /** A machine gets its former slots back if they are free, because it has their state on its disk. Its port may be new. */
+    private void hostUnhosted() {
+        roster.assignUnhosted((member, slot) ->
+                        machine(name.apply(member)).equals(machine(formerHosts.getOrDefault(slot, ""))))
+                .forEach(this::host);
+        roster.assignUnhosted((member, slot) -> true).forEach(this::host);
+    }
+
+    private static String machine(String hostPort) {
+        return hostPort.replaceFirst(":\\d+$", "");
     }
 
     private void host(Roster.Task<M> task) {
@@ -504,7 +516,7 @@ public final class Placement<M, N> {
             effects.begin();
         }
         if (phase == Phase.HOSTING || phase == Phase.RUNNING) {
-            roster.assignUnhosted().forEach(this::host);
+            hostUnhosted();
         }
         if (phase == Phase.HOSTING) {
             beginIfHosted();

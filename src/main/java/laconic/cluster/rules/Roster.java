@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 
 /**
@@ -130,9 +131,13 @@ public final class Roster<M> {
         return hosts.contains(null)
                 ? List.of()
                 : reachableMembers().stream()
-                        .filter(member -> !hosts.contains(member) && !declined.contains(member))
+                        .filter(this::isFree)
                         .skip(Math.max(0, most - hosts.size()))
                         .toList();
+    }
+
+    private boolean isFree(M member) {
+        return !hosts.contains(member) && !declined.contains(member);
     }
 
     /** Frees the slots of a member that refuses to host them. The member is not asked again. */
@@ -181,13 +186,15 @@ public final class Roster<M> {
         hosts.replaceAll(host -> member.equals(host) ? null : host);
     }
 
-    /** Gives unhosted blocks to reachable members that host nothing, one block each. */
-    List<Task<M>> assignUnhosted() {
+    /** Gives unhosted blocks to reachable members that host nothing, one block each. {@code fits} gets a block's first slot. */
+    List<Task<M>> assignUnhosted(BiPredicate<M, Integer> fits) {
         List<Task<M>> tasks = new ArrayList<>();
         for (M member : reachableMembers()) {
-            if (hosts.contains(null) && !hosts.contains(member) && !declined.contains(member)) {
-                hosts.set(hosts.indexOf(null), member);
-                tasks.add(task(member));
+            for (int b = 0; b < hosts.size(); b++) {
+                if (hosts.get(b) == null && isFree(member) && fits.test(member, from[b])) {
+                    hosts.set(b, member);
+                    tasks.add(task(member));
+                }
             }
         }
         return tasks;

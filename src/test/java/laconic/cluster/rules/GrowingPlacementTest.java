@@ -84,6 +84,19 @@ class GrowingPlacementTest extends RecordedEffects {
     }
 
     @Test
+    void machinesThatWereCutOffGetTheirOwnSlotsBackInAnyOrder() {
+        start(4, 4, 0);
+        members("a:1", "b:1", "c:1", "d:1");
+        members("a:1");
+        done.clear();
+        members("a:1", "d:2");
+        members("a:1", "a:2", "b:2", "d:2");
+        assertThat(done)
+                .filteredOn(each -> each.contains("returns"))
+                .containsExactly("d:2 returns as [3]", "b:2 returns as [1]", "a:2 returns as [2]");
+    }
+
+    @Test
     void missingWorkersAreNamedWithTheirFormerMembers() {
         start(2, 4, 0);
         members("a", "b");

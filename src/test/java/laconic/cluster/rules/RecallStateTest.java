@@ -28,7 +28,7 @@ class RecallStateTest {
         assertThat(roster.confirmedHosts()).containsExactly("a", "b");
         assertThat(roster.isComplete()).isFalse();
         assertThat(roster.confirmedSlots().stream()).containsExactly(0, 1, 3, 4);
-        assertThat(roster.assignUnhosted()).containsExactly(new Roster.Task<>("c", List.of(2)));
+        assertThat(roster.assignUnhosted((member, slot) -> true)).containsExactly(new Roster.Task<>("c", List.of(2)));
         roster.confirm("c");
         assertThat(roster.confirmedSlots().stream()).containsExactly(0, 1, 2, 3, 4);
     }

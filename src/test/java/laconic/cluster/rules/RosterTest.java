@@ -60,7 +60,7 @@ class RosterTest {
         present("a", "b", "c");
         roster.place(6, 6, false);
         Set.of("a", "b", "c").forEach(roster::confirm);
-        assertThat(roster.assignUnhosted()).isEmpty();
+        assertThat(roster.assignUnhosted((member, slot) -> true)).isEmpty();
 
         roster.update("worker", Set.of("a", "b", "c"), Set.of("a", "c"));
         assertThat(roster.lost()).as("an unreachable member is not lost").isEmpty();
@@ -69,14 +69,14 @@ class RosterTest {
         present("a", "c");
         assertThat(roster.lost()).containsExactly(task("b", 2, 3));
         assertThat(roster.lost()).isEmpty();
-        assertThat(roster.assignUnhosted()).isEmpty();
+        assertThat(roster.assignUnhosted((member, slot) -> true)).isEmpty();
 
         present("a", "c", "b2");
-        assertThat(roster.assignUnhosted()).containsExactly(task("b2", 2, 3));
+        assertThat(roster.assignUnhosted((member, slot) -> true)).containsExactly(task("b2", 2, 3));
         assertThat(roster.confirmedSlots()).isEqualTo(slots(0, 1, 4, 5));
         roster.confirm("b2");
         assertThat(roster.confirmedSlots()).isEqualTo(slots(0, 1, 2, 3, 4, 5));
-        assertThat(roster.assignUnhosted()).isEmpty();
+        assertThat(roster.assignUnhosted((member, slot) -> true)).isEmpty();
     }
 
     @Test
@@ -86,10 +86,10 @@ class RosterTest {
         present("a");
         roster.lost();
         present("a", "c");
-        assertThat(roster.assignUnhosted()).containsExactly(task("c", 2, 3));
+        assertThat(roster.assignUnhosted((member, slot) -> true)).containsExactly(task("c", 2, 3));
         roster.decline("c");
-        assertThat(roster.assignUnhosted()).isEmpty();
+        assertThat(roster.assignUnhosted((member, slot) -> true)).isEmpty();
         present("a", "c", "d");
-        assertThat(roster.assignUnhosted()).containsExactly(task("d", 2, 3));
+        assertThat(roster.assignUnhosted((member, slot) -> true)).containsExactly(task("d", 2, 3));
     }
 }
