@@ -4,13 +4,10 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import laconic.frame.CompositeBuffer;
 import laconic.frame.CompositeBufferReader;
 import laconic.frame.CompositeBufferWriter;
 
@@ -32,12 +29,6 @@ final class Link {
     static final int SMALL = Connection.RECORD;
 
     static final int BULK_CONNECTIONS_MAX = 32;
-
-    /** The bytes that may wait for busy receivers. One larger packet may wait alone. */
-    static final int WAITING_BYTES = 64 << 20;
-
-    /** A receiver that has stopped never takes its packets. */
-    private static final int TAKEN_SECONDS = 30;
 
     private static final int HEARTBEAT_MILLIS = 2000;
     private static final int SILENCE_MILLIS = 12_000;
@@ -61,8 +52,6 @@ final class Link {
     private final AtomicInteger bulkConnections = new AtomicInteger();
     private final BlockingQueue<Outgoing> small = new LinkedBlockingQueue<>(SMALL_QUEUE);
     private final BlockingQueue<Outgoing> large = new LinkedBlockingQueue<>(LARGE_QUEUE);
-    private final Semaphore smallRoom = new Semaphore(WAITING_BYTES);
-    private final Semaphore room = new Semaphore(WAITING_BYTES);
 
     /** Packets are queued until {@link #start}. */
     Link(String peer, long number, Connection control, Receiver receiver) {
@@ -170,7 +159,8 @@ final class Link {
     }
 
     /** This thread never waits for a receiver, because Akka's heartbeats pass here. It drops frames that have no room. */
-    private void readSmall() throws IOException {
+    private void readSmall() throws IOException, InterruptedException {
+        WaitingFrames waiting = new WaitingFrames();
         control.expectHeartbeats(SILENCE_MILLIS);
         DataInputStream in = control.in();
         while (true) {
@@ -179,11 +169,9 @@ final class Link {
                     in.readUTF(),
                     in.readUTF(),
                     control.readBytes(CONTROL_BYTES_MAX));
-            if (packet.kind() != Packet.Kind.FRAME) {
-                receiver.onPacket(this, packet, () -> {});
-            } else if (smallRoom.tryAcquire(packet.content().length() + 1)) {
-                receiver.onPacket(
-                        this, packet, releasing(smallRoom, packet.content().length() + 1));
+            Runnable taken = packet.kind() == Packet.Kind.FRAME ? waiting.admit(packet.content(), 0) : () -> {};
+            if (taken != null) {
+                receiver.onPacket(this, packet, taken);
             }
         }
     }
@@ -191,20 +179,11 @@ final class Link {
     private void readLarge() throws IOException, InterruptedException {
         DataInputStream in = new DataInputStream(bulk.input());
         CompositeBufferReader frames = new CompositeBufferReader(in, FRAME_BYTES_MAX);
+        WaitingFrames waiting = new WaitingFrames();
         while (true) {
             Packet packet = new Packet(
                     Connection.readKind(in, Packet.Kind.values()), in.readUTF(), in.readUTF(), frames.read());
-            CompositeBuffer content = packet.content();
-            int size = Math.min(WAITING_BYTES, content.length() - content.spared());
-            room.acquire(size);
-            receiver.onPacket(this, packet, releasing(room, size));
+            receiver.onPacket(this, packet, waiting.admit(packet.content(), Long.MAX_VALUE));
         }
-    }
-
-    private static Runnable releasing(Semaphore room, int size) {
-        CompletableFuture<Void> taken =
-                new CompletableFuture<Void>().completeOnTimeout(null, TAKEN_SECONDS, TimeUnit.SECONDS);
-        taken.thenRun(() -> room.release(size));
-        return () -> taken.complete(null);
     }
 }

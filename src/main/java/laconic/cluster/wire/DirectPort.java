@@ -189,10 +189,10 @@ public final class DirectPort implements Extension {
                         new DataInputStream(new BufferedInputStream(withHeartbeats(secured))),
                         to -> names.<TransportMessage>resolveActorRef(to)::tell);
                 while (true) {
-                    frames.deliver();
+                    frames.deliver(secured.getOutputStream());
                 }
             }
-        } catch (IOException e) {
+        } catch (IOException | InterruptedException e) {
             LOG.debug("a direct connection has ended", e);
         } finally {
             incoming.remove(socket);

@@ -3,11 +3,13 @@ package laconic.cluster.wire;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import laconic.cluster.site.WaitingFrames;
 import laconic.frame.CompositeBuffer;
 import laconic.frame.CompositeBufferReader;
 import laconic.frame.CompositeBufferWriter;
@@ -19,6 +21,9 @@ import laconic.frame.CompositeBufferWriter;
 final class DirectStream {
 
     private static final int NAMES = 256;
+
+    /** Smaller frames wait for their receiver without a limit, because counting them would slow down short rounds. */
+    private static final int LARGE = 1 << 17;
 
     private DirectStream() {}
 
@@ -53,6 +58,7 @@ final class DirectStream {
         private final CompositeBufferReader frames;
         private final Function<String, Consumer<TransportMessage>> actors;
         private final Map<Integer, Consumer<TransportMessage>> receivers = new HashMap<>();
+        private final WaitingFrames waiting = new WaitingFrames();
 
         /** @param actors finds a receiver by its name */
         Reader(DataInputStream in, Function<String, Consumer<TransportMessage>> actors) {
@@ -61,8 +67,12 @@ final class DirectStream {
             frames = new CompositeBufferReader(in, FrameSender.FRAME_BYTES_MAX);
         }
 
-        /** Reads the next frame, and passes it to its receiver. */
-        void deliver() throws IOException {
+        /**
+         * Reads the next frame, and passes it to its receiver. A large frame waits until the receivers have taken enough earlier ones.
+         *
+         * @param heartbeats gets a heartbeat for each second of that wait, so that the sender keeps the connection
+         */
+        void deliver(OutputStream heartbeats) throws IOException, InterruptedException {
             int index = in.readUnsignedByte();
             if (in.readBoolean()) {
                 receivers.put(index, actors.apply(in.readUTF()));
@@ -71,7 +81,13 @@ final class DirectStream {
             if (receiver == null) {
                 throw new IOException("a frame for the unnamed receiver " + index);
             }
-            receiver.accept(new TransportMessage.Direct(frames.read()));
+            CompositeBuffer frame = frames.read();
+            Runnable taken = frame.length() < LARGE ? () -> {} : waiting.admit(frame, 0);
+            while (taken == null) {
+                heartbeats.write(DirectPort.HEARTBEAT);
+                taken = waiting.admit(frame, LivenessDetector.HEARTBEAT_NANOS);
+            }
+            receiver.accept(new TransportMessage.Direct(frame, null, taken));
         }
     }
 }

@@ -54,10 +54,6 @@ public sealed interface TransportMessage extends Commands.Node, Commands.Run, Co
      */
     record Direct(CompositeBuffer frame, String site, Runnable taken) implements TransportMessage {
 
-        public Direct(CompositeBuffer frame) {
-            this(frame, null, () -> {});
-        }
-
         @Override
         public int size() {
             return frame.length() - frame.spared();

@@ -237,7 +237,7 @@ class SiteTest {
         JoinedSite site = join(invitation.token("127.0.0.1:" + first.port()), null);
         await().atMost(TIMEOUT).until(() -> site.isConnected(site.server()));
         Inbox inbox = inboxOf(first);
-        byte[] large = new byte[Link.WAITING_BYTES / 2];
+        byte[] large = new byte[WaitingFrames.BYTES_MAX / 2];
         for (int k = 0; k < 3; k++) {
             send(site, first, large.clone()); // One array would be sent once.
         }

@@ -8,6 +8,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -28,21 +29,50 @@ class DirectStreamTest {
     }
 
     @Test
-    void moreReceiversThanCachedNamesGetTheirOwnFrames() throws IOException {
+    void moreReceiversThanCachedNamesGetTheirOwnFrames() throws Exception {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DirectStream.Writer writer = new DirectStream.Writer(new DataOutputStream(bytes));
         List<String> sent = new ArrayList<>();
         for (int node : new Random(1).ints(3000, 1, 600).toArray()) {
             CompositeBuffer frame = CompositeBuffer.of(new byte[node]);
             writer.write("node-" + node, frame, () -> null);
-            sent.add("node-" + node + new TransportMessage.Direct(frame));
+            sent.add("node-" + node + new TransportMessage.Direct(frame, null, null));
         }
         List<String> got = new ArrayList<>();
         DirectStream.Reader reader = reader(bytes.toByteArray(), got);
         while (got.size() < sent.size()) {
-            reader.deliver();
+            reader.deliver(OutputStream.nullOutputStream());
         }
         assertThat(got).isEqualTo(sent);
+    }
+
+    /** Two frames of 24 MiB fit into 64 MiB. The receiver takes the first one when the sender gets a heartbeat. */
+    @Test
+    void aThirdLargeFrameWaitsWithHeartbeatsUntilTheReceiverTakesOne() throws Exception {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream(73 << 20);
+        DirectStream.Writer writer = new DirectStream.Writer(new DataOutputStream(bytes));
+        List<Runnable> waiting = new ArrayList<>();
+        List<Integer> waitingAtHeartbeats = new ArrayList<>();
+        for (int i = 0; i < 3; i++) {
+            writer.write("node", CompositeBuffer.of(new byte[24 << 20]), () -> null);
+        }
+        DirectStream.Reader reader = new DirectStream.Reader(
+                new DataInputStream(new ByteArrayInputStream(bytes.toByteArray())),
+                to -> message -> waiting.add(((TransportMessage.Direct) message).taken()));
+        OutputStream heartbeats = new OutputStream() {
+            @Override
+            public void write(int heartbeat) {
+                waitingAtHeartbeats.add(waiting.size());
+                waiting.get(0).run();
+            }
+        };
+
+        for (int i = 0; i < 3; i++) {
+            reader.deliver(heartbeats);
+        }
+
+        assertThat(waitingAtHeartbeats).containsExactly(2);
+        assertThat(waiting).hasSize(3);
     }
 
     @ParameterizedTest
@@ -52,7 +82,8 @@ class DirectStreamTest {
         "0001000161fffffffb, a part that did not come before"
     })
     void refusesWhatNoMemberWrites(String bytes, String reason) {
-        assertThatThrownBy(reader(HexFormat.of().parseHex(bytes), List.of())::deliver)
+        assertThatThrownBy(() ->
+                        reader(HexFormat.of().parseHex(bytes), List.of()).deliver(OutputStream.nullOutputStream()))
                 .isInstanceOf(IOException.class)
                 .hasMessage(reason);
     }
