@@ -275,6 +275,48 @@ class JoinRecoveryTest {
         assertThat(inside(states)).isEmpty();
     }
 
+    /** Worker 0 takes its last steps only when worker 1 is preparing its return. That preparation lasts until the run is over. */
+    @Test
+    void aWorkerLeavesInOrderAndGetsTheModelIfTheRunEndsDuringItsReturn() throws Exception {
+        PythonScripts.assumePython("torch");
+        String gates = """
+                from laconic._loop.recovery import Recovery
+                def wait_for(file):
+                    while not os.path.exists(file):
+                        time.sleep(0.05)
+                def prepare(self, request, original=Recovery.prepare):
+                    open("returning", "w").close()
+                    wait_for("final-0.txt")
+                    return original(self, request)
+                Recovery.prepare = prepare
+                """;
+        Files.writeString(
+                directory.resolve("train.py"),
+                LOOP.replace("torch.manual_seed(1)", gates + "torch.manual_seed(1)")
+                                .replace(
+                                        "time.sleep(0.02)",
+                                        "wait_for('returning') if step == 590 else time.sleep(0.02)")
+                        + "print(model.weight.tolist(), file=open(f'final-{run.rank}.txt', 'w'))\n");
+        Process server = server("train.py");
+        Process worker = worker("train.py");
+        awaitLines(() -> directory.resolve("steps-1.txt"), 100);
+
+        worker.destroy();
+        assertEndsWith(143, worker);
+        assertEndsWith(0, worker("train.py"), server);
+
+        assertThat(runs().get(0).resolve("log.txt"))
+                .content()
+                .contains("it was told to leave")
+                .doesNotContain("of the server was lost");
+        assertThat(runs().get(0).resolve("incidents.csv"))
+                .content()
+                .contains("slice_moved")
+                .doesNotContain("worker_returned");
+        assertThat(Files.readAllLines(directory.resolve("steps-0.txt"))).hasSize(600);
+        assertThat(directory.resolve("final-1.txt")).hasSameTextualContentAs(directory.resolve("final-0.txt"));
+    }
+
     @Test
     void oneServerContinuesAScriptAndRepeatsNoOutput() throws Exception {
         PythonScripts.assumePython("torch");

@@ -42,6 +42,9 @@ public final class LoopNode extends NodeWrapper {
     private TrainingLoop loop;
     private boolean refused;
     private boolean posting;
+    /** Whether a slice on another node has sent anything. No slice learns of a process that returns after the last round. */
+    private boolean knownToSlices;
+
     private volatile Chunks exported;
     /** Runs after each event. */
     private Runnable checkFinalModel = () -> {};
@@ -78,16 +81,18 @@ public final class LoopNode extends NodeWrapper {
     /** The host waits for the reply itself. A wait for the script alone may end before the reply is ready to be sent. */
     private CompletableFuture<byte[]> end(long rounds, boolean fromReplica) {
         CompletableFuture<Parameters> model = finalModel(rounds, fromReplica);
-        CompletableFuture<byte[]> reply = model.thenCompose(x -> end(x, rounds)).thenApply(ScriptExit::bytes);
+        CompletableFuture<byte[]> reply = model.thenCompose(x -> end(x, rounds));
         model.thenRun(() -> awaited(reply));
         return reply;
     }
 
-    private CompletableFuture<ScriptExit> end(Parameters x, long rounds) {
+    /** A worker that came too late to train or to get the model counts as missing, and does not fail the run. */
+    private CompletableFuture<byte[]> end(Parameters x, long rounds) {
         if (x == null) {
-            return loop.abort("the final model did not arrive");
+            return loop.abort("the final model did not arrive")
+                    .thenApply(exit -> loop.hasTrained() ? exit.bytes() : null);
         }
-        return loop.end(x, rounds, settings.checkpointsAtEnd());
+        return loop.end(x, rounds, settings.checkpointsAtEnd()).thenApply(ScriptExit::bytes);
     }
 
     /** The final model: this worker's replica if the model file was made from a replica, else the hub's. Null if it does not arrive. */
@@ -95,7 +100,8 @@ public final class LoopNode extends NodeWrapper {
         CompletableFuture<Ranges> own = new CompletableFuture<>();
         checkFinalModel = () -> {
             Ranges replica = fromReplica && !own.isDone() ? node.heldModel(rounds) : null;
-            if (replica != null || !fromReplica || !settings.sliced()) { // Else the slices have yet to send it.
+            boolean slicesWillSend = fromReplica && settings.sliced() && (knownToSlices || !settings.returning());
+            if (replica != null || !slicesWillSend) {
                 own.complete(replica);
             }
         };
@@ -147,6 +153,7 @@ public final class LoopNode extends NodeWrapper {
     public void onMessage(int from, Message message, Outbox out) {
         on(out, () -> {
             if (!calls.onMessage(from, message, out)) {
+                knownToSlices |= from != plan.hub();
                 link.note(from, message, false, out.nanos());
                 node.onMessage(from, message, this);
             }
