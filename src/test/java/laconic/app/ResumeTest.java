@@ -116,7 +116,8 @@ class ResumeTest {
                 .run();
         snapshots.removeIf(each -> each.states().contains(SavedState.NOTHING)); // A run stores only whole snapshots.
 
-        assertThat(whole.toString()).contains("returns to worker 1 in round " + snapshots.get(0).round());
+        assertThat(whole.toString())
+                .contains("returns to worker 1 in round " + snapshots.get(0).round());
         for (GlobalSnapshot snapshot : snapshots) {
             List<Report> rest = new ArrayList<>();
             simulator(trial, rest).from(snapshot).run();

@@ -49,7 +49,8 @@ record SliceBarrier(Barrier barrier, SliceServer server) implements RoundPolicy 
         }
         Verdict verdict = barrier.verdict(round, late);
         boolean allAnswered = !round.waiting().intersects(round.reachable());
-        // A worker that skips a round does not count, but has not failed. All may skip, because a slice's move ends their steps.
+        // A worker that skips a round does not count, but has not failed. All may skip, because a slice's move ends
+        // their steps.
         boolean skipped = (verdict == Verdict.HOPELESS || allAnswered && barrier.hasQuorumOfAnswers(round))
                 && !server.hasFailure(round.number());
         return skipped || overtaken && (late || allAnswered) ? Verdict.CLOSE : verdict;
