@@ -710,7 +710,7 @@
                 <jvmFlags>
                   <jvmFlag>-XX:-G1UseAdaptiveIHOP</jvmFlag>
                   <jvmFlag>-XX:InitiatingHeapOccupancyPercent=60</jvmFlag>
-                  <jvmFlag>--add-modules=jdk.incubator.vector</jvmFlag>
+                  <jvmFlag>--add-exports=java.base/jdk.internal.module=ALL-UNNAMED</jvmFlag>
                 </jvmFlags>
                 <user>10001:10001</user>
                 <workingDirectory>/var/lib/laconic</workingDirectory>

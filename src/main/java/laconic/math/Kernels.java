@@ -99,7 +99,7 @@ public interface Kernels {
     private static Kernels wide() {
         boolean measured =
                 System.getProperty("os.arch").equals("amd64") && ByteOrder.nativeOrder() == ByteOrder.LITTLE_ENDIAN;
-        if (!measured || ModuleLayer.boot().findModule("jdk.incubator.vector").isEmpty()) {
+        if (!measured || !loadsVectorModule()) {
             return PLAIN;
         }
         try {
@@ -109,6 +109,24 @@ public interface Kernels {
                     .invoke(null, PLAIN);
         } catch (ReflectiveOperationException e) {
             throw new LinkageError("laconic.math.WideKernels", e);
+        }
+    }
+
+    /**
+     * With {@code --add-modules} the JVM warns of an incubating module at its start, and no option turns that off. So the module is loaded
+     * as the JVM loads one for an agent. A layer of our own would not do: C2 inlines the vector classes only from the boot loader.
+     */
+    private static boolean loadsVectorModule() {
+        String name = "jdk.incubator.vector";
+        try {
+            Class.forName("jdk.internal.module.Modules")
+                    .getMethod("loadModule", String.class)
+                    .invoke(null, name);
+            return true;
+        } catch (
+                ReflectiveOperationException
+                        e) { // The launcher has not exported that class, or the JDK lacks the module.
+            return ModuleLayer.boot().findModule(name).isPresent();
         }
     }
 }

@@ -10,7 +10,7 @@ import java.util.Arrays;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Tests that the SIMD and scalar kernels give identical bits. It starts a JVM, since the vector module must be enabled at launch. */
+/** Tests that the SIMD and scalar kernels give identical bits. It starts a JVM, with the launcher's option for the vector module. */
 class WideKernelsTest {
 
     private static final String MODULE = "jdk.incubator.vector";
@@ -37,7 +37,7 @@ class WideKernelsTest {
         assumeTrue(System.getProperty("os.arch").equals("amd64"), "wide passes are for amd64");
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "--add-modules=" + MODULE,
+                        "--add-exports=java.base/jdk.internal.module=ALL-UNNAMED",
                         "-XX:TieredStopAtLevel=1",
                         "-cp",
                         System.getProperty("java.class.path"),
@@ -47,11 +47,12 @@ class WideKernelsTest {
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 
         assumeTrue(!output.endsWith("none\n"), "this processor has no AVX2");
-        assertThat(output).endsWith("compared 600\n");
+        assertThat(output).endsWith("compared 600\n").doesNotContain("WARNING");
     }
 
-    public static void main(String[] none) {
+    public static void main(String[] none) throws ClassNotFoundException {
         if (Kernels.WIDE == Kernels.PLAIN) {
+            Class.forName(MODULE + ".DoubleVector"); // The module must be loaded even so.
             System.out.print("none\n");
             return;
         }
