@@ -122,15 +122,19 @@ public record Run(
         return IntStream.range(0, gap.length).filter(i -> gap[i] <= target).findFirst();
     }
 
-    /** A field of the summary as text, a dash where it is absent. */
+    /** A field of the summary as text, a dash where it is absent. A fraction has six digits. */
     public String text(String key) {
-        Object value = summary.get(key);
+        return textOf(summary.get(key));
+    }
+
+    private static String textOf(Object value) {
         if (value instanceof BigDecimal number) {
-            return Decimal.exact(number.doubleValue());
+            boolean whole = number.stripTrailingZeros().scale() <= 0;
+            return whole ? Decimal.exact(number.doubleValue()) : NumberText.number(number.doubleValue(), 6);
         }
         if (value instanceof Map<?, ?> fields) {
             return fields.entrySet().stream()
-                    .map(field -> field.getKey() + " " + field.getValue())
+                    .map(field -> field.getKey() + " " + textOf(field.getValue()))
                     .collect(Collectors.joining(", "));
         }
         return value == null ? "–" : value.toString();

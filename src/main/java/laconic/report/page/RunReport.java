@@ -48,7 +48,7 @@ public final class RunReport {
                 + "</section>\n"
                 + peers(run)
                 + summary(run)
-                + Tables.experiment("Experiment", run.experiment(), true)
+                + Tables.experiment("Experiment", run.experiment(), false)
                 + "</main>\n";
         Page.write(file, run.name() + " – Laconic", body, runs, List.of(run.name()), loops.plots(), Column.ROUND.key());
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.data.Percentage.withPercentage;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -14,7 +15,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import laconic.experiment.Decimal;
 import laconic.node.Column;
 import laconic.report.directory.NumberText;
 import laconic.report.directory.Run;
@@ -49,7 +49,7 @@ public class RunReportTest {
                 .contains("<h1>a9a-mcm</h1>", "method <b>mcm</b>", "189.6 Mbit", "9f86d081884c7d65", "2346")
                 .contains("<dd>" + NumberText.number(run.last(Column.GAP), 4) + "</dd>")
                 .contains("data = &quot;a9a.txt.gz&quot;")
-                .contains("<td>" + Decimal.exact(run.last(Column.LOSS)) + "</td>");
+                .contains("<td>" + NumberText.number(run.last(Column.LOSS), 6) + "</td>");
         JsonNode columns = data(html).get("runs").get(0).get("columns");
         assertThat(columns.get("gap").size()).isEqualTo(501);
         assertThat(columns.get("gap").get(250).doubleValue())
@@ -60,6 +60,18 @@ public class RunReportTest {
         assertThat(data(html).get("x").toString())
                 .isEqualTo("[\"round\",\"total_bits\",\"bits_per_worker\",\"epochs\",\"up_bits\",\"down_bits\","
                         + "\"theory_bits\",\"wire_bytes\",\"time_s\"]");
+    }
+
+    @Test
+    void roundsTheFractionsOfTheSummary() throws IOException {
+        Run sample = SampleRuns.run(directory.resolve("run"), SampleRuns.MCM);
+        Map<String, Object> summary = new LinkedHashMap<>(sample.summary());
+        summary.put("train_share", new BigDecimal("0.93681368960184045"));
+        summary.put("up_bits", new BigDecimal("123456789"));
+        summary.put("best_model", Map.of("value", new BigDecimal("2.718281828459045")));
+
+        assertThat(page(new Run("a", "gd", 1, sample.rounds(), summary, "")))
+                .contains("<td>0.936814</td>", "<td>123456789</td>", "<td>value 2.71828</td>");
     }
 
     @Test
