@@ -128,8 +128,7 @@ final class JoinCommand extends Subcommand {
             try {
                 elected.bind(settings.address());
             } catch (BindException e) {
-                return hostWorkers(
-                        ClusterMember.start(settings.worker(), Version.text(), workers), new CompletableFuture<>());
+                return hostWorkers(place.server(), new CompletableFuture<>());
             }
             try (JoinState state = JoinState.open(checked, members, out, anew)) {
                 return serve(checked, members.grows() && leavesSharesOpen(checked), state);
@@ -196,7 +195,7 @@ final class JoinCommand extends Subcommand {
             prepareWorkers(experiment(List.of()), settings.worker());
             check.require(first);
             workers.in(joined);
-            return hostWorkers(ClusterMember.start(settings.worker(), Version.text(), workers), joined.refusal());
+            return hostWorkers(token.address(), joined.refusal());
         }
     }
 
@@ -252,6 +251,10 @@ final class JoinCommand extends Subcommand {
      * @param choosesSlices whether the slices follow the machines that are there, and with a token their links
      */
     private int serve(Experiment checked, boolean choosesSlices, JoinState state) throws Exception {
+        notices.accept(JoinLog.open(settings.worker().recovery().workers()));
+        if (site == null) {
+            notices.accept("this machine runs a server at " + settings.seed() + ", and looks for its cluster");
+        }
         workers.besideServer();
         // The script starts while the cluster forms.
         CompletableFuture<Experiment> complete = CompletableFuture.supplyAsync(
@@ -269,6 +272,7 @@ final class JoinCommand extends Subcommand {
         try {
             MemberConfig beside = settings.workerBesideServer();
             own = ClusterMember.start(beside, Version.text(), workers);
+            notices.accept("this machine has joined as the first member" + hub.pageRemark());
             hubs.assignFirstWorkers(List.of(beside.host() + ":" + own.port()));
             if ((choosesSlices || members.grows()) && !state.isResumed()) {
                 hubs.assignFirstWorkers(awaitMembers(hub, hubs.firstMembers(), complete));
@@ -321,7 +325,7 @@ final class JoinCommand extends Subcommand {
                 told = here.size();
                 came = System.nanoTime();
                 if (told < members.min()) {
-                    notices.accept("waiting for " + members.min() + " members, " + told + " are here");
+                    notices.accept(Roster.waiting(members.min(), told));
                 }
             }
             boolean settled = here.size() >= members.max() || System.nanoTime() - came > NEXT_MEMBER_TIMEOUT.toNanos();
@@ -426,8 +430,12 @@ final class JoinCommand extends Subcommand {
     }
 
     /** Hosts workers until the server dismisses this member or is unreachable for too long, or until {@code refusal} gives a sentence. */
-    private int hostWorkers(ClusterMember member, CompletableFuture<String> refusal) throws Exception {
+    private int hostWorkers(String server, CompletableFuture<String> refusal) throws Exception {
+        notices.accept(JoinLog.open(settings.worker().recovery().workers()));
+        notices.accept("this machine looks for its cluster at " + server);
+        ClusterMember member = ClusterMember.start(settings.worker(), Version.text(), workers);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> leave(member), "laconic-leave"));
+        notices.accept("this machine has joined; the server's machine shows the progress");
         CompletableFuture<Control.Dismiss> dismissal = member.dismissal();
         refusal.thenAccept(sentence -> dismissal.complete(new Control.Dismiss(ExitCodes.UNFINISHED, sentence)));
         CompletableFuture<Integer> end =
@@ -448,6 +456,9 @@ final class JoinCommand extends Subcommand {
         if (dismissal.isDone() && dismissal.join().exitCode() != ExitCodes.DONE) {
             throw new ClusterException(
                     dismissal.join().exitCode(), dismissal.join().reason());
+        }
+        if (dismissal.isDone()) {
+            notices.accept("the run has ended; the server's machine has the result");
         }
         return code;
     }

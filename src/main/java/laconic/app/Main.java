@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.util.List;
+import laconic.app.terminal.TerminalLog;
 import laconic.cluster.protocol.ClusterException;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Settings;
@@ -60,10 +61,11 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] arguments) {
-        System.exit(execute(
-                new PrintWriter(System.out, true, StandardCharsets.UTF_8),
-                new PrintWriter(System.err, true, StandardCharsets.UTF_8),
-                arguments));
+        PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
+        if (arguments.length > 0 && arguments[0].matches("run|resume|join|submit")) {
+            TerminalLog.install(err);
+        }
+        System.exit(execute(new PrintWriter(System.out, true, StandardCharsets.UTF_8), err, arguments));
     }
 
     static CommandLine commandLine() {

@@ -161,12 +161,16 @@ record RunFolder(Path path, boolean made, boolean fresh) {
 
     /** A new directory {@code runs/NAME-TIMESTAMP}. */
     static RunFolder named(String name, Clock clock) {
-        String stem = name + "-" + STAMP.format(clock.instant().atZone(ZoneOffset.UTC));
+        String stem = name + "-" + stamp(clock);
         Path path = RUNS.resolve(stem);
         for (int k = 2; Files.exists(path); k++) {
             path = RUNS.resolve(stem + "-" + k);
         }
         return at(path);
+    }
+
+    static String stamp(Clock clock) {
+        return STAMP.format(clock.instant().atZone(ZoneOffset.UTC));
     }
 
     Path scriptOutput() {

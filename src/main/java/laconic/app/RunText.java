@@ -2,7 +2,6 @@ package laconic.app;
 
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -34,6 +33,7 @@ final class RunText {
     private final Set<String> shown = new HashSet<>();
     private final Set<String> devices = new HashSet<>();
     private boolean understood;
+    private String timeRemark = "";
 
     /** @param experiment as requested, before assembly */
     RunText(Experiment experiment, RunFolder folder, ShowOptions options, PrintWriter out, PrintWriter err) {
@@ -46,16 +46,15 @@ final class RunText {
 
     void introduce(Trial trial) throws IOException {
         Experiment resolved = trial.experiment();
-        out.println(resolved.name() + ": " + resolved.methodName() + " on " + resolved.problemName() + ", " + trial.n()
-                + (resolved.gossips() ? " peers" : " workers") + ", d = " + trial.dimension() + ", seed "
-                + resolved.seed());
+        out.println(trial.headline());
         trial.notes().forEach(note -> out.println("  " + note));
         trial.warnings().forEach(note -> out.println("  " + note));
         if (resolved.workersMin() < trial.n()) {
             out.println("  " + absence(resolved));
         }
-        if (Files.exists(folder.scriptOutput())) {
-            out.println("  the script's output is in " + folder.scriptOutput());
+        if (resolved.hasScript()) {
+            out.println("  the script's output is in " + folder.scriptOutput()
+                    + ", and the run's log in log.txt beside it");
             Warning.ofScript(folder.path()).forEach(each -> out.println("  " + each.text()));
         }
         if (!resolved.faults().none()) {
@@ -72,6 +71,11 @@ final class RunText {
                         ? "An absent worker's batches are skipped: with " + least + " workers an epoch trains "
                                 + Math.round(100.0 * least / all) + " % of the rows"
                         : "An absent worker's data are left out");
+    }
+
+    /** Notes that the run's clock has started again with this process. */
+    void onClockRestart() {
+        timeRemark = " since it was continued";
     }
 
     /** Prints a script's output, but not to standard output under {@code --json}. */
@@ -122,18 +126,9 @@ final class RunText {
         if (!options.quiet()) {
             String end = finished == null
                     ? "ended because nothing was left to happen"
-                    : switch (finished.outcome()) {
-                        case STOPPED ->
-                            Report.Finished.isTrainedToEnd(finished.reason())
-                                    ? "finished"
-                                    : finished.isDeserted()
-                                            ? "stopped because " + finished.reason() + ","
-                                            : "stopped by " + finished.reason();
-                        case DIVERGED -> "diverged: " + finished.reason();
-                        case FAILED -> "failed: " + finished.reason();
-                    };
+                    : finished.ending() + (finished.ending().startsWith("stopped because") ? "," : "");
             boolean diverged = finished != null && finished.outcome() == Report.Outcome.DIVERGED;
-            String computed = Units.seconds(seconds);
+            String computed = Units.seconds(seconds) + timeRemark;
             out.println(end
                     + (diverged ? " in " : " after " + Math.max(row.round(), recorder.modelRound()) + " rounds in ")
                     + (virtual ? Units.seconds(row.get(Column.TIME_S)) + " of virtual time, computed in " : "")
@@ -146,9 +141,10 @@ final class RunText {
                 out.println("  " + String.join(", ", LoopText.parts(loops, Double.NaN)));
                 loops.findings().forEach(each -> out.println("  " + each));
             }
-            out.println("  "
-                    + String.join(
-                            ", ", result(recorder, diverged, !loops.lines().isEmpty())));
+            List<String> result = result(recorder, diverged, !loops.lines().isEmpty());
+            if (!result.isEmpty()) {
+                out.println("  " + String.join(", ", result));
+            }
             if (recorder.setbacks().rowsSentence() != null) {
                 out.println("  " + recorder.setbacks().rowsSentence());
             }
@@ -181,7 +177,12 @@ final class RunText {
         if (!Double.isNaN(row.get(Column.ACCURACY))) {
             parts.add(String.format(Locale.ROOT, "accuracy %.2f %%", 100 * row.get(Column.ACCURACY)));
         }
-        parts.add(Units.bits(row.totalBits()));
+        // A run in slices that gives up has counted its bits only until the last evaluation.
+        if (row.round() >= recorder.modelRound()) {
+            parts.add(Units.bits(row.totalBits()));
+        } else if (row.round() > 0) {
+            parts.add(Units.bits(row.totalBits()) + " until round " + row.round());
+        }
         if (!recorder.digest().isEmpty()) {
             parts.add("digest " + recorder.digest());
         }

@@ -138,6 +138,9 @@ final class Training {
                 if (!options.quiet() && !JoinState.isIn(folder)) { // A joined run is past its last row.
                     out.println(run.round() < 0 ? "reading all rows again" : "continuing after round " + run.round());
                 }
+                if (JoinState.isIn(folder) && trial.slices() != null && run.round() <= 0) {
+                    text.onClockRestart(); // The hub of slices takes its time from the last row.
+                }
                 return follow(run, trial, resumed);
             }
         });
@@ -289,6 +292,9 @@ final class Training {
         }
         Experiment resolved = trial.experiment();
         progress = new ProgressLine(err, ProgressLine.onTerminal(), resolved.stop(), waitReason(resolved), virtual);
+        if (resolved.hasLoop() && !virtual) {
+            progress.awaitLoops();
+        }
         if (!options.quiet()) {
             text.introduce(trial);
         }

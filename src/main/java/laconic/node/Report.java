@@ -264,6 +264,16 @@ public sealed interface Report {
             return outcome == Outcome.STOPPED && reason.contains(LEFT);
         }
 
+        /** How the run has ended, for its user: "finished", "stopped by rounds". */
+        public String ending() {
+            return switch (outcome) {
+                case STOPPED ->
+                    isTrainedToEnd(reason) ? "finished" : (isDeserted() ? "stopped because " : "stopped by ") + reason;
+                case DIVERGED -> "diverged: " + reason;
+                case FAILED -> "failed: " + reason;
+            };
+        }
+
         /** Whether the run was cancelled. */
         public boolean cancelled() {
             return outcome == Outcome.FAILED && reason.equals(CANCELLED);

@@ -32,7 +32,7 @@ final class ChildProcesses implements ProcessSource {
 
     private static final int IDLE_POLLS_MAX = 12;
     private static final int SIGNALS = 128;
-    private static final Logger LOG = LoggerFactory.getLogger("laconic.process");
+    private static final Logger LOG = LoggerFactory.getLogger("laconic.notice");
     private static final String PYTHON_HINT = "LACONIC_PYTHON can name another Python";
 
     private final Script script;
@@ -187,7 +187,7 @@ final class ChildProcesses implements ProcessSource {
                 polls < EXIT_POLLS_MAX && idlePolls < IDLE_POLLS_MAX && !endsWithin(EXIT_GRACE_SECONDS);
                 polls++) {
             if (polls == 0) {
-                LOG.warn("the training is over; waiting for {} to end", this);
+                LOG.info("waiting for {} to exit", this);
             }
             long now = activityCounter();
             idlePolls = now == signs ? idlePolls + 1 : 0;

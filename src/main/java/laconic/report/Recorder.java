@@ -101,9 +101,7 @@ public final class Recorder implements Consumer<Report> {
             TopologyFile.of(trial.mixing()).write(directory.resolve("topology.json"));
         }
         Experiment experiment = trial.experiment();
-        log("laconic " + Version.text() + ", Java " + Runtime.version() + ": " + experiment.name() + ", "
-                + experiment.methodName() + " on " + experiment.problemName() + ", " + trial.n() + " workers, d = "
-                + trial.dimension() + ", seed " + experiment.seed());
+        log("laconic " + Version.text() + ", Java " + Runtime.version() + ": " + trial.headline());
         for (String note : trial.notes()) {
             log(note);
         }

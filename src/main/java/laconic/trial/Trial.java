@@ -247,6 +247,11 @@ public record Trial(
         return OptionalDouble.of(taken / all * share * localSteps());
     }
 
+    /** Names the run, what it trains, its size and its seed, in one line. */
+    public String headline() {
+        return TrialNotes.headline(experiment, n(), dimension());
+    }
+
     /** The numbers that were computed, one sentence each, such as {@code step = 0.21 (theory: 1/L with L = 4.7, n = 20)}. */
     public List<String> notes() {
         return TrialNotes.computed(experiment, sharedProblem, script, memory, optimumNote);

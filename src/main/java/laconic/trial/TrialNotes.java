@@ -25,6 +25,15 @@ final class TrialNotes {
 
     private TrialNotes() {}
 
+    /** As {@link Trial#headline}. A loop has its own optimizer, which the method's name would hide. */
+    static String headline(Experiment experiment, int n, int dimension) {
+        boolean script = experiment.hasScript();
+        return experiment.name() + ": " + (experiment.hasLoop() ? "" : experiment.methodName() + " on ")
+                + (script ? experiment.script().getFileName() : experiment.problemName()) + ", " + n
+                + (experiment.gossips() ? " peers, " : " workers, ")
+                + (script ? dimension + " parameters" : "d = " + dimension) + ", seed " + experiment.seed();
+    }
+
     /** As {@link Trial#notes}. */
     static List<String> computed(
             Experiment experiment, Problem problem, ScriptModel script, MemoryPlan memory, String optimumNote) {
@@ -57,8 +66,10 @@ final class TrialNotes {
                     + " in the loss");
         }
         double optimum = experiment.optimum().value();
-        notes.add(
-                "optimum = " + (Double.isNaN(optimum) ? "unknown" : Decimal.exact(optimum)) + " (" + optimumNote + ")");
+        if (!Double.isNaN(optimum) || !experiment.hasScript()) { // Nobody expects the optimum of a script's model.
+            notes.add("optimum = " + (Double.isNaN(optimum) ? "unknown" : Decimal.exact(optimum)) + " (" + optimumNote
+                    + ")");
+        }
         return notes;
     }
 

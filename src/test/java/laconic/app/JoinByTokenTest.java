@@ -118,7 +118,7 @@ class JoinByTokenTest {
         awaitMoreRounds();
         members.get(2).destroyForcibly().waitFor();
         join(2, token);
-        await().atMost(TIMEOUT).until(() -> log(2).contains("which are returning"));
+        await().atMost(TIMEOUT).until(() -> log(2).contains("a new or returning worker"));
         awaitMoreRounds();
         members.get(0).destroyForcibly().waitFor();
         assertThat(invite()).isEqualTo(token);

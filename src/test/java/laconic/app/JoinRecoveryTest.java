@@ -122,6 +122,11 @@ class JoinRecoveryTest {
         return join("worker", Map.of(), words);
     }
 
+    /** The file that the first line of a member's output names. */
+    private Path fileLog(String name) throws IOException {
+        return Path.of(log(name).lines().findFirst().orElseThrow().replace("this machine's log is ", ""));
+    }
+
     private String log(String name) throws IOException {
         return Files.readString(directory.resolve(name + ".log"));
     }
@@ -164,6 +169,24 @@ class JoinRecoveryTest {
                 .isEqualTo(RunDirectory.read(simulated).summary().get("digest"));
         assertThat(run.resolve("model.npz")).exists();
         assertThat(run.resolve("checkpoint")).doesNotExist();
+    }
+
+    @Test
+    void aHealthyRunPrintsNoLogLines() throws Exception {
+        assertEndsWith(0, server("mine.conf"), worker("mine.conf"));
+
+        assertThat(log("server")).doesNotContain("INFO", "WARN", "error:", "node", "returning");
+        List<String> lines = log("worker")
+                .lines()
+                .filter(line -> !line.startsWith("still waiting: "))
+                .toList();
+        assertThat(lines.subList(1, lines.size()))
+                .containsExactlyInAnyOrder(
+                        "this machine looks for its cluster at 127.0.0.1:" + port,
+                        "this machine has joined; the server's machine shows the progress",
+                        "this machine runs workers 2 to 3",
+                        "the run has ended; the server's machine has the result");
+        assertThat(fileLog("worker")).content().contains("INFO", "released workers 2 to 3");
     }
 
     @Test
@@ -214,6 +237,7 @@ class JoinRecoveryTest {
         assertThat(log("server"))
                 .containsPattern("it waits until \\d\\d:\\d\\d:\\d\\d .* for workers \\[1] of 127.0.0.1:")
                 .contains("the same laconic join on each machine continues it")
+                .contains(", which ran worker 1, has left")
                 .doesNotContain("participation.deadline");
 
         assertEndsWith(0, server("--strict", "mine.conf"), worker("mine.conf"));
@@ -240,7 +264,7 @@ class JoinRecoveryTest {
                 server("--new", "mine.conf"),
                 join("worker", Map.of("LACONIC_PORT", "" + own, "LACONIC_METRICS_PORT", "" + page), "mine.conf"));
 
-        assertThat(log("worker")).contains("a worker at 127.0.0.1:" + own, "http://127.0.0.1:" + page);
+        assertThat(fileLog("worker")).content().contains("a worker at 127.0.0.1:" + own, "http://127.0.0.1:" + page);
         assertThat(runs()).hasSize(2);
         assertThat(runs().get(0).resolve("summary.json")).doesNotExist();
         assertHasTheSimulatorsDigest(runs().get(1));
@@ -262,7 +286,7 @@ class JoinRecoveryTest {
         assertEndsWith(0, server("train.py"), worker("train.py"));
 
         assertThat(log("server"))
-                .contains("All workers were lost. The run returns to their checkpoint")
+                .contains("All workers were lost. The run returns to their checkpoint", " since it was continued")
                 .containsPattern("error (0\\.00|\\S+e-)");
         for (String file : List.of("steps-0.txt", "steps-1.txt")) {
             List<String> steps = Files.readAllLines(directory.resolve(file));

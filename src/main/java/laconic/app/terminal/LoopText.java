@@ -18,16 +18,23 @@ public final class LoopText {
      * @param loss of the last evaluation; NaN for none
      */
     public static List<String> parts(LoopProgress loops, double loss) {
+        List<String> parts = position(loops, loss);
+        double tokens = loops.sum(Field.TOKENS_PER_S);
+        double rate = Double.isNaN(tokens) ? loops.sum(Field.SAMPLES_PER_S) : tokens;
+        add(parts, (rate < 100 ? "%.3g " : "%.0f ") + (Double.isNaN(tokens) ? "samples/s" : "tokens/s"), rate);
+        // The two overlap, because updates travel while the workers train.
+        add(parts, "trains %.0f%% of the time", 100 * loops.mean(Field.TRAIN_SHARE));
+        add(parts, "link load %.0f%%", 100 * loops.max(Field.LINK_BUSY_SHARE));
+        return parts;
+    }
+
+    /** Those of the {@link #parts} that stay true while the loops stand still. */
+    static List<String> position(LoopProgress loops, double loss) {
         List<String> parts = new ArrayList<>();
         add(parts, "step %.0f", loops.min(Field.STEP));
         add(parts, "epoch %.2f", loops.min(Field.EPOCH));
         add(parts, "loss %.4g", loops.mean(Field.TRAIN_LOSS));
         add(parts, "eval %.4g", Double.isNaN(loss) ? loops.mean(Field.VALIDATION_LOSS) : loss);
-        double tokens = loops.sum(Field.TOKENS_PER_S);
-        double rate = Double.isNaN(tokens) ? loops.sum(Field.SAMPLES_PER_S) : tokens;
-        add(parts, (rate < 100 ? "%.3g " : "%.0f ") + (Double.isNaN(tokens) ? "samples/s" : "tokens/s"), rate);
-        add(parts, "training %.0f%%", 100 * loops.mean(Field.TRAIN_SHARE));
-        add(parts, "link %.0f%%", 100 * loops.max(Field.LINK_BUSY_SHARE));
         return parts;
     }
 

@@ -10,6 +10,7 @@ import java.util.stream.DoubleStream;
 import laconic.metrics.StopProgress;
 import laconic.node.Column;
 import laconic.node.LoopProgress;
+import laconic.node.LoopProgress.Field;
 import laconic.node.Report;
 import laconic.node.Row;
 import laconic.node.Stop;
@@ -29,6 +30,11 @@ public final class ProgressLine implements Consumer<Report> {
     private static final double RECENT_SHARE = 0.02;
     /** Below this fraction of the run no remaining time is estimated. */
     private static final double LEAST_SHARE = 1e-3;
+
+    /** Loops stand still if they have made no step for so long, and for the time of so many steps. */
+    private static final double STILL_SECONDS = 10;
+
+    private static final double STILL_STEPS = 3;
 
     private static final String CLEAR = "\r\u001b[K";
 
@@ -52,9 +58,14 @@ public final class ProgressLine implements Consumer<Report> {
     private long stalledSince;
     private Row row;
     private LoopProgress loops = LoopProgress.NONE;
+    /** The newest report of the loops, and the first one that had its steps. */
+    private LoopProgress reported = LoopProgress.NONE;
+
+    private LoopProgress stepped = LoopProgress.NONE;
     /** The beginnings of the {@link LoopProgress#findings} that have been printed. */
     private final Set<String> findings = new HashSet<>();
 
+    private boolean onlyLoops;
     private boolean line;
     private Report.Incident declined;
     private boolean declinePrinted;
@@ -74,6 +85,11 @@ public final class ProgressLine implements Consumer<Report> {
         this.terminal = terminal;
         this.stop = stop;
         approach = new StopProgress(stop);
+    }
+
+    /** Prints no rounds before the loops' first report. */
+    public synchronized void awaitLoops() {
+        onlyLoops = true;
     }
 
     /** Whether standard input and output are a terminal. */
@@ -96,6 +112,10 @@ public final class ProgressLine implements Consumer<Report> {
             return;
         }
         loops = loops.after(report);
+        if (report instanceof Report.Script script) {
+            reported = LoopProgress.parse(script.text());
+            stepped = reported.sum(Field.STEP) == stepped.sum(Field.STEP) ? stepped : reported;
+        }
         long now = System.nanoTime();
         boolean first = started == 0;
         approach.accept(report);
@@ -118,7 +138,7 @@ public final class ProgressLine implements Consumer<Report> {
             newer = from;
             shown = now;
         }
-        if (now - shown >= interval(now)) {
+        if (now - shown >= interval(now) && !(onlyLoops && loops.lines().isEmpty())) {
             shown = now;
             show(seconds(now));
         }
@@ -165,11 +185,16 @@ public final class ProgressLine implements Consumer<Report> {
         out.flush();
     }
 
-    private String ofLoops(double seconds) {
+    String ofLoops(double seconds) {
         LoopProgress now = loops.merged();
         now.findings().stream()
                 .filter(each -> findings.add(each.substring(0, each.indexOf(':'))))
                 .forEach(each -> out.println((line ? CLEAR : "") + each));
+        double still = reported.max(Field.TIME_S) - stepped.max(Field.TIME_S);
+        if (still >= STILL_SECONDS && !(still < STILL_STEPS * now.max(Field.STEP_S))) {
+            return String.join("  ", LoopText.position(now, LoopProgress.evaluatedLoss(row))) + "  no step for "
+                    + Units.seconds(still);
+        }
         double left = DoubleStream.of(
                         loops.secondsLeft(), approach.nearest(seconds).left(seconds))
                 .filter(Double::isFinite)
@@ -237,11 +262,11 @@ public final class ProgressLine implements Consumer<Report> {
         }
     }
 
-    /** A printer of status messages. */
+    /** A printer of status messages. On a terminal a message replaces the progress line, which then reappears below. */
     public static Consumer<String> notices(boolean quiet, PrintWriter err) {
         return notice -> {
             if (!quiet) {
-                err.println(notice);
+                err.println(onTerminal() ? CLEAR + notice : notice);
                 err.flush();
             }
         };

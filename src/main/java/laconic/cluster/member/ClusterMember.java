@@ -33,6 +33,7 @@ import laconic.metrics.NodeMetrics;
 import laconic.store.RunLogs;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Runs one member of a cluster in this JVM: a server, or a host of workers or peers. If the other members remove it after a partition or a
@@ -47,6 +48,7 @@ public final class ClusterMember {
     private static final int KNOWN_TIMEOUT_FACTOR = 10;
 
     private static final Logger LOG = LoggerFactory.getLogger("laconic.cluster");
+    private static final Logger NOTICES = LoggerFactory.getLogger("laconic.notice");
 
     private final MemberConfig config;
     private final Program.Assembler assembler;
@@ -167,6 +169,7 @@ public final class ClusterMember {
         Duration next = limit.compareTo(DIAGNOSE_AFTER) < 0 ? limit : DIAGNOSE_AFTER;
         boolean known = false;
         Set<Finding> logged = new HashSet<>();
+        Set<Finding> shown = new HashSet<>();
         while (!membership.joins(next)) {
             if (dismissal.isDone()) {
                 throw new ClusterException(
@@ -189,18 +192,23 @@ public final class ClusterMember {
                                         .collect(Collectors.joining("; ")));
             }
             if (!removed) {
-                membership.obstacles(false).stream().filter(logged::add).forEach(ClusterMember::log);
+                boolean late = waited.compareTo(JoinDiagnosis.ANSWER_TIME) >= 0; // A healthy start may wait, too.
+                for (Finding finding : membership.obstacles(false)) {
+                    if (logged.add(finding)) {
+                        LOG.atLevel(finding.isFault() ? Level.WARN : Level.INFO).log(finding.text());
+                    }
+                    if (late && !finding.isFault() && shown.add(finding)) {
+                        NOTICES.info("still waiting: {}", finding.text());
+                    }
+                }
             }
             next = Collections.min(List.of(DIAGNOSE_AFTER, most.minus(waited)));
         }
     }
 
-    private static void log(Finding finding) {
-        if (finding.isFault()) {
-            LOG.warn(finding.text());
-        } else {
-            LOG.info(finding.text());
-        }
+    /** Ends a sentence about this member with the address of its page; empty if it serves none. */
+    public String pageRemark() {
+        return server == null ? "" : "; its page is at http://" + pageHost() + ":" + server.port();
     }
 
     private synchronized void enter() throws ClusterException {
@@ -210,7 +218,7 @@ public final class ClusterMember {
                 config.role().configName(),
                 config.host(),
                 port(),
-                server == null ? "" : "; its page is at http://" + pageHost() + ":" + server.port());
+                pageRemark());
         try {
             membership.open();
         } catch (ClusterException e) {
@@ -301,7 +309,7 @@ public final class ClusterMember {
                 membership.end().join();
             }
             if (!membership.system().getWhenTerminated().toCompletableFuture().isDone()) {
-                LOG.warn("Akka has not ended within {} s, and is left alone", Membership.END_SECONDS);
+                LOG.info("Akka has not ended within {} s, and is left alone", Membership.END_SECONDS);
             }
         }
         close();

@@ -1,5 +1,6 @@
 package laconic.cluster.member;
 
+import akka.actor.Address;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
@@ -9,11 +10,15 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.receptionist.Receptionist;
 import akka.actor.typed.receptionist.ServiceKey;
+import akka.cluster.ClusterEvent.MemberLeft;
+import akka.cluster.typed.Cluster;
+import akka.cluster.typed.Subscribe;
 import java.time.Duration;
 import java.time.ZonedDateTime;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -46,6 +51,8 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
     /** The members of one kind: all in the cluster, and the reachable ones. */
     private record Members(String kind, Set<ActorRef<Commands.Member>> all, Set<ActorRef<Commands.Member>> up)
             implements Commands.Deployment {}
+
+    private record Leaving(Address member) implements Commands.Deployment {}
 
     /** The hub's answer to {@link NodeActor.Inquire}. */
     private record HubState(boolean lacksNodes) implements Commands.Deployment {}
@@ -84,6 +91,7 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
     private final ActorRef<Commands.Node> hub;
     private final Placement<ActorRef<Commands.Member>, ActorRef<Commands.Node>> placement;
     private final Map<String, Members> members = new HashMap<>();
+    private final Set<Address> leavers = new HashSet<>();
     private final boolean sharesPage;
     private final boolean givesUp;
     private final MemberWait resumeWait;
@@ -155,6 +163,9 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
         if (program.gossip()) {
             receptionist.tell(Receptionist.subscribe(Services.PEERS, listener));
         }
+        ActorRef<MemberLeft> leaving = getContext()
+                .messageAdapter(MemberLeft.class, it -> new Leaving(it.member().address()));
+        Cluster.get(getContext().getSystem()).subscriptions().tell(Subscribe.create(leaving, MemberLeft.class));
     }
 
     @Override
@@ -181,6 +192,10 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
                     broken = true;
                     end(ClusterException.NOT_FINISHED, "node " + it.node() + " failed: " + it.reason());
                     return Behaviors.stopped();
+                })
+                .onMessage(Leaving.class, it -> {
+                    leavers.add(it.member);
+                    return this;
                 })
                 .onMessage(HubState.class, this::onHubState)
                 .onMessage(Event.class, this::onEvent)
@@ -305,6 +320,11 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
     }
 
     @Override
+    public boolean hasLeft(ActorRef<Commands.Member> member) {
+        return leavers.remove(member.path().address());
+    }
+
+    @Override
     public void connect(Map<Integer, ActorRef<Commands.Node>> nodes) {
         plan.encoding().codec().speak(placement.wires().newest());
         hub.tell(new NodeActor.Connect(Map.copyOf(nodes)));
@@ -314,8 +334,8 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
     public void begin() {
         hub.tell(new NodeActor.Begin());
         begun = true;
-        String where = placement.hosts().keySet().stream().map(Addresses::name).collect(Collectors.joining(", "));
-        notice("a run of " + program.n() + " nodes has begun on " + where);
+        int hosts = placement.hosts().size();
+        notice("the run has begun on " + hosts + (hosts == 1 ? " member" : " members"));
         plan.actor().tell(RunActor.Event.BEGUN);
     }
 

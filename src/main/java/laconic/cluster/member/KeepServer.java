@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
+import laconic.cluster.protocol.Addresses;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.Option;
@@ -127,7 +128,7 @@ public class KeepServer extends DowningProvider {
                     .filter(member -> !logged.contains(member))
                     .forEach(member -> LOG.warn(
                             "{} missed too many heartbeats and is removed",
-                            member.address().hostPort()));
+                            Addresses.hostPort(member.address())));
             logged = overdue;
         }
     }

@@ -30,6 +30,7 @@ import laconic.cluster.host.StepTimer;
 import laconic.cluster.protocol.Commands;
 import laconic.cluster.protocol.Control;
 import laconic.cluster.rules.Hosting;
+import laconic.cluster.rules.Roster;
 import laconic.cluster.web.LivePage;
 import laconic.cluster.wire.AkkaSettings;
 import laconic.cluster.wire.TrafficMeter;
@@ -101,6 +102,7 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
     private static final int RESOLVING_MAX = 4;
 
     private static final Logger LOG = LoggerFactory.getLogger("laconic.cluster");
+    private static final Logger NOTICES = LoggerFactory.getLogger("laconic.notice");
 
     private final Program.Assembler assembler;
     private final NodeMetrics metrics;
@@ -209,7 +211,7 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
         } else {
             FrameVersions supported = held.wire == 0 ? wires : wires.after(held.wire);
             recall.stage().tell(new Control.Held(self, held.process, held.nodes, supported));
-            LOG.info("the server is back; nodes {} continue", held.slots());
+            LOG.info("the server is back, and continues with {}", Roster.workers(held.slots()));
         }
         return this;
     }
@@ -282,7 +284,7 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
     private Behavior<Commands.Member> host(Prepared prepared) {
         Control.Host host = prepared.host;
         if (prepared.reason != null) {
-            LOG.warn("declined to host nodes {}: {}", host.slots(), prepared.reason);
+            LOG.warn("this machine cannot run {}: {}", Roster.workers(host.slots()), prepared.reason);
             hosting.onCreationFailed(host.session(), host.process(), prepared.reason);
             return this;
         }
@@ -309,7 +311,10 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
             nodes.put(slot, getContext().spawn(NodeActor.create(hosting), name, AkkaSettings.WORKER_DISPATCHER));
         });
         hosting.onCreated(host.session(), host.process(), new Hosted(prepared, codec, nodes));
-        LOG.info("hosts nodes {}{}", host.slots(), host.returning() ? ", which are returning" : "");
+        NOTICES.info(
+                "this machine runs {}{}",
+                Roster.workers(host.slots()),
+                host.returning() ? "; the run has begun, so a new or returning worker first catches up" : "");
         return this;
     }
 
@@ -371,7 +376,7 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
     public void stop(Hosted hosted) {
         hosted.nodes.values().forEach(getContext()::stop);
         close(hosted);
-        LOG.info("released nodes {}", hosted.slots());
+        LOG.info("released {}", Roster.workers(hosted.slots()));
     }
 
     @Override
@@ -387,7 +392,10 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
     @Override
     public void hold(long session, ActorRef<Commands.Deployment> deployment, Hosted hosted) {
         hosted.program.processes().releaseResources();
-        LOG.info("the server is unreachable; nodes {} are kept for {} s", hosted.slots(), serverTimeout.toSeconds());
+        LOG.info(
+                "the run has stopped on its server; this member keeps {} for {} s",
+                Roster.workers(hosted.slots()),
+                serverTimeout.toSeconds());
         getContext().scheduleOnce(serverTimeout, getContext().getSelf(), new Forget(session, deployment));
     }
 

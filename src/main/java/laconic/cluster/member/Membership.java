@@ -156,11 +156,10 @@ final class Membership {
         }
         cluster.registerOnMemberUp(() -> {
             LOG.info(
-                    "it has joined; members: {}{}",
-                    Math.max(1, cluster.state().members().size()),
+                    "it has joined{}",
                     config.role() == MemberConfig.Role.SERVER || ServerWatch.hasServer(cluster)
                             ? ""
-                            : ", and no server yet");
+                            : "; there is no server yet");
             joined.complete(true);
         });
         rendezvous = seeds.isEmpty() ? Rendezvous.start(system) : null;
@@ -175,7 +174,7 @@ final class Membership {
         return Behaviors.setup(context -> {
             Behavior<Dropped> dropped = Behaviors.receiveMessage(it -> {
                 metrics.dropped(Traffic.Loss.TRANSPORT);
-                LOG.warn("Akka dropped a message: {}", it.reason());
+                LOG.info("Akka dropped a message: {}", it.reason());
                 return Behaviors.same();
             });
             context.spawn(MembershipListener.create(page), "departures");

@@ -92,7 +92,7 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
             FrameVersions wires,
             Path states) {}
 
-    private static final Logger LOG = LoggerFactory.getLogger("laconic.cluster");
+    private static final Logger LOG = LoggerFactory.getLogger("laconic.run");
     /** The time that a cancelled run gets to finish its round and fetch its model. */
     private static final Duration CANCEL_WITHIN = Duration.ofMinutes(1);
 
@@ -363,7 +363,7 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
 
     /** Ends the run for good: it cannot be resumed. */
     private Behavior<Commands.Run> finish(Report.Finished end) {
-        LOG.info("run {} ended: {}, {}", name, end.outcome(), end.reason());
+        LOG.info("run {} {}", name, end.ending());
         hasEnded = true;
         retention = PersistentRun.Retention.REPORTS;
         if (deployment != null) {

@@ -74,6 +74,7 @@ final class ServerWatch extends AbstractBehavior<ServerWatch.Command> {
     }
 
     private static final Logger LOG = LoggerFactory.getLogger("laconic.cluster");
+    private static final Logger NOTICES = LoggerFactory.getLogger("laconic.notice");
     private static final Duration EVERY = Duration.ofSeconds(1);
 
     /** Key of the time-out. It must exceed the time that a server needs to find its known members and be admitted. */
@@ -156,7 +157,7 @@ final class ServerWatch extends AbstractBehavior<ServerWatch.Command> {
                     "no server answers: this member is not ready. It keeps its workers and peers, and retries at {}",
                     servers);
         } else if (!up.isEmpty() && alone) {
-            LOG.info("the server {} is there", up.get(0));
+            NOTICES.info("the server {} is there", up.get(0));
         }
         alone = up.isEmpty();
         if (!alone) {

@@ -65,6 +65,11 @@ public final class Placement<M, N> {
         /** Makes a member leave the cluster. It is repeated until the member is gone. */
         default void refuse(M member, String reason) {}
 
+        /** Whether a member that is gone has left in order. */
+        default boolean hasLeft(M member) {
+            return false;
+        }
+
         /** Gives the hub these nodes' addresses. */
         void connect(Map<Integer, N> nodes);
 
@@ -271,8 +276,7 @@ public final class Placement<M, N> {
             if (terms.grows() && answered && roster.reachableMembers().size() >= terms.least()) {
                 deadline = Math.min(deadline, now + RECALL_GRACE_NANOS);
             }
-            reportWaiting(
-                    "waiting for the members that hold the run's nodes: " + slots + " of " + terms.n + " are found");
+            reportWaiting("looking for workers that are still running: " + slots + " of " + terms.n + " are found");
         }
     }
 
@@ -337,7 +341,7 @@ public final class Placement<M, N> {
             int most = terms.members == 0 ? terms.n : Math.max(terms.members, terms.most);
             roster.place(terms.n, most, terms.grows()).forEach(this::host);
         } else {
-            reportWaiting("waiting for " + terms.least() + " members, " + here + " are here"
+            reportWaiting(Roster.waiting(terms.least(), here)
                     + (busy > 0 ? "; others are silent or have another run: " + busy : ""));
         }
     }
@@ -375,8 +379,8 @@ public final class Placement<M, N> {
         nodes.putAll(there);
         narrow(member, theirs);
         if (phase == Phase.RUNNING) {
-            effects.notice(
-                    name.apply(member) + " hosts nodes " + there.keySet() + (again || !terms.grows() ? " again" : ""));
+            effects.notice(name.apply(member) + " runs " + Roster.workers(there.keySet())
+                    + (again || !terms.grows() ? " again" : ""));
             effects.connect(there);
             table++;
             (terms.gossip ? roster.confirmedHosts() : List.of(member)).forEach(this::begin);
@@ -555,8 +559,8 @@ public final class Placement<M, N> {
             open.remove(task.member());
             processes.remove(task.member());
             task.slots().forEach(slot -> formerHosts.put(slot, name.apply(task.member())));
-            String reason =
-                    "member " + name.apply(task.member()) + ", which hosts nodes " + task.slots() + ", was lost";
+            String reason = name.apply(task.member()) + ", which ran " + Roster.workers(task.slots())
+                    + (effects.hasLeft(task.member()) ? ", has left" : ", was lost");
             if (phase != Phase.HOSTING && !terms.survives) {
                 end(ClusterException.NOT_FINISHED, reason);
                 return;

@@ -3,9 +3,11 @@ package laconic.cluster.rules;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -33,6 +35,18 @@ public final class Roster<M> {
     private List<M> hosts = List.of();
 
     private int[] from = {};
+
+    /** Names a block of slots for the user: "worker 1", or "workers 2 to 3". */
+    public static String workers(Collection<Integer> slots) {
+        IntSummaryStatistics all = slots.stream().mapToInt(slot -> slot).summaryStatistics();
+        return (slots.size() == 1 ? "worker " : "workers ")
+                + all.getMin()
+                + (slots.size() > 1 ? " to " + all.getMax() : "");
+    }
+
+    public static String waiting(int needed, int here) {
+        return "waiting for " + needed + " members, " + here + (here == 1 ? " is here" : " are here");
+    }
 
     /** @param order of members, which is the order of their slots */
     Roster(Comparator<? super M> order) {

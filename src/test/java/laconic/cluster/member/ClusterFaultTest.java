@@ -106,7 +106,10 @@ class ClusterFaultTest {
                 },
                 notices::add);
         assertThat(Programs.finished(reports).outcome()).isEqualTo(Report.Outcome.STOPPED);
-        assertThat(notices.toString()).contains("was lost").contains("hosts nodes");
+        assertThat(notices.toString())
+                .contains(", has left")
+                .contains(" runs worker")
+                .doesNotContain("was lost");
         assertThat(reports.stream().filter(Report.Incident.class::isInstance).map(it -> ((Report.Incident) it).kind()))
                 .contains(Report.Incident.Kind.JOINED)
                 .doesNotContain(
@@ -180,7 +183,10 @@ class ClusterFaultTest {
                 },
                 notices::add);
         assertThat(Programs.finished(reports).outcome()).isEqualTo(Report.Outcome.STOPPED);
-        assertThat(notices.toString()).contains("was lost").contains("hosts nodes");
+        assertThat(notices.toString())
+                .contains(", has left")
+                .contains(" runs worker")
+                .doesNotContain("was lost");
         assertThat(reports.stream().filter(Report.Incident.class::isInstance).map(it -> ((Report.Incident) it).kind()))
                 .contains(Report.Incident.Kind.PEER_LOST, Report.Incident.Kind.PEER_RETURNED)
                 .doesNotContain(Report.Incident.Kind.DIGEST_MISMATCH, Report.Incident.Kind.UNDECODABLE);

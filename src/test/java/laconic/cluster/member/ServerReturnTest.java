@@ -256,7 +256,7 @@ class ServerReturnTest {
 
         List<Report> whole = Programs.inLoop(N, processes(text, Durable.Policy.NONE));
         assertThat(rows(reports)).containsExactlyElementsOf(rows(whole));
-        assertThat(notices.toString()).doesNotContain("hosts nodes");
+        assertThat(notices.toString()).doesNotContain(" runs worker");
         // The server retains the reports of a finished run, but not its state.
         Path stateFolder = states.resolve(HexFormat.of().toHexDigits(session[0]));
         Awaitility.await()

@@ -1,0 +1,49 @@
+package laconic.app.terminal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.PrintWriter;
+import java.io.Writer;
+import laconic.node.LoopProgress;
+import laconic.node.LoopProgress.Field;
+import laconic.node.Report;
+import laconic.node.Stop;
+import org.junit.jupiter.api.Test;
+
+/** Tests the progress line of training loops. */
+class ProgressLineTest {
+
+    private final ProgressLine progress = new ProgressLine(
+            new PrintWriter(Writer.nullWriter()), false, Stop.after(Stop.DEFAULT_ROUND_LIMIT), "", false);
+
+    /** The line after a report of a loop of 1000 steps. A window of 0 repeats the earlier rates. */
+    private String after(double seconds, int step, double window, double stepSeconds) {
+        LoopProgress.Line line = new LoopProgress.Line()
+                .set(Field.TIME_S, seconds)
+                .set(Field.WORKER, 0)
+                .set(Field.STEP, step)
+                .set(Field.DONE, step / 1000.0)
+                .set(Field.SAMPLES_PER_S, 640)
+                .set(Field.STEP_S, stepSeconds)
+                .set(Field.TRAIN_SHARE, 0.93)
+                .set(Field.LINK_BUSY_SHARE, 0.45)
+                .set(Field.WINDOW_S, window);
+        progress.accept(new Report.Script(Report.Script.Kind.PROGRESS, 1, 0, 0, line.text()));
+        return progress.ofLoops(0);
+    }
+
+    @Test
+    void hasNoRatesWhileTheLoopsStandStill() {
+        after(5, 100, 5, 0.05);
+        assertThat(after(10, 200, 5, 0.05))
+                .isEqualTo("step 200  640 samples/s  trains 93% of the time  link load 45%  ETA 40 s");
+        assertThat(after(35, 200, 0, 0.05)).isEqualTo("step 200  no step for 25 s");
+        assertThat(after(40, 300, 5, 0.05)).startsWith("step 300  640 samples/s");
+    }
+
+    @Test
+    void aLongStepIsNoStandstill() {
+        after(20, 1, 20, 20);
+        assertThat(after(35, 1, 0, 20)).contains("640 samples/s");
+    }
+}
