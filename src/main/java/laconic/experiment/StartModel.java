@@ -1,5 +1,6 @@
 package laconic.experiment;
 
+import java.util.Map;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
@@ -17,8 +18,9 @@ import laconic.objective.Layer;
  *
  * @param features the names of its inputs; empty where the data had none
  * @param classes empty for a regression
+ * @param scaledBy identifies the training samples that the features were standardised by; null for raw features
  */
-record StartModel(List<String> features, List<String> classes, boolean standardised) {
+record StartModel(List<String> features, List<String> classes, String scaledBy) {
 
     private static final int SHOWN = 5;
 
@@ -33,21 +35,35 @@ record StartModel(List<String> features, List<String> classes, boolean standardi
         }
         try {
             Config facts = ConfigFactory.parseFile(summary.toFile());
-            Config keys = ConfigFactory.parseFile(experiment.toFile());
+            Map<String, String> keys = Hocon.values(ConfigFactory.parseFile(experiment.toFile()));
             return new StartModel(
                     facts.hasPath("features") ? facts.getStringList("features") : List.of(),
                     facts.hasPath("classes") ? facts.getStringList("classes") : List.of(),
-                    keys.hasPath("problem.standardise") && keys.getBoolean("problem.standardise"));
+                    "true".equals(keys.get("problem.standardise")) ? scaledBy(keys.get("problem.data-digest"), keys.get("problem.test")) : null);
         } catch (ConfigException e) {
             throw new DataException("the files beside it cannot be read: " + e.getMessage(), e);
         }
     }
 
+    /** @param test the value of {@code problem.test}, or null. A number holds samples out, and a file does not. */
+    static String scaledBy(String dataDigest, String test) {
+        return dataDigest + (test != null && test.matches("\\d+") ? " without " + test : "");
+    }
+
+    boolean standardised() {
+        return scaledBy != null;
+    }
+
+    /** @param model null if it has left its run directory */
+    boolean isScaledLike(StartModel model) {
+        return model != null && scaledBy.equals(model.scaledBy);
+    }
+
     /** @throws DataException with the difference, if the model does not fit other data */
     void check(StartModel data) {
-        if (standardised != data.standardised) {
-            throw new DataException("it was trained on " + (standardised ? "standardised" : "raw")
-                    + " features: give problem.standardise = " + standardised);
+        if (standardised() != data.standardised()) {
+            throw new DataException("it was trained on " + (standardised() ? "standardised" : "raw")
+                    + " features: give problem.standardise = " + standardised());
         }
         if (!plain(classes).equals(plain(data.classes))) {
             throw new DataException("it has " + classesInWords() + ", and these data have " + data.classesInWords());

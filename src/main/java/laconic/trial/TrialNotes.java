@@ -1,5 +1,6 @@
 package laconic.trial;
 
+import laconic.experiment.SampleKeys;
 import java.util.ArrayList;
 import java.util.IntSummaryStatistics;
 import java.util.List;
@@ -41,6 +42,10 @@ final class TrialNotes {
         for (Settings settings :
                 List.of(experiment.problem().settings(), experiment.method().settings())) {
             settings.notes().forEach((key, note) -> notes.add(key + " = " + settings.textOf(key) + " (" + note + ")"));
+        }
+        Settings ofProblem = experiment.problem().settings();
+        if (ofProblem.has(SampleKeys.START) && ofProblem.get(SampleKeys.START) != null) {
+            notes.add("start = " + ofProblem.get(SampleKeys.START) + " (the run begins with this model)");
         }
         String mode = experiment.settings().notes().get(ExperimentKeys.MODE.name());
         if (mode != null) {

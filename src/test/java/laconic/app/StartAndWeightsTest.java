@@ -99,6 +99,7 @@ class StartAndWeightsTest {
                 "problem.start-digest=" + half);
 
         assertThat(second.code()).as(second.err()).isZero();
+        assertThat(second.out()).contains("start = " + directory.resolve("half/model.npz") + " (the run begins with this model)");
         assertThat(summary("second").get("digest")).isEqualTo(summary("whole").get("digest"));
         assertThat(directory.resolve("second/experiment.conf"))
                 .content()
@@ -169,5 +170,21 @@ class StartAndWeightsTest {
                 .contains("it was trained on raw features: give problem.standardise = false");
         Files.copy(directory.resolve("first/model.npz"), directory.resolve("alone.npz"));
         assertThat(run("d", "problem.start=alone.npz", first).err()).contains("are taken in the order of the columns");
+    }
+
+    @Test
+    void aStartThatWasStandardisedByOtherSamplesGetsAWarning() throws IOException {
+        String standardise = "problem.standardise=true";
+        String start = "problem.start=first/model.npz";
+        String warning = "problem.start may have been trained on features with other means and variances";
+        run("first", standardise, "problem.test=50");
+        String digest = "problem.start-digest=" + summary("first").get("digest").asText();
+
+        Cli same = run("same", standardise, start, "problem.test=50");
+
+        assertThat(same.code()).isZero();
+        assertThat(same.err()).doesNotContain(warning);
+        assertThat(run("fewer", standardise, start, "problem.test=100").err()).contains(warning);
+        assertThat(run("other", standardise, start, "problem.test=50", "data-seed=7", digest).err()).contains(warning);
     }
 }
