@@ -267,7 +267,7 @@ final class ClusterProgram implements Program.Assembler {
         checkAnnounced(text);
         Trial stateless = trialFor(text, nodes).storing(WorkerStorage.in(folder));
         try {
-            stateless.planMemory(nodes.isEmpty() || besideServer, nodes.size());
+            stateless.planMemory(nodes.isEmpty() || besideServer, nodes);
         } catch (BadInputException e) {
             stateless.close();
             throw e;

@@ -1,5 +1,6 @@
 package laconic.trial;
 
+import java.util.List;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
@@ -25,10 +26,11 @@ import laconic.topology.Mixing;
 /**
  * Estimates the memory that the nodes need for a script's model, and refuses runs that do not fit the machine.
  *
- * @param slices how often the widest slice fits into the model; 0 without slices
+ * @param slices how often a worker's slice fits into the model, by default the widest; 0 without slices
  * @param server a server, or the coordinator of peers; with slices, all of them together
+ * @param shared of a worker's bytes for each parameter, those that it shares with its loop, outside the heap
  */
-record MemoryPlan(int dimension, double slices, int n, boolean ranged, Need server, Need worker) {
+record MemoryPlan(int dimension, double slices, int n, boolean ranged, Need server, Need worker, int shared) {
 
     /**
      * Bytes for each parameter.
@@ -72,7 +74,7 @@ record MemoryPlan(int dimension, double slices, int n, boolean ranged, Need serv
         if (!RangeRules.isPossible(experiment)) {
             int shared = method instanceof ServerMethod server ? copies(server) : n;
             int replicas = mixing == null ? 1 : mixing.neighbours(0).length + 1;
-            return new MemoryPlan(d, 0, n, false, roughly(shared, 1, n), roughly(replicas, 2, replicas));
+            return new MemoryPlan(d, 0, n, false, roughly(shared, 1, n), roughly(replicas, 2, replicas), 0);
         }
         ServerMethod sample = RangeRules.whole(experiment, recipe, problem, 0, Math.min(d, SAMPLE));
         Plan plan = new Plan(n, new SeededRandomness(0, n), experiment.wire(), 1);
@@ -81,7 +83,8 @@ record MemoryPlan(int dimension, double slices, int n, boolean ranged, Need serv
         WorkerStreams ofWorker = new WorkerStreams(plan, sample.streams(), 0);
         sample.worker(0, ofWorker);
         double server = STATE * (ofServer.vectors().size() + copies(sample));
-        double worker = STATE * ofWorker.locals().size() + Float.BYTES;
+        int gradient = experiment.hasFloat64Loop() ? Double.BYTES : Float.BYTES;
+        double worker = STATE * ofWorker.locals().size() + gradient;
         double replicas = 0;
         double up = 0;
         double down = 0;
@@ -118,7 +121,21 @@ record MemoryPlan(int dimension, double slices, int n, boolean ranged, Need serv
                 new Need(
                         whole ? worker + Float.BYTES + STATE : worker,
                         ofWorkerAlone,
-                        ofWorkerAlone + down + 2 * replicas));
+                        ofWorkerAlone + down + 2 * replicas),
+                experiment.hasLoop() ? gradient : 0);
+    }
+
+    /** The plan for a machine with these workers. With shares they serve only their own slices, and perhaps none. */
+    MemoryPlan hosting(List<Integer> workers, SliceLayout layout) {
+        if (slices == 0 || !layout.hostsOnly() || workers.isEmpty()) {
+            return this;
+        }
+        int[] bounds = layout.bounds(dimension);
+        double served = IntStream.range(0, layout.count())
+                .filter(s -> workers.contains(layout.hosts().get(s)))
+                .map(s -> bounds[s + 1] - bounds[s])
+                .sum();
+        return new MemoryPlan(dimension, workers.size() * (dimension / served), n, ranged, server, worker, shared);
     }
 
     private static int copies(ServerMethod method) {
@@ -188,13 +205,14 @@ record MemoryPlan(int dimension, double slices, int n, boolean ranged, Need serv
         double each = perParameter(certain, hub, workers);
         long own = Math.max(0, scripts.bytes - SHARED_BYTES);
         long need = (long) (each * dimension) + (ranged && dimension > RangeRules.LARGE ? SCRATCH_BYTES : 0);
-        if (need <= heap && need + scripts.count * own <= machine) {
+        long offHeap = (long) shared * dimension;
+        if (need - workers * offHeap <= heap && need + scripts.count * own <= machine) {
             return;
         }
         long fitting = IntStream.range(1, workers)
                 .filter(fewer -> {
                     double bytes = OVERHEAD * dimension * perParameter(certain, hub, fewer) + JVM_BYTES;
-                    return bytes <= heap && bytes + Math.min(fewer, scripts.count) * own <= machine;
+                    return bytes - fewer * offHeap <= heap && bytes + Math.min(fewer, scripts.count) * own <= machine;
                 })
                 .count();
         long planned = planned(hub, workers, alone);

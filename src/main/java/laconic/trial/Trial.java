@@ -261,20 +261,22 @@ public record Trial(
      * Refuses a script's model if this machine has no room for its nodes. For a large one it sets the heap's policy.
      *
      * @param hub whether the hub is in this JVM
-     * @param workers how many are
+     * @param hosted the workers that are
      * @throws BadInputException that says what would fit
      */
-    public void planMemory(boolean hub, int workers) {
+    public void planMemory(boolean hub, List<Integer> hosted) {
         if (memory != null) {
+            MemoryPlan here = memory.hosting(hosted, experiment.sliceLayout());
+            int workers = hosted.size();
             MemoryPlan.Scripts scripts = script == null || workers == 0
                     ? MemoryPlan.Scripts.NONE
                     : new MemoryPlan.Scripts(
                             script.processes().count(workers),
                             script.description().memory());
-            memory.check(hub, workers, isAlone(), scripts, Runtime.getRuntime().maxMemory(), MachineResources.MEMORY);
+            here.check(hub, workers, isAlone(), scripts, Runtime.getRuntime().maxMemory(), MachineResources.MEMORY);
             if (memory.ranged() && dimension() > RangeRules.LARGE) {
                 MachineResources.keepHeapSmall(
-                        memory.transientShare(hub, workers, isAlone()), experiment.localDelay() != 0);
+                        here.transientShare(hub, workers, isAlone()), experiment.localDelay() != 0);
             }
         }
     }

@@ -1,5 +1,6 @@
 package laconic.trial;
 
+import java.util.stream.IntStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -86,7 +87,7 @@ final class TrialAssembler {
             Trial trial =
                     of(RangeRules.withDefaultRange(experiment, made.problem().dimension()), cache, made, randomness);
             if (made.script() != null && made.script().isAlone()) {
-                trial.planMemory(true, n);
+                trial.planMemory(true, IntStream.range(0, n).boxed().toList());
             }
             return trial;
         } catch (RuntimeException e) {

@@ -1,5 +1,6 @@
 package laconic.trial;
 
+import laconic.node.slice.SliceLayout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,7 +17,7 @@ class MemoryPlanTest {
 
     /** 10 bytes a parameter for the server and 20 for each worker. */
     private static final MemoryPlan PLAN =
-            new MemoryPlan(100_000_000, 0, 8, true, new MemoryPlan.Need(10, 10, 10), new MemoryPlan.Need(20, 20, 20));
+            new MemoryPlan(100_000_000, 0, 8, true, new MemoryPlan.Need(10, 10, 10), new MemoryPlan.Need(20, 20, 20), 0);
 
     private static Trial trial(String size, String more) {
         String text = "workers = 2, local.steps = 4, problem { type = process, script = a.py, layers = [\"w " + size
@@ -69,5 +70,44 @@ class MemoryPlanTest {
     @Test
     void aRunOfAnEarlierReleaseStaysAsItWas() {
         assertThat(trial("1000x10001", "method.type = sgd").experiment().text()).doesNotContain("range", "send-model");
+    }
+
+    /** 4 bytes more for each of 10^8 parameters, and 8 %: 0.432 GB. Messages have float64 in both runs. */
+    @Test
+    void aFloat64LoopNeedsFourBytesMore() {
+        String loop = "range = 1000000, method.type = sgd, precision.wire = float64, problem.loop = true";
+
+        assertThat(trial("1000x100000", loop).notes()).anyMatch(note -> note.contains(" 5.1 GB for each worker"));
+        assertThat(trial("1000x100000", loop + ", problem.float64 = true").notes())
+                .anyMatch(note -> note.contains(" 5.5 GB for each worker"));
+    }
+
+    /** Two workers need 4 GB and 0.2 GB of scratch arrays, of which 0.8 GB are shared. */
+    @Test
+    void theSharedVectorCountsAgainstTheMachineAndNotTheHeap() {
+        MemoryPlan loops = new MemoryPlan(PLAN.dimension(), 0, 8, true, PLAN.server(), PLAN.worker(), 4);
+
+        loops.check(false, 2, false, MemoryPlan.Scripts.NONE, 3_400_000_000L, 4_200_000_000L);
+
+        assertThatThrownBy(() -> loops.check(false, 2, false, MemoryPlan.Scripts.NONE, 3_300_000_000L, 64 * GB))
+                .hasMessageContaining("but Java may take 3.3 GB");
+        assertThatThrownBy(() -> loops.check(false, 2, false, MemoryPlan.Scripts.NONE, 64 * GB, 4 * GB))
+                .hasMessageContaining("but this machine has 4.0 GB");
+    }
+
+    /** A worker needs 2.2 GB with its scratch arrays, and its share of the server's 1 GB. */
+    @Test
+    void aWorkerNeedsRoomForItsOwnSliceOnly() {
+        MemoryPlan sliced = new MemoryPlan(PLAN.dimension(), 4 / 3.0, 3, true, PLAN.server(), PLAN.worker(), 0);
+        SliceLayout layout = SliceLayout.of(List.of(3L, 1L, 0L));
+        long[] needs = {2_950_000_000L, 2_450_000_000L, 2_200_000_000L};
+
+        for (int worker = 0; worker < needs.length; worker++) {
+            MemoryPlan here = sliced.hosting(List.of(worker), layout);
+            long need = needs[worker];
+            here.check(false, 1, false, MemoryPlan.Scripts.NONE, need + 1000, 64 * GB);
+            assertThatThrownBy(() -> here.check(false, 1, false, MemoryPlan.Scripts.NONE, need - 1000, 64 * GB))
+                    .isInstanceOf(BadInputException.class);
+        }
     }
 }
