@@ -68,6 +68,16 @@ def test_an_evaluation_and_a_resume_change_no_bit(finished, new_run, kind):
     assert run.resume(lost=1).train(3).finish().x.tolist() == whole.x.tolist()
 
 
+@pytest.mark.parametrize(("limit", "averaged"), [(8, False), (9, True)])
+def test_copies_that_are_too_large_to_travel_stay_each_workers_own(new_run, limit, averaged):
+    """The copy has two numbers, or 8 bytes."""
+    before = f"import laconic._loop.buffer_rounds; laconic._loop.buffer_rounds.MESSAGE_BYTES = {limit}"
+    run = new_run(script(**KINDS["schedule-free"], before=before), local_steps=4).start().train(2)
+    assert any("copies of the weights will not be averaged" in str(each) for each in run.warnings) != averaged
+    first, second = run.train().finish().values("weights")
+    assert not run.errors and (first == second) == averaged
+
+
 def test_a_returning_worker_gets_copies_that_fit_the_common_model(new_run):
     run = new_run(script(DUAL), local_steps=4).start().train(3)
     run.kill(1)

@@ -120,6 +120,11 @@ class WeightCopies:
             if not _equal(copy, self._trained.tensor(index)):
                 yield name, _wide(copy) - self._trained.tensor(index).to(copy.device)
 
+    def packed_size(self) -> int:
+        """The most bytes that the offsets take, without their names. `packing` doubles the bytes of float64."""
+        copies = [state[key] for _, state, key in self._places()]
+        return sum(copy.numel() * (16 if copy.dtype == torch.float64 else 4) for copy in copies)
+
     def set_offsets(self, offsets: Mapping[str, torch.Tensor]) -> None:
         for name, (index, copy) in self._named().items():
             if name in offsets:

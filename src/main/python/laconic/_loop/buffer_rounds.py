@@ -44,6 +44,7 @@ class BufferRounds:
         self.only_at_end: Collection[str] = ()  # the mirrors that the script has not named
         self.unfrozen: dict[str, torch.Tensor] = {}  # with a delay, the trained tensors at the last report
         self._complete = True  # whether the last report had all that a meeting needs
+        self._averages_copies = True  # false once the optimizer's copies have proved too large
 
     def _chosen(self, round: int, occasion: Occasion) -> list[str]:
         buffers = self._buffers
@@ -90,6 +91,12 @@ class BufferRounds:
                 " exceed 2 GiB: compute an EMA from saved models, let all trained layers require a gradient when the training"
                 " begins, and register a large buffer with persistent=False"
             )
+        if self._averages_copies and buffers.packed_size(buffers.changed) + self._copies.packed_size() >= MESSAGE_BYTES:
+            self._averages_copies = False
+            self._connection.warn(
+                "The optimizer's copies of the weights will not be averaged at the end, because at most 2 GiB can travel."
+                " Each worker keeps its own, so a schedule-free optimizer's eval() gives each worker another model."
+            )
 
     def publish(self, round: int, occasion: Occasion, entries: dict[str, bytes]) -> None:
         """entries: of the tensors that are packed already."""
@@ -105,7 +112,7 @@ class BufferRounds:
         downloads = _device.Downloads()
         self._buffers.pack([name for name in names if name not in entries], self._connection.sharing.worker, downloads, entries)
         downloads.wait()
-        offsets = self._copies.offsets() if occasion == "end" else ()
+        offsets = self._copies.offsets() if occasion == "end" and self._averages_copies else ()
         return b"".join([*(entries[name] for name in names), *(packing.mean(name, _device.to_host(offset)) for name, offset in offsets)])
 
     def reply(self, request: Request) -> bytes:
