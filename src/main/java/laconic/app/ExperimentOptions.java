@@ -1,5 +1,6 @@
 package laconic.app;
 
+import java.util.Optional;
 import com.typesafe.config.ConfigUtil;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,13 +20,18 @@ final class ExperimentOptions {
     private static final String QUICK_START = "quickstart";
 
     /** The default experiment for a script that is given without one. */
-    private static final String OF_SCRIPT = "workers = 4, problem.type = process";
+    private static final String OF_SCRIPT = "name = %s, workers = 4, problem { type = process, script = %s }";
 
     private static final String AVERAGING = ", method.type = sgd, local.steps = 16";
 
     /** Matches an override that sets the method, or assumes one server and rounds of known length. {@code slice-shares} does neither. */
     private static final String OF_ROUNDS =
             "\\s*(method|local|participation|mode|slices|fragments|faults|stop|evaluate|keep)\\b.*";
+
+    /** Matches those of them that the automatic settings refuse. */
+    private static final String CONTRADICTING = "\\s*(method|local|mode|participation\\b.*(fraction|deadline))\\b.*";
+
+    private static final String CHOOSES_METHOD = "\\s*method(\\.type)?\\s*=.*";
 
     private static final String AUTOMATIC = "\\s*local\\b.*steps\\s*[=:]\\s*\"?auto.*";
 
@@ -105,10 +111,30 @@ final class ExperimentOptions {
             if (builtIn.isPresent()) {
                 return builtIn.get().read(all);
             }
+            if (isScript(name)) {
+                throw new BadInputException(name + " does not exist: a Python script is needed");
+            }
         }
-        return isScript(name) && Files.exists(path)
-                ? ofScript(path.toAbsolutePath(), all, links)
-                : Experiment.read(path, all);
+        return isScript(name) ? ofScript(path.toAbsolutePath(), all, links) : Experiment.read(path, all);
+    }
+
+    /** For a run on several machines: the overrides that turn a script's automatic settings off, unless the user names a method. */
+    Optional<String> whyNotAutomatic() {
+        String keys = keys(OF_ROUNDS);
+        if (keys.isEmpty() || !keys(CHOOSES_METHOD + "|" + AUTOMATIC).isEmpty() || !named() || !isScript(file) || !Script.seemsToSync(Path.of(file))) {
+            return Optional.empty();
+        }
+        String contradicting = keys(CONTRADICTING);
+        return Optional.of("--set " + keys + " turns the automatic settings off, so nothing is compressed. To get them back, "
+                + (contradicting.isEmpty() ? "" : "leave out " + contradicting + " and ") + "add --set local.steps=auto");
+    }
+
+    /** The keys of the overrides that match; empty for none. */
+    private String keys(String pattern) {
+        return overrides.stream()
+                .filter(each -> each.matches(pattern))
+                .map(each -> each.replaceFirst("=.*", "").strip())
+                .collect(Collectors.joining(", "));
     }
 
     static String scriptArguments(List<String> arguments) {
@@ -125,11 +151,8 @@ final class ExperimentOptions {
         boolean automatic = overrides.stream().anyMatch(each -> each.matches(AUTOMATIC))
                 || links && overrides.stream().noneMatch(each -> each.matches(OF_ROUNDS)) && Script.seemsToSync(script);
         String name = script.getFileName().toString();
-        List<String> all = new ArrayList<>(
-                List.of("name=\"" + name.replaceFirst("\\.py$", "") + '"', "problem.script=\"" + name + '"'));
-        all.addAll(overrides);
-        return Experiment.parse(
-                OF_SCRIPT + (automatic ? "" : AVERAGING), "the experiment for " + name, script.getParent(), all);
+        String text = OF_SCRIPT.formatted(ConfigUtil.quoteString(name.replaceFirst("\\.py$", "")), ConfigUtil.quoteString(name));
+        return Experiment.parse(text + (automatic ? "" : AVERAGING), "the experiment for " + name, script.getParent(), overrides);
     }
 
     /** @throws BadInputException also if the experiment needs the simulator */

@@ -116,6 +116,7 @@ final class JoinCommand extends Subcommand {
         }
         members = typedMembers == null ? null : MemberRange.parse(typedMembers);
         notices = ProgressLine.notices(false, err());
+        experiment.whyNotAutomatic().ifPresent(notices);
         return token != null ? joinWith(token) : place.invite() != null ? invite() : joinByAddress();
     }
 

@@ -63,6 +63,7 @@ final class SubmitCommand extends Subcommand {
         }
         Experiment checked = experiment.readForCluster();
         Consumer<String> notices = ProgressLine.notices(output.quiet(), err());
+        experiment.whyNotAutomatic().ifPresent(notices);
         if (checked.needsScript()) {
             notices.accept("asking a member for the script's model; one must join within a minute");
             ClusterSubmission.Resolved resolved =

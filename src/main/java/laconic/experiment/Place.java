@@ -33,7 +33,8 @@ public record Place(String path, String source) {
         if (file.startsWith(MERGED)) {
             return file.substring(MERGED.length());
         }
-        return line > 0 && !file.startsWith("--set") ? file + ", line " + line : file;
+        // Nobody sees the lines of an override, or of the experiment that is made for a script.
+        return line > 0 && !file.startsWith("--set") && !file.endsWith(".py") ? file + ", line " + line : file;
     }
 
     Place inside(String key, ConfigOrigin origin) {

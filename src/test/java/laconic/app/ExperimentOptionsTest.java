@@ -1,0 +1,81 @@
+package laconic.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import laconic.process.PythonScripts;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests what a command says about a script that it gets in place of an experiment file. */
+class ExperimentOptionsTest {
+
+    @TempDir
+    private Path directory;
+
+    private Path script() throws IOException {
+        return Files.writeString(directory.resolve("train.py"), "with laconic.sync(\n");
+    }
+
+    private ExperimentOptions options(List<String> overrides) throws IOException {
+        return ExperimentOptions.of(script().toString(), overrides);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            stop.rounds=9 seed=2                      | stop.rounds                         |
+            participation.quorum=0.8                  | participation.quorum                |
+            local.steps=8                             | local.steps                         | local.steps
+            evaluate.every=5 participation.deadline=2s | evaluate.every, participation.deadline | participation.deadline
+            """)
+    void theKeysThatTurnTheAutomaticSettingsOffAreNamedWithTheWayBack(String typed, String keys, String leftOut) throws IOException {
+        List<String> overrides = new ArrayList<>(List.of(typed.split(" ")));
+
+        assertThat(options(overrides).readForCluster().isAutomatic()).isFalse();
+        assertThat(options(overrides).whyNotAutomatic())
+                .hasValue("--set " + keys + " turns the automatic settings off, so nothing is compressed. To get them back, "
+                        + (leftOut == null ? "" : "leave out " + leftOut + " and ") + "add --set local.steps=auto");
+
+        overrides.removeIf(each -> each.startsWith(leftOut + "="));
+        overrides.add("local.steps=auto");
+        assertThat(options(overrides).readForCluster().isAutomatic()).isTrue();
+        assertThat(options(overrides).whyNotAutomatic()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"seed=2", "slice-shares=[1,1,1,0]", "method.type=ef-sgd"})
+    void otherKeysAndAChosenMethodNeedNoWord(String override) throws IOException {
+        assertThat(options(List.of(override)).whyNotAutomatic()).isEmpty();
+    }
+
+    @Test
+    void joinSaysSoBeforeItOpensAPort() throws IOException {
+        Cli ran = Cli.run("join", "--server", "127.0.0.1:1", "--members", 2, "--set", "stop.runds=9", script());
+
+        assertThat(ran.code()).isEqualTo(2);
+        assertThat(ran.err()).contains("--set stop.runds turns the automatic settings off");
+    }
+
+    @Test
+    void aMisspeltScriptIsCalledAScript() {
+        Path none = directory.resolve("trian.py");
+
+        assertThat(Cli.run("run", none).err()).isEqualTo("laconic: " + none + " does not exist: a Python script is needed\n");
+    }
+
+    @Test
+    void aSyntaxErrorNamesNoOptionThatWasNotTyped() throws IOException {
+        PythonScripts.assumePython("numpy");
+
+        assertThat(Cli.run("run", "--out", directory.resolve("run"), script()).err())
+                .contains("laconic: the experiment for train.py: problem.script cannot be used: ", "SyntaxError")
+                .doesNotContain("--set");
+    }
+}
