@@ -195,9 +195,10 @@ final class AdviseCommand extends Subcommand {
         Experiment probed = experiment.read(onLink(LoopAdvice.PROBED));
         ProgressLine.notices(json, err()).accept("timing the script's first steps");
         try (Trial trial = Trial.of(probed)) {
-            LoopAdvice advice = LoopAdvice.of(Probe.of(trial), Link.of(file.network()));
+            Link link = Link.of(file.network());
+            LoopAdvice advice = LoopAdvice.of(Probe.of(trial), link);
             PrintWriter out = out();
-            out.print(json ? JsonLine.of(advice.fields()) + "\n" : advice.text());
+            out.print(json ? JsonLine.of(advice.fields()) + "\n" : describe(link, file) + "\n" + advice.text());
             out.flush();
         }
         return ExitCodes.DONE;
@@ -287,14 +288,18 @@ final class AdviseCommand extends Subcommand {
         return rows.get(file.hasScript() ? rows.size() / 2 : rows.size() - 1).loss();
     }
 
-    private void print(PrintWriter out, Experiment file, Link link, double loss, List<Advice> ranked, Forecast dense) {
-        Probe any = ranked.get(0).probe;
-        out.println(file.name() + ": " + any.trial().n() + (file.gossips() ? " peers" : " workers") + ", d = "
-                + any.trial().dimension() + "; link " + rate(link.up()) + " up, " + rate(link.down()) + " down"
+    private String describe(Link link, Experiment file) {
+        return "link " + rate(link.up()) + " up, " + rate(link.down()) + " down"
                 + (link.equals(Link.of(file.network())) ? ", " : " as the server's allows, ")
                 + time(link.latencySeconds()) + " one way"
                 + (link.loss() == 0 ? "" : ", loss " + Decimal.exact(link.loss()))
-                + (measured == null ? "" : ", the worst of " + measured.members() + " members") + "; target "
+                + (measured == null ? "" : ", the worst of " + measured.members() + " members");
+    }
+
+    private void print(PrintWriter out, Experiment file, Link link, double loss, List<Advice> ranked, Forecast dense) {
+        Probe any = ranked.get(0).probe;
+        out.println(file.name() + ": " + any.trial().n() + (file.gossips() ? " peers" : " workers") + ", d = "
+                + any.trial().dimension() + "; " + describe(link, file) + "; target "
                 + (Double.isNaN(any.trial().optimum())
                         ? String.format(Locale.ROOT, "loss %.6g", loss)
                         : String.format(

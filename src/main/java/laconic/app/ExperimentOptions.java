@@ -1,11 +1,11 @@
 package laconic.app;
 
-import java.util.Optional;
 import com.typesafe.config.ConfigUtil;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Catalogue;
@@ -121,12 +121,18 @@ final class ExperimentOptions {
     /** For a run on several machines: the overrides that turn a script's automatic settings off, unless the user names a method. */
     Optional<String> whyNotAutomatic() {
         String keys = keys(OF_ROUNDS);
-        if (keys.isEmpty() || !keys(CHOOSES_METHOD + "|" + AUTOMATIC).isEmpty() || !named() || !isScript(file) || !Script.seemsToSync(Path.of(file))) {
+        if (keys.isEmpty()
+                || !keys(CHOOSES_METHOD + "|" + AUTOMATIC).isEmpty()
+                || !named()
+                || !isScript(file)
+                || !Script.seemsToSync(Path.of(file))) {
             return Optional.empty();
         }
         String contradicting = keys(CONTRADICTING);
-        return Optional.of("--set " + keys + " turns the automatic settings off, so nothing is compressed. To get them back, "
-                + (contradicting.isEmpty() ? "" : "leave out " + contradicting + " and ") + "add --set local.steps=auto");
+        return Optional.of(
+                "--set " + keys + " turns the automatic settings off, so nothing is compressed. To get them back, "
+                        + (contradicting.isEmpty() ? "" : "leave out " + contradicting + " and ")
+                        + "add --set local.steps=auto");
     }
 
     /** The keys of the overrides that match; empty for none. */
@@ -151,8 +157,10 @@ final class ExperimentOptions {
         boolean automatic = overrides.stream().anyMatch(each -> each.matches(AUTOMATIC))
                 || links && overrides.stream().noneMatch(each -> each.matches(OF_ROUNDS)) && Script.seemsToSync(script);
         String name = script.getFileName().toString();
-        String text = OF_SCRIPT.formatted(ConfigUtil.quoteString(name.replaceFirst("\\.py$", "")), ConfigUtil.quoteString(name));
-        return Experiment.parse(text + (automatic ? "" : AVERAGING), "the experiment for " + name, script.getParent(), overrides);
+        String text = OF_SCRIPT.formatted(
+                ConfigUtil.quoteString(name.replaceFirst("\\.py$", "")), ConfigUtil.quoteString(name));
+        return Experiment.parse(
+                text + (automatic ? "" : AVERAGING), "the experiment for " + name, script.getParent(), overrides);
     }
 
     /** @throws BadInputException also if the experiment needs the simulator */

@@ -11,6 +11,7 @@ import java.util.Set;
 import laconic.app.terminal.LoopText;
 import laconic.experiment.Decimal;
 import laconic.experiment.Experiment;
+import laconic.experiment.MethodKeys;
 import laconic.node.Column;
 import laconic.node.LoopProgress;
 import laconic.node.Report;
@@ -197,8 +198,9 @@ final class RunText {
                 : "";
     }
 
-    private static String stepHint(Row row) {
-        return Double.isFinite(row.loss()) || row.round() > 0 ? "; a smaller step may help" : "";
+    private String stepHint(Row row) {
+        String momentum = MethodKeys.momentum(experiment.method().settings()) > 0 ? " or less momentum" : "";
+        return Double.isFinite(row.loss()) || row.round() > 0 ? "; a smaller step" + momentum + " may help" : "";
     }
 
     private void warn(Recorder recorder) {

@@ -161,6 +161,10 @@ public final class SweepResult {
                                     + text(by, each.result().of(by)) + ")")
                             .collect(Collectors.joining("; ")));
         }
+        String ties = obstacle == null ? ranked.stream().flatMap(this::ties).collect(Collectors.joining("; ")) : "";
+        if (!ties.isEmpty()) {
+            sentences.add("as good as the best: " + ties);
+        }
         for (Found each : found) {
             if (!study.lacking(each.configuration).isEmpty()) {
                 sentences.add(each.configuration.name() + " has no "
@@ -172,6 +176,14 @@ public final class SweepResult {
             }
         }
         return sentences;
+    }
+
+    /** The labels of a configuration's combinations that equal the best one, and have lost only by their order. */
+    private Stream<String> ties(Found of) {
+        double best = (study.keys().isEmpty() ? ranked().get(0) : of).best.of(by);
+        return of.tuning.tried().stream()
+                .filter(each -> each.isRankable(by) && each.of(by) == best && !isBest(of, each))
+                .map(each -> study.label(of.configuration, each.values()));
     }
 
     public List<Map<String, Object>> objects() {

@@ -8,7 +8,8 @@ import java.util.List;
 
 /** The first pass over a CSV table: collects statistics of every column, because no single cell determines a column's type. */
 final class TableSurvey extends CellReader {
-    static final String HEADER = "; the header must be right above the samples";
+    static final String HEADER =
+            "; the header must be right above the samples, and a title may have at most " + Title.LINES_MAX + " lines";
 
     /** After so many lines nobody is still above the samples. */
     private static final int TOP = 5;

@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
 /** Detects title lines above a CSV table's header that must be skipped, such as {@code Sales 2024,,,}. */
 final class Title extends CellReader {
 
-    private static final int LINES_MAX = 5;
+    static final int LINES_MAX = 5;
 
     /** @param filled its cells that are not empty */
     private record Line(long number, int cells, List<String> filled) {

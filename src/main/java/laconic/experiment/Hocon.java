@@ -209,10 +209,9 @@ public final class Hocon {
     }
 
     static Map<String, String> values(Config config) {
-        return config.entrySet().stream()
-                .collect(Collectors.toMap(Map.Entry::getKey, each -> each.getValue()
-                        .render(ConfigRenderOptions.concise())
-                        .replace("\"", "")));
+        return config.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, each -> each.getValue()
+                .render(ConfigRenderOptions.concise())
+                .replace("\"", "")));
     }
 
     /** A parser's message without its leading location, reworded where it is unhelpful. */

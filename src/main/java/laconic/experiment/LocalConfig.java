@@ -175,7 +175,8 @@ public final class LocalConfig {
                     .refuse("contradicts problem.type = process: the script's own optimizer has its step");
         }
         if (!script && local.get(STEP) == null) {
-            throw local.place().refuse("has no step; it must be " + STEP.kind().allowed());
+            throw local.place(STEP)
+                    .refuse("is missing; it must be " + STEP.kind().allowed());
         }
         Settings how = method.settings();
         if (how.has(MethodKeys.STEP) && how.get(MethodKeys.STEP).theory()) {

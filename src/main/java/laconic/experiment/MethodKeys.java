@@ -149,7 +149,7 @@ public final class MethodKeys {
                 .toList();
     }
 
-    static double momentum(Settings method) {
+    public static double momentum(Settings method) {
         return method.has(MOMENTUM) && method.get(MOMENTUM) != null ? method.get(MOMENTUM) : 0;
     }
 

@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A catalogue entry, such as a method or compressor, with the settings from the section whose {@code type} names it. */
 public record Part<B>(Entry<B> entry, Settings settings) {
@@ -69,7 +70,9 @@ public record Part<B>(Entry<B> entry, Settings settings) {
                 for (Entry<B> entry : parts.get()) {
                     if (entry.name().equals(name)) {
                         Part<B> part = new Part<>(
-                                entry, Settings.read(object.withoutKey("type"), place, entry.keys(), entry.name()));
+                                entry,
+                                Settings.read(
+                                        object.withoutKey("type"), place, entry.keys(), entry.name(), this::elsewhere));
                         check.accept(part);
                         return part;
                     }
@@ -86,11 +89,24 @@ public record Part<B>(Entry<B> entry, Settings settings) {
                                 + "; laconic list has all " + names.size() + more);
             }
 
+            /** Where a key belongs that the chosen type lacks; empty if it is unknown everywhere. */
+            private String elsewhere(String key) {
+                if (has(key)) {
+                    return "; other types have it, such as "
+                            + typesWith(key).limit(3).collect(Collectors.joining(", "));
+                }
+                return isAmong(ExperimentKeys.ALL, key) ? "; " + key + " belongs outside all sections" : "";
+            }
+
+            private Stream<String> typesWith(String key) {
+                return parts.get().stream()
+                        .filter(entry -> isAmong(entry.keys(), key))
+                        .map(Entry::name);
+            }
+
             @Override
             public boolean has(String key) {
-                return parts.get().stream()
-                        .flatMap(entry -> entry.keys().stream())
-                        .anyMatch(each -> each.name().equals(key));
+                return typesWith(key).findAny().isPresent();
             }
 
             @Override
@@ -98,5 +114,9 @@ public record Part<B>(Entry<B> entry, Settings settings) {
                 return Settings.braces(value.text());
             }
         };
+    }
+
+    private static boolean isAmong(List<Key<?>> keys, String name) {
+        return keys.stream().anyMatch(each -> each.name().equals(name));
     }
 }

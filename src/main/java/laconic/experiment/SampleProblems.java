@@ -126,7 +126,9 @@ final class SampleProblems {
         if (settings.get(START) != null) {
             Path file = DataSource.file(settings.get(START)).in(given.directory(), settings.get(START_DIGEST) != null);
             String test = settings.get(TEST) == null ? null : settings.textOf(TEST.name());
-            String scaledBy = Boolean.TRUE.equals(settings.get(STANDARDISE)) ? StartModel.scaledBy(settings.get(DATA_DIGEST), test) : null;
+            String scaledBy = Boolean.TRUE.equals(settings.get(STANDARDISE))
+                    ? StartModel.scaledBy(settings.get(DATA_DIGEST), test)
+                    : null;
             StartModel data = new StartModel(names, sources.classes, scaledBy);
             String digest = settings.get(START_DIGEST);
             start = refusing(settings, START, () -> start(file, locals.get(0).layers(), data, digest, cautions));
@@ -147,8 +149,9 @@ final class SampleProblems {
     private static double[] start(
             Path file, List<Layer> layers, StartModel data, String digest, List<String> cautions) {
         if (data.standardised() && !data.isScaledLike(StartModel.beside(file))) {
-            cautions.add("problem.start may have been trained on features with other means and variances. With problem.standardise"
-                    + " the run then begins at another function than the trained one. Scale both data sets yourself, by the same numbers.");
+            cautions.add(
+                    "problem.start may have been trained on features with other means and variances. With problem.standardise"
+                            + " the run then begins at another function than the trained one. Scale both data sets yourself, by the same numbers.");
         }
         if (digest != null) {
             double[] stored = StartFile.read(file, layers);

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -65,6 +66,12 @@ public final class Settings {
      * @throws BadInputException for an unknown key, a value that is not allowed, or a required key that is missing
      */
     static Settings read(ConfigObject object, Place place, List<Key<?>> keys, String owner) {
+        return read(object, place, keys, owner, unknown -> "");
+    }
+
+    /** @param hint for an unknown key, the end of its message */
+    static Settings read(
+            ConfigObject object, Place place, List<Key<?>> keys, String owner, UnaryOperator<String> hint) {
         // In file order, so that the file's first mistake is reported.
         List<Map.Entry<String, ConfigValue>> given = object.entrySet().stream()
                 .filter(entry -> entry.getValue().valueType() != ConfigValueType.NULL)
@@ -84,7 +91,9 @@ public final class Settings {
             Key<?> key = keys.stream()
                     .filter(each -> each.name().equals(name))
                     .findFirst()
-                    .orElseThrow(() -> unknown(name, at, keys, owner).ofUnknown(at.path()));
+                    .orElseThrow(() -> at.refuse(
+                                    "is not a key of " + owner + "; " + alternatives(name, keys) + hint.apply(name))
+                            .ofUnknown(at.path()));
             values.put(name, key.kind().parse(entry.getValue(), at));
             places.put(name, at);
         }
@@ -104,21 +113,20 @@ public final class Settings {
         return read(com.typesafe.config.ConfigFactory.empty().root(), new Place(path, "the defaults"), keys, path);
     }
 
-    private static BadInputException unknown(String name, Place at, List<Key<?>> keys, String owner) {
+    private static String alternatives(String name, List<Key<?>> keys) {
         List<String> names = keys.stream().map(Key::name).toList();
         List<String> within = keys.stream()
                 .filter(key -> key.kind().has(name))
                 .map(key -> key.name() + "." + name)
                 .toList();
         if (!within.isEmpty()) {
-            return at.refuse("is not a key of " + owner + "; take " + String.join(" or ", within));
+            return "take " + String.join(" or ", within);
         }
-        return at.refuse("is not a key of " + owner + "; "
-                + (names.isEmpty()
-                        ? "it has none"
-                        : names.size() <= LISTED_MAX
-                                ? "its keys are " + String.join(", ", names)
-                                : "the nearest are " + nearest(name, names)));
+        return names.isEmpty()
+                ? "it has none"
+                : names.size() <= LISTED_MAX
+                        ? "its keys are " + String.join(", ", names)
+                        : "the nearest are " + nearest(name, names);
     }
 
     /** The suggestions for a misspelled name. */

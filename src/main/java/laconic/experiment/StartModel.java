@@ -1,6 +1,5 @@
 package laconic.experiment;
 
-import java.util.Map;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
@@ -8,6 +7,7 @@ import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import laconic.data.DataException;
@@ -39,7 +39,9 @@ record StartModel(List<String> features, List<String> classes, String scaledBy) 
             return new StartModel(
                     facts.hasPath("features") ? facts.getStringList("features") : List.of(),
                     facts.hasPath("classes") ? facts.getStringList("classes") : List.of(),
-                    "true".equals(keys.get("problem.standardise")) ? scaledBy(keys.get("problem.data-digest"), keys.get("problem.test")) : null);
+                    "true".equals(keys.get("problem.standardise"))
+                            ? scaledBy(keys.get("problem.data-digest"), keys.get("problem.test"))
+                            : null);
         } catch (ConfigException e) {
             throw new DataException("the files beside it cannot be read: " + e.getMessage(), e);
         }

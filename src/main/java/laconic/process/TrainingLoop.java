@@ -509,7 +509,7 @@ public final class TrainingLoop implements RoundSettings.Worker {
             return;
         }
         published.addNotice(Report.Script.Kind.OUTPUT, lines);
-        forwarded += stored ? 0 : lines.length();
+        forwarded += stored ? 0 : lines.getBytes(StandardCharsets.UTF_8).length;
         if (forwarded > FORWARDED_MAX) {
             published.addNotice(
                     Report.Script.Kind.WARNING,

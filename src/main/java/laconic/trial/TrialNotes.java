@@ -1,6 +1,5 @@
 package laconic.trial;
 
-import laconic.experiment.SampleKeys;
 import java.util.ArrayList;
 import java.util.IntSummaryStatistics;
 import java.util.List;
@@ -13,6 +12,7 @@ import laconic.experiment.Decimal;
 import laconic.experiment.Experiment;
 import laconic.experiment.ExperimentKeys;
 import laconic.experiment.LocalConfig;
+import laconic.experiment.SampleKeys;
 import laconic.experiment.Settings;
 import laconic.method.GossipMethod;
 import laconic.method.Method;

@@ -1,5 +1,6 @@
 package laconic.app;
 
+import laconic.process.PythonScripts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
@@ -118,5 +119,24 @@ class AdviseTest {
         double round = simulated.get("time_s").asDouble() / 4000;
         assertThat(round).as("without loss 0.2 s").isGreaterThan(0.3);
         assertThat(advised.get("round_s").asDouble()).isCloseTo(round, withinPercentage(5));
+    }
+
+    @Test
+    void theAdviceForALoopNamesItsLink(@TempDir Path folder) throws IOException {
+        PythonScripts.assumePython("torch");
+        Path script = Files.writeString(folder.resolve("train.py"), """
+                import laconic, torch
+                model = torch.nn.Linear(8, 1)
+                optimizer = torch.optim.SGD(model.parameters(), 0.01)
+                with laconic.sync(model, optimizer) as run:
+                    for step in run.steps(100):
+                        optimizer.zero_grad()
+                        model(torch.ones(8)).square().backward()
+                        optimizer.step()
+                """);
+
+        Cli ran = Cli.run("advise", script, "--set", "workers=2", "--set", "local.steps=auto", "--bandwidth", "10Mbit", "--latency", "20ms");
+
+        assertThat(ran.out()).as(ran.err()).startsWith("link 10.0 Mbit/s up, 10.0 Mbit/s down, 20.0 ms one way\nthe automatic settings here: ");
     }
 }

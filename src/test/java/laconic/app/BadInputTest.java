@@ -40,7 +40,7 @@ class BadInputTest {
                 bad(
                         head + "method { type = diana, down { type = qsgd } }",
                         ", line 3: method.down is not a key of diana; its keys are step, up, init, up-memory-rate,"
-                                + " momentum, nesterov"),
+                                + " momentum, nesterov; other types have it, such as bi-qsgd, artemis, double-squeeze"),
                 bad(
                         "workers = many",
                         ", line 1: workers = many is not allowed; it must be a whole number from 1 to 1000000"),
@@ -90,7 +90,7 @@ class BadInputTest {
                         head + "method { type = agd, step { type = decreasing, a = 1, b = 1 } }",
                         ", line 3: method.step = {\"a\":1,\"b\":1,\"type\":\"decreasing\"}: this method's step does not"
                                 + " change; it must be a number above 0, or theory"),
-                bad(gd + "local { steps = 4 }", ", line 4: local has no step; it must be a number above 0"),
+                bad(gd + "local { steps = 4 }", ", line 4: local.step is missing; it must be a number above 0"),
                 bad(
                         head + "method { type = marina }; local { steps = 4, step = 0.1 }",
                         ", line 4: local contradicts method.type = marina, which needs true gradients; take gd,"
@@ -354,6 +354,11 @@ class BadInputTest {
                 .isEqualTo("laconic: --set method is not of the form path=value" + System.lineSeparator());
         assertThat(Cli.run("run", "--set", "method.type=ef21").err())
                 .contains("method.down is not a key of ef21; its keys are step, up, init");
+        assertThat(Cli.run("run", "--set", "method={ type = sgd, up.type = top-k }")
+                        .err())
+                .contains("method.up is not a key of sgd; ", "; other types have it, such as dcgd, ef-sgd, ef21");
+        assertThat(Cli.run("run", "--set", "method.fragments=4").err())
+                .endsWith("; fragments belongs outside all sections\n");
     }
 
     @Test
@@ -429,5 +434,17 @@ class BadInputTest {
 
     private static Cli bad(String sentence) {
         return new Cli(2, "", "laconic: " + sentence + System.lineSeparator());
+    }
+
+    @Test
+    void theAdviceOnDivergenceNamesMomentumOnlyIfThereIsSome() throws IOException {
+        Path file = Files.writeString(
+                directory.resolve("steep.conf"),
+                "workers = 2, problem.type = quadratic, method { type = gd, step = 1000 }");
+
+        assertThat(Cli.run("run", file, "--out", directory.resolve("a")).out()).contains("; a smaller step may help");
+        assertThat(Cli.run("run", file, "--out", directory.resolve("b"), "--set", "method.momentum=0.9")
+                        .out())
+                .contains("; a smaller step or less momentum may help");
     }
 }

@@ -35,12 +35,14 @@ class ExperimentOptionsTest {
             local.steps=8                             | local.steps                         | local.steps
             evaluate.every=5 participation.deadline=2s | evaluate.every, participation.deadline | participation.deadline
             """)
-    void theKeysThatTurnTheAutomaticSettingsOffAreNamedWithTheWayBack(String typed, String keys, String leftOut) throws IOException {
+    void theKeysThatTurnTheAutomaticSettingsOffAreNamedWithTheWayBack(String typed, String keys, String leftOut)
+            throws IOException {
         List<String> overrides = new ArrayList<>(List.of(typed.split(" ")));
 
         assertThat(options(overrides).readForCluster().isAutomatic()).isFalse();
         assertThat(options(overrides).whyNotAutomatic())
-                .hasValue("--set " + keys + " turns the automatic settings off, so nothing is compressed. To get them back, "
+                .hasValue("--set " + keys
+                        + " turns the automatic settings off, so nothing is compressed. To get them back, "
                         + (leftOut == null ? "" : "leave out " + leftOut + " and ") + "add --set local.steps=auto");
 
         overrides.removeIf(each -> each.startsWith(leftOut + "="));
@@ -67,7 +69,8 @@ class ExperimentOptionsTest {
     void aMisspeltScriptIsCalledAScript() {
         Path none = directory.resolve("trian.py");
 
-        assertThat(Cli.run("run", none).err()).isEqualTo("laconic: " + none + " does not exist: a Python script is needed\n");
+        assertThat(Cli.run("run", none).err())
+                .isEqualTo("laconic: " + none + " does not exist: a Python script is needed\n");
     }
 
     @Test

@@ -150,7 +150,7 @@ class ScriptMistakesTest {
     void duringTheRunAreReportedAtItsEndAndInItsReport(String mistake, int code, String sentence) throws IOException {
         Cli ran = run(script("x.any()", mistake));
 
-        String failed = "in round 1 only 0 of 1 workers had a gradient: " + sentence;
+        String failed = "in round 1 only 0 of 1 workers had an answer: " + sentence;
         String warning =
                 (code == 1 ? "Worker 0 had no answer in round 1: " + sentence : "The run did not end: " + failed) + ".";
         assertThat(ran.code()).isEqualTo(code);

@@ -99,7 +99,8 @@ class StartAndWeightsTest {
                 "problem.start-digest=" + half);
 
         assertThat(second.code()).as(second.err()).isZero();
-        assertThat(second.out()).contains("start = " + directory.resolve("half/model.npz") + " (the run begins with this model)");
+        assertThat(second.out())
+                .contains("start = " + directory.resolve("half/model.npz") + " (the run begins with this model)");
         assertThat(summary("second").get("digest")).isEqualTo(summary("whole").get("digest"));
         assertThat(directory.resolve("second/experiment.conf"))
                 .content()
@@ -185,6 +186,8 @@ class StartAndWeightsTest {
         assertThat(same.code()).isZero();
         assertThat(same.err()).doesNotContain(warning);
         assertThat(run("fewer", standardise, start, "problem.test=100").err()).contains(warning);
-        assertThat(run("other", standardise, start, "problem.test=50", "data-seed=7", digest).err()).contains(warning);
+        assertThat(run("other", standardise, start, "problem.test=50", "data-seed=7", digest)
+                        .err())
+                .contains(warning);
     }
 }

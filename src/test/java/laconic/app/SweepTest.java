@@ -17,6 +17,7 @@ import laconic.ChildProcess;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code laconic sweep} end to end, from the arguments to the output directory. */
@@ -52,6 +53,19 @@ class SweepTest {
         assertThat(sweep("b", "--over", "method.step=2^-8,2^-5,1e3").out().replaceAll("page: .*", ""))
                 .isEqualTo(ran.out().replaceAll("page: .*", ""));
         assertThat(sweep("c").err()).contains("sweep needs --over KEY=V,V,… or --tune KEY=V,V,…");
+    }
+
+    /** A run's evaluations do not change its model. */
+    @ParameterizedTest
+    @ValueSource(strings = {"--over", "--tune"})
+    void namesWhatIsAsGoodAsTheBest(String option) throws IOException {
+        conf("workers = 2, problem.type = quadratic, method.type = gd, stop.rounds = 6");
+
+        assertThat(sweep("a", option, "evaluate.every=2,3").out())
+                .containsPattern("as good as the best: [^;\n]*every 3\n");
+        assertThat(sweep("b", option, "method.step=0.01,0.02").out())
+                .contains("best ")
+                .doesNotContain("as good as");
     }
 
     /** All would take 0 seconds. */
@@ -403,5 +417,19 @@ class SweepTest {
             assertThat(losses).hasSize(4);
             assertThat(losses.get(0)).isEqualTo(losses.get(1)).isNotEqualTo(losses.get(2));
         });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"stop.rounds, 100000000, 200000000", "method.step, 0.00390625, 0.25"})
+    void compareLabelsRunsByNumbersOfManyDigits(String key, String first, String second) throws IOException {
+        Path file = conf("workers = 2, problem.type = quadratic, method.type = gd, stop { gap = 1e9, rounds = 5 }");
+        Cli.run("run", file, "--set", key + "=" + first, "--out", directory.resolve("a"));
+        Cli.run("run", file, "--set", key + "=" + second, "--out", directory.resolve("b"));
+
+        Cli ran = Cli.run(
+                "compare", directory.resolve("a"), directory.resolve("b"), "--out", directory.resolve("both.html"));
+
+        String label = key.replace("method.", "") + " ";
+        assertThat(ran.out()).contains(label + first, label + second).doesNotContain("unset");
     }
 }

@@ -415,4 +415,15 @@ class TableTest {
         Path file = file(text);
         assertThatThrownBy(() -> SampleFile.read(file, null)).hasMessage(file + message);
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Houses,,", "Houses"})
+    void theRefusalOfALongTitleNamesTheLimit(String line) throws IOException {
+        String table = "rooms,area,price\n3,54,181.5\n2,40,120\n4,90,300";
+        assertThat(rows(SampleFile.read(file((line + "\n").repeat(5) + table), null)))
+                .hasDimensions(3, 2);
+
+        Path file = file((line + "\n").repeat(6) + table);
+        assertThatThrownBy(() -> SampleFile.read(file, null)).hasMessageContaining("a title may have at most 5 lines");
+    }
 }

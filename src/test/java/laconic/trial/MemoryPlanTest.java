@@ -1,6 +1,5 @@
 package laconic.trial;
 
-import laconic.node.slice.SliceLayout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
+import laconic.node.slice.SliceLayout;
 import org.junit.jupiter.api.Test;
 
 /** Tests the estimate of the memory that a script's model needs, computed from its layers alone. */
@@ -16,8 +16,8 @@ class MemoryPlanTest {
     private static final long GB = 1_000_000_000L;
 
     /** 10 bytes a parameter for the server and 20 for each worker. */
-    private static final MemoryPlan PLAN =
-            new MemoryPlan(100_000_000, 0, 8, true, new MemoryPlan.Need(10, 10, 10), new MemoryPlan.Need(20, 20, 20), 0);
+    private static final MemoryPlan PLAN = new MemoryPlan(
+            100_000_000, 0, 8, true, new MemoryPlan.Need(10, 10, 10), new MemoryPlan.Need(20, 20, 20), 0);
 
     private static Trial trial(String size, String more) {
         String text = "workers = 2, local.steps = 4, problem { type = process, script = a.py, layers = [\"w " + size

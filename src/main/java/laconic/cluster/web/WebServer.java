@@ -15,6 +15,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLContext;
 import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.tls.TlsCredentials;
 import laconic.cluster.tls.TlsEngines;
@@ -85,15 +86,15 @@ public final class WebServer implements AutoCloseable {
     }
 
     private static HttpServer secured(InetSocketAddress at, Path tls) throws IOException, ClusterException {
-        HttpsServer secured = HttpsServer.create(at, BACKLOG);
         try {
-            secured.setHttpsConfigurator(
-                    new HttpsConfigurator(TlsCredentials.read(tls).context()) {
-                        @Override
-                        public void configure(HttpsParameters parameters) {
-                            parameters.setSSLParameters(TlsEngines.parameters());
-                        }
-                    });
+            SSLContext context = TlsCredentials.read(tls).context(); // A refusal must not leave the port bound.
+            HttpsServer secured = HttpsServer.create(at, BACKLOG);
+            secured.setHttpsConfigurator(new HttpsConfigurator(context) {
+                @Override
+                public void configure(HttpsParameters parameters) {
+                    parameters.setSSLParameters(TlsEngines.parameters());
+                }
+            });
             return secured;
         } catch (GeneralSecurityException e) {
             throw new ClusterException(ClusterException.BAD_INPUT, "tls: " + e.getMessage(), e);

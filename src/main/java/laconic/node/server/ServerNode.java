@@ -471,11 +471,11 @@ public final class ServerNode implements Node {
             case CLOSE -> close(out);
             case HOPELESS -> {
                 String prefix = "in round " + round.number() + " only " + round.counted() + " of "
-                        + round.open().cardinality() + " workers had a ";
+                        + round.open().cardinality() + " workers had ";
                 if (lastFailure == null) {
-                    hub.finish(Report.Outcome.DIVERGED, prefix + "finite gradient", out);
+                    hub.finish(Report.Outcome.DIVERGED, prefix + "a finite gradient", out);
                 } else {
-                    hub.finish(lastFailure.outcome(), prefix + "gradient: " + lastFailure.reason(), out);
+                    hub.finish(lastFailure.outcome(), prefix + "an answer: " + lastFailure.reason(), out);
                 }
             }
         }

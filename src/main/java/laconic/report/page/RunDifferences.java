@@ -20,8 +20,11 @@ final class RunDifferences {
     /** Keys that do not describe an experiment, or follow from its other keys. */
     private static final Set<String> PASSED_OVER = Set.of("name", "seed", "optimum");
 
-    /** Digests, and numbers of more digits than a person writes. */
-    private static final Pattern COMPUTED = Pattern.compile("[0-9a-f]{16}|-?[0-9]\\.?[0-9.eE+-]{8,}");
+    /** Matches a fraction of more digits than a person writes. */
+    static final String LONG_FRACTION = "-?[0-9](?=[0-9]*[.eE])[0-9.eE+-]{8,}";
+
+    /** Digests and long fractions. They label a run only beside a shorter value. */
+    private static final Pattern COMPUTED = Pattern.compile("[0-9a-f]{16}|" + LONG_FRACTION);
 
     /** A number that the program computed, with the note above it. */
     private static final Pattern NOTED = Pattern.compile("(?m)^\\s*# (?:theory|auto): .*\\R.*$");
@@ -38,9 +41,11 @@ final class RunDifferences {
                     .filter(i -> names.get(i).equals(name))
                     .boxed()
                     .toList();
-            List<Map<String, String>> settings =
-                    same.stream().map(i -> settings(runs.get(i))).toList();
-            for (String key : distinguishingKeys(settings)) {
+            List<Map<String, String>> settings = same.stream()
+                    .map(i -> Experiment.values(withoutComputed(runs.get(i).experiment())))
+                    .toList();
+            for (String key : distinguishingKeys(
+                    settings.stream().map(RunDifferences::typed).toList())) {
                 for (int k = 0; k < same.size(); k++) {
                     distinguished.set(
                             same.get(k),
@@ -58,8 +63,8 @@ final class RunDifferences {
         return NOTED.matcher(experiment).replaceAll("");
     }
 
-    private static Map<String, String> settings(Run run) {
-        Map<String, String> settings = new TreeMap<>(Experiment.values(withoutComputed(run.experiment())));
+    private static Map<String, String> typed(Map<String, String> all) {
+        Map<String, String> settings = new TreeMap<>(all);
         settings.keySet().removeAll(PASSED_OVER);
         settings.values().removeIf(value -> COMPUTED.matcher(value).matches());
         return settings;

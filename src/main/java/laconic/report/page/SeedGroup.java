@@ -57,7 +57,7 @@ public record SeedGroup(String label, List<Integer> members, CurveStyle style) {
         String text = RunDifferences.withoutComputed(run.experiment())
                 .replaceAll("#.*|//.*", "")
                 .replaceAll("(?m)^\\s*seed\\s*=.*$", "")
-                .replaceAll("\"[0-9a-f]{16}\"|-?[0-9]\\.?[0-9.eE+-]{8,}", "?");
+                .replaceAll("\"[0-9a-f]{16}\"|" + RunDifferences.LONG_FRACTION, "?");
         return run.name() + "\n" + run.method() + "\n" + text;
     }
 }

@@ -11,14 +11,17 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import laconic.cluster.protocol.ClusterException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -131,5 +134,12 @@ class MemberPagesTest {
     void saysThatAPortIsInUse() {
         InetSocketAddress taken = new InetSocketAddress("127.0.0.1", server.port());
         assertThatThrownBy(() -> new WebServer(taken, null, request -> null)).isInstanceOf(BindException.class);
+    }
+
+    /** With the port bound first, the port in use would be the error. */
+    @Test
+    void readsItsCertificateBeforeItBindsThePort(@TempDir Path empty) {
+        InetSocketAddress taken = new InetSocketAddress("127.0.0.1", server.port());
+        assertThatThrownBy(() -> new WebServer(taken, empty, request -> null)).isInstanceOf(ClusterException.class);
     }
 }

@@ -109,7 +109,7 @@ class WorkerProtocolTest {
         assertThat(end.outcome()).isEqualTo(Report.Outcome.FAILED);
         assertThat(end.reason())
                 .isEqualTo(
-                        "in round 0 only 0 of 1 workers had a gradient: worker 0 cannot take the state that the server sent whole");
+                        "in round 0 only 0 of 1 workers had an answer: worker 0 cannot take the state that the server sent whole");
     }
 
     private interface Change {
