@@ -1,5 +1,6 @@
 package laconic.report;
 
+import laconic.node.Report;
 import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
@@ -22,9 +23,9 @@ import laconic.report.directory.Warning;
 public record Setbacks(List<String> suffered, OptionalDouble rowsTrained) {
 
     private static final Pattern LOST_SLICE =
-            Pattern.compile("^Slice (\\d+) of the server was lost .*? in round (\\d+)");
+            Pattern.compile(Report.Script.SLICE_LOST.formatted("(\\d+)", ".*?", ".*?", "(\\d+)"));
     private static final Pattern RETURN =
-            Pattern.compile(" lost\\. The run returns to (?:\\w+ checkpoint of round (\\d+)|its start)");
+            Pattern.compile(Report.Script.RUN_RETURNS + "(?:\\w+ checkpoint of round (\\d+)|its start)");
     private static final int NAMED_MAX = 10;
 
     /**

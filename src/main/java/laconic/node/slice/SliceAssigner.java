@@ -339,8 +339,7 @@ final class SliceAssigner {
             if (survivors) {
                 warn(
                         round,
-                        "Slice " + s + " of the server was lost with worker " + before + ". Worker " + next
-                                + " continues it in round " + round + ", from its model of round "
+                        Report.Script.SLICE_LOST.formatted(s, before, next, round) + ", from its model of round "
                                 + Math.max(0, holding(next, s).replicaRound()) + ".",
                         out);
             }
@@ -348,7 +347,7 @@ final class SliceAssigner {
         if (!survivors) {
             warn(
                     round,
-                    "All workers were lost. The run returns to "
+                    "All workers were" + Report.Script.RUN_RETURNS
                             + (round > 0
                                     ? "their checkpoint of round " + round
                                     : "its start, for they have no checkpoint")
