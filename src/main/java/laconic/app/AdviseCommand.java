@@ -33,8 +33,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "advise",
         description =
-                "Predicts which method and compressor reach a target fastest on a link, from trials on this machine.",
-        mixinStandardHelpOptions = true)
+                "Predicts which method and compressor reach a target fastest on a link, from trials on this machine.")
 final class AdviseCommand extends Subcommand {
 
     /** Evaluations of a script's model in one probe. */

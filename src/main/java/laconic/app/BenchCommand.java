@@ -16,10 +16,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code laconic bench}: runs benchmarks and prints each result beside a limit or baseline from the same run. */
-@Command(
-        name = "bench",
-        description = "Measures speed and sizes, each beside a limit or baseline.",
-        mixinStandardHelpOptions = true)
+@Command(name = "bench", description = "Measures speed and sizes, each beside a limit or baseline.")
 final class BenchCommand extends Subcommand {
 
     private static final List<String> NAMES = List.of("kernels", "wire", "rounds", "process", "large", "peers");

@@ -21,10 +21,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code laconic compare}: compares finished runs in a table, an HTML page or a figure. */
-@Command(
-        name = "compare",
-        description = "Compares several runs on one page and in one table.",
-        mixinStandardHelpOptions = true)
+@Command(name = "compare", description = "Compares several runs on one page and in one table.")
 final class CompareCommand extends Subcommand {
 
     @Parameters(

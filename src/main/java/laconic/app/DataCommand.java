@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import laconic.data.Classes;
 import laconic.data.DataException;
@@ -39,7 +40,6 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "data",
         description = "Shows how a data file is read: format, rows, features, labels, smoothness.",
-        mixinStandardHelpOptions = true,
         modelTransformer = DataCommand.Flags.class)
 final class DataCommand extends Subcommand {
 
@@ -155,23 +155,11 @@ final class DataCommand extends Subcommand {
 
     /** The share of values that are not zero. */
     private static double filled(Samples samples) {
-        long filled = 0;
-        if (samples.rows() instanceof SparseRows sparse) {
-            filled = filled(sparse.value());
-        } else {
-            for (double[] row : ((DenseRows) samples.rows()).values()) {
-                filled += filled(row);
-            }
-        }
-        return filled / ((double) samples.size() * samples.rows().dimension());
-    }
-
-    private static int filled(double[] values) {
-        int filled = 0;
-        for (double value : values) {
-            filled += value == 0 ? 0 : 1;
-        }
-        return filled;
+        DoubleStream values = samples.rows() instanceof SparseRows sparse
+                ? Arrays.stream(sparse.value())
+                : Arrays.stream(((DenseRows) samples.rows()).values()).flatMapToDouble(Arrays::stream);
+        return values.filter(value -> value != 0).count()
+                / ((double) samples.size() * samples.rows().dimension());
     }
 
     private static String classes(Classes classes, Samples samples) {

@@ -18,10 +18,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code laconic doctor}: prints one line for each check of this machine, and fails if the machine is not ready for a script. */
-@Command(
-        name = "doctor",
-        description = "Checks within a minute whether this machine is ready to train a script.",
-        mixinStandardHelpOptions = true)
+@Command(name = "doctor", description = "Checks within a minute whether this machine is ready to train a script.")
 final class DoctorCommand extends Subcommand {
 
     private static final Duration PYTHON_LIMIT = Duration.ofSeconds(55);

@@ -42,8 +42,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "join",
         description =
-                "Typed on each machine, starts and ends a cluster and its run. After a failure it continues the run.",
-        mixinStandardHelpOptions = true)
+                "Typed on each machine, starts and ends a cluster and its run. After a failure it continues the run.")
 final class JoinCommand extends Subcommand {
 
     /** How long a run that fails at once waits for the other machines, to notify them. */

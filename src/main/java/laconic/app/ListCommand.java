@@ -21,10 +21,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code laconic list}: prints the available methods, compressors, topologies and problems, with their keys. */
-@Command(
-        name = "list",
-        description = "Lists what experiment files can name, with keys and papers.",
-        mixinStandardHelpOptions = true)
+@Command(name = "list", description = "Lists what experiment files can name, with keys and papers.")
 final class ListCommand extends Subcommand {
 
     private static final String CLAIMS = "claims";

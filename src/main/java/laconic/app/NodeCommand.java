@@ -1,7 +1,6 @@
 package laconic.app;
 
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
 import laconic.cluster.member.ClusterMember;
 import laconic.cluster.member.MemberConfig;
 import laconic.cluster.protocol.ClusterException;
@@ -12,9 +11,8 @@ import picocli.CommandLine.Option;
 /** {@code laconic node}: runs one cluster member, with its metrics and health checks, until it is stopped. */
 @Command(
         name = "node",
-        description = "Runs one member of a cluster, with its metrics and health checks, until it is stopped.",
-        mixinStandardHelpOptions = true)
-final class NodeCommand implements Callable<Integer> {
+        description = "Runs one member of a cluster, with its metrics and health checks, until it is stopped.")
+final class NodeCommand extends Subcommand {
 
     @Option(
             names = "--config",

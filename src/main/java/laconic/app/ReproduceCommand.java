@@ -23,10 +23,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code laconic reproduce}: runs experiments that check the main claims of the implemented papers. */
-@Command(
-        name = "reproduce",
-        description = "Checks published claims by experiments; exit code 1 if one fails.",
-        mixinStandardHelpOptions = true)
+@Command(name = "reproduce", description = "Checks published claims by experiments; exit code 1 if one fails.")
 final class ReproduceCommand extends Subcommand {
 
     @Parameters(

@@ -26,8 +26,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Lists the runs of a cluster. With RUN, follows that run from its start and writes its run "
                     + "directory here, or cancels it."
-        },
-        mixinStandardHelpOptions = true)
+        })
 final class RunsCommand extends Subcommand {
 
     @Parameters(

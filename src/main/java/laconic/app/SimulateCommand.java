@@ -17,8 +17,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "simulate",
         description = "Simulates an experiment with its network and faults, in virtual time. The same seed gives the "
-                + "same run.",
-        mixinStandardHelpOptions = true)
+                + "same run.")
 final class SimulateCommand extends Subcommand {
 
     @Mixin

@@ -15,10 +15,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code laconic submit}: sends an experiment to a cluster, shows its progress, and writes the run directory locally. */
-@Command(
-        name = "submit",
-        description = "Runs an experiment on a running cluster and writes the run directory here.",
-        mixinStandardHelpOptions = true)
+@Command(name = "submit", description = "Runs an experiment on a running cluster and writes the run directory here.")
 final class SubmitCommand extends Subcommand {
 
     @Mixin

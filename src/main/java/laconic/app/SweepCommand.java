@@ -38,10 +38,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code laconic sweep}: runs a hyperparameter search on all cores and reports the best run of each configuration. */
-@Command(
-        name = "sweep",
-        description = "Runs an experiment for every combination of values and reports the best.",
-        mixinStandardHelpOptions = true)
+@Command(name = "sweep", description = "Runs an experiment for every combination of values and reports the best.")
 final class SweepCommand extends Subcommand {
 
     @Mixin

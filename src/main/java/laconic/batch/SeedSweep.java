@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import laconic.check.FaultShrinker;
 import laconic.check.Invariants;
 import laconic.check.Swarm;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Catalogue;
-import laconic.experiment.Entry;
 import laconic.experiment.Experiment;
 import laconic.method.GossipMethod;
 import laconic.method.ServerMethod;
@@ -110,13 +110,12 @@ public final class SeedSweep {
     /** The overrides of each experiment to run: none, or one set for each method of the catalogue. */
     private List<List<String>> variants() {
         if (!allMethods) {
-            return List.of(swarm ? Catalogue.problemOverrides(read(List.of()).methodName()) : List.of());
+            return List.of(
+                    swarm ? Catalogue.problemOverrides(reader.apply(List.of()).methodName()) : List.of());
         }
-        List<List<String>> variants = new ArrayList<>();
-        for (Entry<?> method : Catalogue.entries(Catalogue.Section.METHODS)) {
-            variants.add(Catalogue.exampleOverrides(method.name()));
-        }
-        return variants;
+        return Catalogue.entries(Catalogue.Section.METHODS).stream()
+                .map(method -> Catalogue.exampleOverrides(method.name()))
+                .toList();
     }
 
     /** The faults and features that a variant's method supports, determined on a trivial problem. */
@@ -127,11 +126,11 @@ public final class SeedSweep {
                 "optimum=none",
                 "stop={ rounds = 1 }"));
         overrides.addAll(variant);
-        boolean sliced = read(List.of()).slices() > 0;
+        boolean sliced = reader.apply(List.of()).slices() > 0;
         if (sliced) {
             overrides.addAll(List.of("slices=2", "slice-shares=null"));
         }
-        Trial trial = Trial.of(read(overrides));
+        Trial trial = Trial.of(reader.apply(overrides));
         if (trial.method() instanceof GossipMethod gossip) {
             boolean free = gossip.needsTicks() == null && trial.mixing().period() == 1;
             return new Swarm.Abilities(true, gossip.survives(), free, false, false);
@@ -147,19 +146,15 @@ public final class SeedSweep {
         }
         overrides.addAll(variant);
         overrides.add("seed=" + seed);
-        if (read(overrides).stop().gap() < 0) {
+        if (reader.apply(overrides).stop().gap() < 0) {
             overrides.add("optimum=none");
         }
         return overrides;
     }
 
-    private Experiment read(List<String> overrides) {
-        return reader.apply(overrides);
-    }
-
     private Found run(long seed, List<String> variant, Swarm.Abilities can) {
         List<String> overrides = overrides(seed, variant, can);
-        Experiment experiment = read(overrides);
+        Experiment experiment = reader.apply(overrides);
         Simulation.checkClock(experiment);
         return new Found(seed, experiment.methodName(), overrides, violations(experiment));
     }
@@ -225,10 +220,10 @@ public final class SeedSweep {
 
     /** Searches for a smaller experiment with the same violation, and writes it to a file. */
     private void shrink(Found found) throws IOException {
-        Experiment failed = read(found.overrides);
+        Experiment failed = reader.apply(found.overrides);
         String kind = kind(found.violations.get(0));
-        FaultShrinker.Case least = new FaultShrinker(it ->
-                        violations(read(with(found.overrides, it))).stream().anyMatch(v -> kind(v).equals(kind)))
+        FaultShrinker.Case least = new FaultShrinker(it -> violations(reader.apply(with(found.overrides, it))).stream()
+                        .anyMatch(v -> kind(v).equals(kind)))
                 .shrunk(new FaultShrinker.Case(failed.faults(), failed.stop().rounds()));
         Path file = Path.of("runs", "failed-" + found.method + "-" + found.seed + ".conf");
         String command = "./laconic simulate " + file + " --seeds " + found.seed + ".." + found.seed;
@@ -239,7 +234,7 @@ public final class SeedSweep {
         Files.writeString(
                 file,
                 "# violated: " + found.violations.get(0) + "\n# again: " + command + "\n"
-                        + read(with(found.overrides, least)).text());
+                        + reader.apply(with(found.overrides, least)).text());
     }
 
     private static List<String> with(List<String> overrides, FaultShrinker.Case least) {
@@ -258,11 +253,7 @@ public final class SeedSweep {
 
     /** The command that runs this seed and nothing else. */
     private String command(long seed, List<String> variant) {
-        StringBuilder command = new StringBuilder("./laconic simulate ").append(arguments);
-        command.append("--seeds ").append(seed).append("..").append(seed).append(swarm ? " --swarm" : "");
-        for (String override : variant) {
-            command.append(" --set '").append(override).append("'");
-        }
-        return command.toString();
+        return "./laconic simulate " + arguments + "--seeds " + seed + ".." + seed + (swarm ? " --swarm" : "")
+                + variant.stream().map(each -> " --set '" + each + "'").collect(Collectors.joining());
     }
 }

@@ -14,7 +14,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import laconic.experiment.Experiment;
-import laconic.node.Report;
 import laconic.report.Recorder;
 import laconic.sim.Simulation;
 import laconic.trial.Trial;
@@ -105,12 +104,11 @@ public final class Sweep {
 
     private static void run(Trial trial, Recorder recorder) {
         Experiment experiment = trial.experiment();
-        Consumer<Report> reports = recorder;
         if (experiment.network().instant() && experiment.faults().none() && !experiment.asynchronous()) {
-            RunHistory.loop(trial, reports);
+            RunHistory.loop(trial, recorder);
         } else {
             recorder.markInjectedFaults();
-            Simulation.of(trial).run(trial, reports);
+            Simulation.of(trial).run(trial, recorder);
         }
     }
 

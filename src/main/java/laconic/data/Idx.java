@@ -2,8 +2,10 @@ package laconic.data;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HexFormat;
 import laconic.objective.Samples;
 import laconic.objective.SparseRows;
 
@@ -133,12 +135,12 @@ public final class Idx {
     private int[] header(int least, String what) throws IOException {
         byte[] magic = bytes(HEADER);
         if (magic[0] != 0 || magic[1] != 0) {
-            throw new DataException(file + ", byte 0: starts with 0x" + hex(magic[0]) + hex(magic[1])
-                    + "; IDX files start with two zero bytes");
+            throw new DataException(file + ", byte 0: starts with 0x"
+                    + HexFormat.of().formatHex(magic, 0, 2) + "; IDX files start with two zero bytes");
         }
         if (magic[2] != UNSIGNED_BYTES) {
-            throw new DataException(
-                    file + ", byte 2: type 0x" + hex(magic[2]) + "; only 0x08, unsigned bytes, is allowed");
+            throw new DataException(file + ", byte 2: type 0x" + HexFormat.of().toHexDigits(magic[2])
+                    + "; only 0x08, unsigned bytes, is allowed");
         }
         int dimensions = magic[3] & 0xff;
         if (least == 1 ? dimensions != 1 : dimensions < least) {
@@ -147,8 +149,7 @@ public final class Idx {
         }
         int[] sizes = new int[dimensions];
         for (int i = 0; i < dimensions; i++) {
-            byte[] size = bytes(4);
-            sizes[i] = (size[0] & 0xff) << 24 | (size[1] & 0xff) << 16 | (size[2] & 0xff) << 8 | size[3] & 0xff;
+            sizes[i] = ByteBuffer.wrap(bytes(Integer.BYTES)).getInt();
             if (sizes[i] < 1 || sizes[i] > MOST) {
                 throw new DataException(file + ", byte " + (position - 4) + ": size "
                         + Integer.toUnsignedString(sizes[i]) + " of dimension " + (i + 1)
@@ -184,9 +185,5 @@ public final class Idx {
         if (in.read() >= 0) {
             throw new DataException(file + ", byte " + position + ": more bytes than its header announces");
         }
-    }
-
-    private static String hex(byte b) {
-        return String.format("%02x", b & 0xff);
     }
 }

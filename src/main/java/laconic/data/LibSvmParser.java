@@ -78,7 +78,7 @@ final class LibSvmParser {
                 parser.accept(buffer, count);
             }
         } catch (IOException e) {
-            throw DataFile.explain(file, NEEDED, "after line " + parser.linesSeen(), e);
+            throw DataFile.explain(file, NEEDED, "after line " + (parser.line - 1), e);
         }
         return parser;
     }
@@ -86,11 +86,6 @@ final class LibSvmParser {
     /** The number of the first feature, 0 or 1. */
     int firstIndex() {
         return firstIndex == ANY ? 1 : firstIndex;
-    }
-
-    /** The number of complete lines so far. */
-    private int linesSeen() {
-        return line - 1;
     }
 
     private void accept(byte[] bytes, int count) {

@@ -7,8 +7,11 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -80,20 +83,28 @@ final class Npy {
     }
 
     /**
-     * Parses an entry's header; null if the entry is no array.
+     * The arrays of an archive. Other entries are left out.
      *
-     * @throws ArithmeticException if it has more than 2^31 - 1 rows or columns
+     * @throws ArithmeticException if one has more than 2^31 - 1 rows or columns
      */
-    static Npy of(ZipFile zip, ZipEntry entry) throws IOException {
+    static List<Npy> all(ZipFile zip) throws IOException {
+        List<Npy> arrays = new ArrayList<>();
+        for (ZipEntry entry : zip.stream().toList()) {
+            of(zip, entry).ifPresent(arrays::add);
+        }
+        return arrays;
+    }
+
+    private static Optional<Npy> of(ZipFile zip, ZipEntry entry) throws IOException {
         try (InputStream in = zip.getInputStream(entry)) {
             byte[] begin = in.readNBytes(BEFORE_HEADER);
             if (begin.length < BEFORE_HEADER || !Arrays.equals(begin, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
-                return null;
+                return Optional.empty();
             }
             int length = begin[8] & 0xff | (begin[9] & 0xff) << 8;
             int more = begin[6] == 1 ? 0 : 2;
             String header = new String(in.readNBytes(length + more), StandardCharsets.ISO_8859_1);
-            return new Npy(zip, entry, header, BEFORE_HEADER + more + length);
+            return Optional.of(new Npy(zip, entry, header, BEFORE_HEADER + more + length));
         }
     }
 

@@ -2,7 +2,6 @@ package laconic.data;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -12,7 +11,6 @@ import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import laconic.objective.DenseRows;
 import laconic.objective.Samples;
@@ -40,14 +38,7 @@ record Npz(Path file, List<Npy> all, List<String> parts) {
      */
     static SampleFile read(Path file, String features, String label, SampleFile first) {
         try (ZipFile zip = new ZipFile(file.toFile())) {
-            List<Npy> all = new ArrayList<>();
-            for (ZipEntry entry : zip.stream().toList()) {
-                Npy array = Npy.of(zip, entry);
-                if (array != null) {
-                    all.add(array);
-                }
-            }
-            return new Npz(file, all, first == null ? TRAINING : TEST)
+            return new Npz(file, Npy.all(zip), first == null ? TRAINING : TEST)
                     .read(features, label, first == null ? List.of() : first.words());
         } catch (IOException e) {
             throw DataFile.explain(file, SampleFile.NEEDED, "in its archive", e);

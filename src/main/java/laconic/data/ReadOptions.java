@@ -26,18 +26,6 @@ public record ReadOptions(
         Decimal decimal,
         String features) {
 
-    /** Of a table. */
-    ReadOptions(
-            String label,
-            Charset encoding,
-            Boolean header,
-            List<String> leaveOut,
-            List<String> words,
-            Missing missing,
-            Decimal decimal) {
-        this(label, encoding, header, leaveOut, words, missing, decimal, null);
-    }
-
     /** What becomes of empty cells, NA, ? and the like. */
     public enum Missing {
         /** They are an error. */
@@ -53,9 +41,6 @@ public record ReadOptions(
         POINT,
         COMMA
     }
-
-    /** No option is set. */
-    public static final ReadOptions USUAL = new ReadOptions(null, null, null, null, List.of(), Missing.REFUSE, null);
 
     /** Whether an option is set that applies only to tables. */
     boolean isOfTable() {

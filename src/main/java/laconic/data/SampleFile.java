@@ -69,11 +69,6 @@ public record SampleFile(
         return read(file, reading, null);
     }
 
-    /** Reads a file with default options, except for the place of the labels; null for the usual place. */
-    public static SampleFile read(Path file, String label) {
-        return of(file, ReadOptions.USUAL.withLabel(label));
-    }
-
     /**
      * Reads a file that belongs to this one, such as its test set: the same features, the same words.
      *
@@ -91,11 +86,6 @@ public record SampleFile(
                     file + " has other labels than the training data: " + more.words + ", not " + words);
         }
         return more;
-    }
-
-    /** The same with default options, except for the place of the labels; null for the usual place. */
-    public SampleFile more(Path file, String label) {
-        return alike(file, ReadOptions.USUAL.withLabel(label));
     }
 
     private static SampleFile read(Path file, ReadOptions reading, SampleFile first) {

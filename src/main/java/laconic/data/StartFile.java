@@ -2,10 +2,8 @@ package laconic.data;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
-import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
 import laconic.objective.Layer;
@@ -24,16 +22,10 @@ public final class StartFile {
      * @throws DataException if the file has another one
      */
     public static double[] read(Path file, List<Layer> layers) {
-        List<Npy> arrays = new ArrayList<>();
         Layer last = layers.get(layers.size() - 1);
         double[] x = new double[last.offset() + last.size()];
         try (ZipFile zip = new ZipFile(file.toFile())) {
-            for (ZipEntry entry : zip.stream().toList()) {
-                Npy array = Npy.of(zip, entry);
-                if (array != null) {
-                    arrays.add(array);
-                }
-            }
+            List<Npy> arrays = Npy.all(zip);
             for (Layer layer : layers) {
                 int j = layer.offset();
                 for (double[] row : array(file, arrays, layer).numbers()) {

@@ -163,9 +163,9 @@ final class BidirectionalMethods {
     private static Method artemis(Recipe r, double rate, Artemis.Correction correction, boolean gradientStart) {
         Compressor up = r.unbiased(UP);
         Compressor down = r.unbiased(DOWN);
-        StepSize gamma = r.steps("1/(L_max (1 + omega_down) (1 + 6 omega_up / n))", () -> {
-            return 1 / (r.lMax() * (1 + r.omega(DOWN)) * (1 + 6 * r.omega(UP) / r.n()));
-        });
+        StepSize gamma = r.steps(
+                "1/(L_max (1 + omega_down) (1 + 6 omega_up / n))",
+                () -> 1 / (r.lMax() * (1 + r.omega(DOWN)) * (1 + 6 * r.omega(UP) / r.n())));
         return new Artemis(r.n(), r.x0(), gamma, rate, up, down, correction, gradientStart);
     }
 

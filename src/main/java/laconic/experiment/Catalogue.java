@@ -6,7 +6,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 import laconic.method.GossipMethod;
 
 /** Lists everything that an experiment file can name: methods, compressors, problems, topologies, schedules and built-in experiments. */
@@ -57,7 +59,11 @@ public final class Catalogue {
             case METHODS -> Methods.entries();
             case COMPRESSORS -> Compressors.entries();
             case TOPOLOGIES -> Topologies.ENTRIES;
-            case WEIGHTS -> weights();
+            case WEIGHTS ->
+                Stream.of(Topologies.Weights.values())
+                        .map(each -> new Entry<>(
+                                each.name().toLowerCase(Locale.ROOT), "weights", each.summary(), "", List.of(), each))
+                        .toList();
             case PROBLEMS -> Problems.entries();
             case SCHEDULES -> StepSchedules.ENTRIES;
             case EXPERIMENTS ->
@@ -65,15 +71,6 @@ public final class Catalogue {
                         .map(each -> new Entry<>(each.name(), "experiment", each.summary(), "", List.of(), each))
                         .toList();
         };
-    }
-
-    private static List<Entry<Topologies.Weights>> weights() {
-        List<Entry<Topologies.Weights>> entries = new ArrayList<>();
-        for (Topologies.Weights each : Topologies.Weights.values()) {
-            entries.add(new Entry<>(
-                    each.name().toLowerCase(java.util.Locale.ROOT), "weights", each.summary(), "", List.of(), each));
-        }
-        return entries;
     }
 
     /** Overrides that put the named method with its example settings into any experiment file, and remove conflicting keys. */

@@ -217,8 +217,7 @@ public final class Experiment {
 
     /** The workers that suffice to train. The others may come late, or never. */
     public int workersMin() {
-        Long least = settings.get(ExperimentKeys.WORKERS_MIN);
-        return least == null ? workers() : least.intValue();
+        return settings.intOr(ExperimentKeys.WORKERS_MIN, workers());
     }
 
     /** Whether the mode is asynchronous: no round waits for a particular node. */
@@ -248,8 +247,7 @@ public final class Experiment {
 
     /** The number of servers that share the coordinates; 0 for a single server, or none. */
     public int slices() {
-        Long slices = settings.get(ExperimentKeys.SLICES);
-        return slices == null ? 0 : slices.intValue();
+        return settings.intOr(ExperimentKeys.SLICES, 0);
     }
 
     /** The widths and workers of the slices. A single server counts as one slice. */
@@ -260,8 +258,7 @@ public final class Experiment {
 
     /** Coordinates that are compressed at a time; 0 for all. */
     public int range() {
-        Long range = settings.get(ExperimentKeys.RANGE);
-        return range == null ? 0 : range.intValue();
+        return settings.intOr(ExperimentKeys.RANGE, 0);
     }
 
     /** Whether the model is rounded to float32 after each increment. All other state is float64. */
@@ -271,8 +268,7 @@ public final class Experiment {
 
     /** The rounds in which every coordinate is sent once; 0 without fragments, and negative if the run chooses. */
     public int fragments() {
-        Long fragments = settings.get(ExperimentKeys.FRAGMENTS);
-        return fragments == null ? 0 : fragments.intValue();
+        return settings.intOr(ExperimentKeys.FRAGMENTS, 0);
     }
 
     /** Whether each evaluation sends a script's model to a worker and gets its file back. Known after assembly. */

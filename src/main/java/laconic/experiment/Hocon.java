@@ -202,16 +202,13 @@ public final class Hocon {
     /** The values of a text by their paths, without quotes; none where it cannot be read. */
     static Map<String, String> values(String text) {
         try {
-            return values(ConfigFactory.parseString(text));
+            return ConfigFactory.parseString(text).entrySet().stream()
+                    .collect(Collectors.toMap(Map.Entry::getKey, each -> each.getValue()
+                            .render(ConfigRenderOptions.concise())
+                            .replace("\"", "")));
         } catch (ConfigException e) {
             return Map.of();
         }
-    }
-
-    static Map<String, String> values(Config config) {
-        return config.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, each -> each.getValue()
-                .render(ConfigRenderOptions.concise())
-                .replace("\"", "")));
     }
 
     /** A parser's message without its leading location, reworded where it is unhelpful. */

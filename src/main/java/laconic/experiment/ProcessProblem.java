@@ -106,9 +106,7 @@ public final class ProcessProblem {
     private static ScriptModel model(ModelProcesses processes, Problems.Given given, Settings s) {
         processes.setAutomatic(given.rounds()
                 .automatic(given.workers(), processes.begun().join().dimension()));
-        int rows = s.get(EVALUATION_ROWS) == null
-                ? Integer.MAX_VALUE
-                : s.get(EVALUATION_ROWS).intValue();
+        int rows = s.intOr(EVALUATION_ROWS, Integer.MAX_VALUE);
         return new ScriptModel(
                 processes,
                 new ScriptEvaluator(processes, rows, given.peers(), given.sendsModel()),
@@ -125,9 +123,7 @@ public final class ProcessProblem {
             }
             return new Problems.Made(problem(layers(s.get(LAYERS)), given), s);
         }
-        int group = s.get(PROCESSES_PER_WORKER) == null
-                ? 1
-                : s.get(PROCESSES_PER_WORKER).intValue();
+        int group = s.intOr(PROCESSES_PER_WORKER, 1);
         int known = s.get(LAYERS) == null
                 ? 0
                 : layers(s.get(LAYERS)).stream().mapToInt(Layer::size).sum();
@@ -202,12 +198,11 @@ public final class ProcessProblem {
                 given.rounds().steps() != 0,
                 given.range(),
                 float64 && given.wire() == Wire.FLOAT64);
-        Long most = s.get(PROCESSES);
         try {
             return new ModelProcesses(
                     script,
                     setup,
-                    most == null ? 0 : most.intValue(),
+                    s.intOr(PROCESSES, 0),
                     ModelProcess.TIMEOUT,
                     given.scripts().workers());
         } catch (IOException e) {

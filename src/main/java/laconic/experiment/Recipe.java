@@ -116,9 +116,8 @@ public final class Recipe {
         double[][] starts = starts();
         for (double[] start : starts) {
             if (!Arrays.equals(start, starts[0])) {
-                throw settings.place()
-                        .refuse("= " + method + " needs peers that start at one point, which problem type "
-                                + problem.type() + " does not have; take choco-gossip or d-psgd");
+                throw refuse("needs peers that start at one point, which problem type " + problem.type()
+                        + " does not have; take choco-gossip or d-psgd");
             }
         }
         return starts[0];
@@ -128,7 +127,7 @@ public final class Recipe {
     void requireComplete() {
         for (int j = 0; j < n(); j++) {
             if (graphChanges() || mixing.at(0).weight(0, j) == 0) {
-                throw settings.place().refuse("= " + method + " needs topology { type = complete }");
+                throw refuse("needs topology { type = complete }");
             }
         }
     }
@@ -176,19 +175,17 @@ public final class Recipe {
     /** Refuses a problem that has only one mini-batch per round. */
     void requireMiniBatches() {
         if (problem.type().equals(ProcessProblem.NAME)) {
-            throw settings.place()
-                    .refuse("= " + method + " takes local steps itself, which a script's model does not allow; take sgd"
-                            + " with local { steps = … }");
+            throw refuse("takes local steps itself, which a script's model does not allow; take sgd"
+                    + " with local { steps = … }");
         }
     }
 
     /** The layers of a model that has matrices; refuses others. */
     List<Layer> matrices() {
         if (problem.layers().stream().allMatch(layer -> layer.rows() == 1)) {
-            throw settings.place()
-                    .refuse("= " + method + " needs a model with layers that are matrices, which problem type "
-                            + problem.type()
-                            + " does not have; take ef21-sgdm, or problem type softmax, mlp or process");
+            throw refuse("needs a model with layers that are matrices, which problem type "
+                    + problem.type()
+                    + " does not have; take ef21-sgdm, or problem type softmax, mlp or process");
         }
         return problem.layers();
     }

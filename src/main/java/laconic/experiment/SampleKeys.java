@@ -66,7 +66,7 @@ public final class SampleKeys {
             "weights",
             Kind.choice(Weights.class),
             "weight of a worker in f; rows: its share of the rows; default equal");
-    public static final Key<String> START = Key.optional(
+    static final Key<String> START = Key.optional(
             "start",
             Kind.text("a file, such as runs/mine/model.npz", ".*\\S.*"),
             "initial model, in an earlier run's directory; columns are matched by name");

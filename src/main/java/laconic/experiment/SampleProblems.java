@@ -133,7 +133,7 @@ final class SampleProblems {
             String digest = settings.get(START_DIGEST);
             start = refusing(settings, START, () -> start(file, locals.get(0).layers(), data, digest, cautions));
             settings = digested(START_DIGEST, Vectors.digest(start), "weights", settings)
-                    .with(START, absolute(file), null);
+                    .with(START, absolute(file), "the run begins with this model");
         }
         Problem problem = Problem.of(name, locals, start).ofData(sources.classes, names, cautions);
         problem = accuracy == null ? problem : problem.withAccuracy(accuracy);
@@ -188,7 +188,7 @@ final class SampleProblems {
                 s, given, source -> Synthetic.classification(source.rows(), source.features(), given.randomness()));
         Sources sources = classified(s, read, Classes::two);
         // The note is part of what an optimum is kept under, which an earlier version computed for other signs.
-        return sources.noted(sources.label(0) + " counts as -1, " + sources.label(1) + " as +1");
+        return sources.noted(sources.classes.get(0) + " counts as -1, " + sources.classes.get(1) + " as +1");
     }
 
     /** The samples of a regression, whose labels are numbers. */
@@ -411,11 +411,6 @@ final class SampleProblems {
                 }
             }
             return cautions;
-        }
-
-        /** A class's label as the file writes it. */
-        String label(int position) {
-            return classes.get(position);
         }
 
         int features() {

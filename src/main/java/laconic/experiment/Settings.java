@@ -164,6 +164,11 @@ public final class Settings {
         return (T) values.get(key.name());
     }
 
+    /** The value of an optional whole number, or {@code otherwise} if it is absent. */
+    int intOr(Key<Long> key, int otherwise) {
+        return get(key) == null ? otherwise : get(key).intValue();
+    }
+
     /** Whether the file sets the value, rather than the default. */
     public boolean given(Key<?> key) {
         return places.containsKey(key.name());

@@ -7,8 +7,8 @@ import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import laconic.data.DataException;
 import laconic.objective.Layer;
@@ -35,12 +35,14 @@ record StartModel(List<String> features, List<String> classes, String scaledBy) 
         }
         try {
             Config facts = ConfigFactory.parseFile(summary.toFile());
-            Map<String, String> keys = Hocon.values(ConfigFactory.parseFile(experiment.toFile()));
+            Config keys = ConfigFactory.parseFile(experiment.toFile());
+            UnaryOperator<String> value =
+                    key -> keys.hasPath("problem." + key) ? keys.getString("problem." + key) : null;
             return new StartModel(
                     facts.hasPath("features") ? facts.getStringList("features") : List.of(),
                     facts.hasPath("classes") ? facts.getStringList("classes") : List.of(),
-                    "true".equals(keys.get("problem.standardise"))
-                            ? scaledBy(keys.get("problem.data-digest"), keys.get("problem.test"))
+                    "true".equals(value.apply("standardise"))
+                            ? scaledBy(value.apply("data-digest"), value.apply("test"))
                             : null);
         } catch (ConfigException e) {
             throw new DataException("the files beside it cannot be read: " + e.getMessage(), e);

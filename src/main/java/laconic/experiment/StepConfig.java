@@ -40,12 +40,9 @@ public record StepConfig(double size, Part<Function<Settings, StepSize>> schedul
                     if (value instanceof ConfigObject) {
                         return new StepConfig(Double.NaN, schedule.parse(value, place));
                     }
-                    try {
-                        Double given = number.parse(value, place);
-                        return given == null ? THEORY : constant(given);
-                    } catch (BadInputException e) {
-                        throw place.refuse(value, allowed);
-                    }
+                    return "theory".equals(value.unwrapped())
+                            ? THEORY
+                            : constant(Hocon.as(number, value).orElseThrow(() -> place.refuse(value, allowed)));
                 },
                 value -> value.changes()
                         ? schedule.text(value.schedule)

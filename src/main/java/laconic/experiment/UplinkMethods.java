@@ -215,9 +215,9 @@ final class UplinkMethods {
     private static Method marina(Recipe r) {
         Compressor up = r.unbiased(UP);
         double p = r.number(SYNC_PROBABILITY, "1/(1 + omega)", () -> 1 / (1 + r.omega(UP)));
-        Optimiser optimiser = r.optimiser("1/(L + L~ sqrt((1 - p) omega / (p n)))", () -> {
-            return 1 / (r.l() + r.lTilde() * Math.sqrt((1 - p) * r.omega(UP) / (p * r.n())));
-        });
+        Optimiser optimiser = r.optimiser(
+                "1/(L + L~ sqrt((1 - p) omega / (p n)))",
+                () -> 1 / (r.l() + r.lTilde() * Math.sqrt((1 - p) * r.omega(UP) / (p * r.n()))));
         return new Marina(r.n(), r.x0(), optimiser, p, up, r.copies());
     }
 
@@ -225,9 +225,9 @@ final class UplinkMethods {
         Compressor up = r.unbiased(UP);
         double share = r.fraction();
         double p = r.number(SYNC_PROBABILITY, "(r/n)/(1 + omega)", () -> share / (1 + r.omega(UP)));
-        Optimiser optimiser = r.optimiser("1/(L_max (1 + sqrt((1 - p)(1 + omega) / (p r))))", () -> {
-            return 1 / (r.lMax() * (1 + Math.sqrt((1 - p) * (1 + r.omega(UP)) / (p * share * r.n()))));
-        });
+        Optimiser optimiser = r.optimiser(
+                "1/(L_max (1 + sqrt((1 - p)(1 + omega) / (p r))))",
+                () -> 1 / (r.lMax() * (1 + Math.sqrt((1 - p) * (1 + r.omega(UP)) / (p * share * r.n())))));
         return new PpMarina(r.n(), r.x0(), optimiser, p, up);
     }
 

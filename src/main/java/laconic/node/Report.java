@@ -162,7 +162,8 @@ public sealed interface Report {
         public static final String DEVICES = "devices = ";
 
         /** Begins a warning, with the slice, its workers before and after, and the round. A run's summary is made from this text. */
-        public static final String SLICE_LOST = "Slice %s of the server was lost with worker %s. Worker %s continues it in round %s";
+        public static final String SLICE_LOST =
+                "Slice %s of the server was lost with worker %s. Worker %s continues it in round %s";
 
         /** Follows the name of what was lost, in a warning that the run's summary is also made from. */
         public static final String RUN_RETURNS = " lost. The run returns to ";

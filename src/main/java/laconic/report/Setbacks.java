@@ -1,6 +1,5 @@
 package laconic.report;
 
-import laconic.node.Report;
 import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
@@ -12,6 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import laconic.node.LoopProgress;
 import laconic.node.LoopProgress.Field;
+import laconic.node.Report;
 import laconic.report.directory.Warning;
 
 /**

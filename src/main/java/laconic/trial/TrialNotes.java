@@ -12,7 +12,6 @@ import laconic.experiment.Decimal;
 import laconic.experiment.Experiment;
 import laconic.experiment.ExperimentKeys;
 import laconic.experiment.LocalConfig;
-import laconic.experiment.SampleKeys;
 import laconic.experiment.Settings;
 import laconic.method.GossipMethod;
 import laconic.method.Method;
@@ -42,10 +41,6 @@ final class TrialNotes {
         for (Settings settings :
                 List.of(experiment.problem().settings(), experiment.method().settings())) {
             settings.notes().forEach((key, note) -> notes.add(key + " = " + settings.textOf(key) + " (" + note + ")"));
-        }
-        Settings ofProblem = experiment.problem().settings();
-        if (ofProblem.has(SampleKeys.START) && ofProblem.get(SampleKeys.START) != null) {
-            notes.add("start = " + ofProblem.get(SampleKeys.START) + " (the run begins with this model)");
         }
         String mode = experiment.settings().notes().get(ExperimentKeys.MODE.name());
         if (mode != null) {

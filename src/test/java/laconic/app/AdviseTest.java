@@ -1,6 +1,5 @@
 package laconic.app;
 
-import laconic.process.PythonScripts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
@@ -11,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import laconic.process.PythonScripts;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -135,8 +135,20 @@ class AdviseTest {
                         optimizer.step()
                 """);
 
-        Cli ran = Cli.run("advise", script, "--set", "workers=2", "--set", "local.steps=auto", "--bandwidth", "10Mbit", "--latency", "20ms");
+        Cli ran = Cli.run(
+                "advise",
+                script,
+                "--set",
+                "workers=2",
+                "--set",
+                "local.steps=auto",
+                "--bandwidth",
+                "10Mbit",
+                "--latency",
+                "20ms");
 
-        assertThat(ran.out()).as(ran.err()).startsWith("link 10.0 Mbit/s up, 10.0 Mbit/s down, 20.0 ms one way\nthe automatic settings here: ");
+        assertThat(ran.out())
+                .as(ran.err())
+                .startsWith("link 10.0 Mbit/s up, 10.0 Mbit/s down, 20.0 ms one way\nthe automatic settings here: ");
     }
 }

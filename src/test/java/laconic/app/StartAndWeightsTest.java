@@ -100,7 +100,7 @@ class StartAndWeightsTest {
 
         assertThat(second.code()).as(second.err()).isZero();
         assertThat(second.out())
-                .contains("start = " + directory.resolve("half/model.npz") + " (the run begins with this model)");
+                .contains("start = \"" + directory.resolve("half/model.npz") + "\" (the run begins with this model)");
         assertThat(summary("second").get("digest")).isEqualTo(summary("whole").get("digest"));
         assertThat(directory.resolve("second/experiment.conf"))
                 .content()

@@ -54,19 +54,19 @@ class IdxTest {
         assertThat(rows.start()).containsExactly(0, 2, 3);
         assertThat(rows.column()).containsExactly(1, 3, 0);
         assertThat(rows.value()).containsExactly(1, 0.2, 128 / 255.0);
-        assertThat(SampleFile.read(images, null).samples().digest()).isEqualTo(samples.digest());
+        assertThat(SampleFiles.read(images, null).samples().digest()).isEqualTo(samples.digest());
     }
 
     @Test
     void readsGzipAndDistinguishesLibSvmFromIdx() throws IOException {
         Path labels = Files.write(directory.resolve("labels.gz"), gzip(bytes(LABELS)));
         Path images = Files.write(directory.resolve("images.gz"), gzip(bytes(IMAGES)));
-        assertThat(SampleFile.read(images, null).samples().digest())
+        assertThat(SampleFiles.read(images, null).samples().digest())
                 .isEqualTo(Idx.read(images, labels).digest());
         Path text = Files.write(directory.resolve("images.txt"), gzip("3 2:1\n".getBytes()));
-        assertThat(SampleFile.read(text, null).samples().labels()).containsExactly(3);
+        assertThat(SampleFiles.read(text, null).samples().labels()).containsExactly(3);
         Path empty = file("empty", "");
-        assertThatThrownBy(() -> SampleFile.read(empty, null)).hasMessageStartingWith(empty + " holds no samples");
+        assertThatThrownBy(() -> SampleFiles.read(empty, null)).hasMessageStartingWith(empty + " holds no samples");
     }
 
     @Test
@@ -132,7 +132,7 @@ class IdxTest {
                 .hasMessage(
                         directory.resolve("lonely-labels") + " does not exist: an IDX file, plain or gzip, is needed");
         Path pictures = file("pictures", IMAGES);
-        assertThatThrownBy(() -> SampleFile.read(pictures, null))
+        assertThatThrownBy(() -> SampleFiles.read(pictures, null))
                 .hasMessageContaining("its name does not hold 'images': the file of labels is found by");
         assertThatThrownBy(() -> Idx.read(directory, labels)).hasMessageContaining("is a directory");
     }

@@ -36,7 +36,7 @@ class MnistTest {
     @BeforeEach
     void needsTheData() {
         assumeThat(IMAGES).as("the MNIST files are not at " + IMAGES).matches(Files::exists);
-        data = Holdout.last(SampleFile.read(IMAGES, null).samples(), 2000);
+        data = Holdout.last(SampleFiles.read(IMAGES, null).samples(), 2000);
     }
 
     private List<Samples> parts() {

@@ -134,7 +134,7 @@ class NpzTest {
                 "{'descr': '<i8', 'fortran_order': False, 'shape': " + y + ", }",
                 48,
                 24);
-        assertThatThrownBy(() -> SampleFile.read(file, null))
+        assertThatThrownBy(() -> SampleFiles.read(file, null))
                 .isInstanceOf(DataException.class)
                 .hasMessageContaining(why);
     }
@@ -164,7 +164,7 @@ class NpzTest {
     @Test
     void whatIsMissingIsReportedBesideWhatIsThere() throws IOException {
         Path arrays = Path.of("src", "test", "resources", "data", "arrays.npz");
-        assertThatThrownBy(() -> SampleFile.read(arrays, "z"))
+        assertThatThrownBy(() -> SampleFiles.read(arrays, "z"))
                 .hasMessage(arrays
                         + " holds the arrays [X (120 × 6), y (120 × 1)]: none is called z; an array X of features"
                         + " and an array y of a label for each of its rows are needed, as numpy.savez(file, X=…, y=…)"
@@ -175,7 +175,7 @@ class NpzTest {
                 write(zip, name, "{'shape':(3,),'fortran_order':False,'descr':'|u1'}", 3);
             }
         }
-        assertThatThrownBy(() -> SampleFile.read(sparse, null))
+        assertThatThrownBy(() -> SampleFiles.read(sparse, null))
                 .hasMessageEndingWith(" holds a sparse matrix of SciPy, without labels;"
                         + " sklearn.datasets.dump_svmlight_file(X, y, file) keeps both");
     }

@@ -47,7 +47,7 @@ class SampleFileTest {
             a,b,c\\nTrue,2.5,0\\n3,4,7        |         | CSV with a header    | column c
             """)
     void tables(String text, String label, String format, String labels) throws IOException {
-        SampleFile data = SampleFile.read(file(text.replace("\\r", "\r")), label);
+        SampleFile data = SampleFiles.read(file(text.replace("\\r", "\r")), label);
 
         assertThat(((DenseRows) data.samples().rows()).values()).isDeepEqualTo(new double[][] {{1, 2.5}, {3, 4}});
         assertThat(data.samples().labels()).containsExactly(0, 7);
@@ -58,12 +58,13 @@ class SampleFileTest {
     /** UCI's irises have no header, and words as labels. */
     @Test
     void wordsAreNumberedInTheirOrder() throws IOException {
-        SampleFile data = SampleFile.read(file("5.1,3.5,setosa\\n6,3,virginica\\n7,3.2,setosa"), null);
+        SampleFile data = SampleFiles.read(file("5.1,3.5,setosa\\n6,3,virginica\\n7,3.2,setosa"), null);
         assertThat(data.words()).containsExactly("setosa", "virginica");
         assertThat(data.samples().labels()).containsExactly(0, 1, 0);
 
-        assertThat(data.more(file("6,3,virginica"), null).samples().labels()).containsExactly(1);
-        assertThatThrownBy(() -> data.more(file("6,3,rose"), null))
+        assertThat(SampleFiles.more(data, file("6,3,virginica"), null).samples().labels())
+                .containsExactly(1);
+        assertThatThrownBy(() -> SampleFiles.more(data, file("6,3,rose"), null))
                 .hasMessageEndingWith(
                         "line 1, column 3: 'rose' is none of the labels of the training data, [setosa, virginica]");
     }
@@ -71,18 +72,18 @@ class SampleFileTest {
     /** A test set in which the first feature never occurs tells nothing about where indices begin. */
     @Test
     void aTestFileCountsFeaturesAsTheTrainingDataDo() throws IOException {
-        SampleFile data = SampleFile.read(file("1 0:5 2:7"), null);
+        SampleFile data = SampleFiles.read(file("1 0:5 2:7"), null);
         assertThat(data.format()).isEqualTo("LIBSVM, indices from 0");
         assertThat(data.samples().rows().dot(0, new double[] {1, 0, 10})).isEqualTo(75);
 
-        assertThat(data.more(file("1 2:3"), null).samples().rows().dot(0, new double[] {0, 1, 10}))
+        assertThat(SampleFiles.more(data, file("1 2:3"), null).samples().rows().dot(0, new double[] {0, 1, 10}))
                 .isEqualTo(30);
-        assertThatThrownBy(() -> data.more(file("1 3:1"), null))
+        assertThatThrownBy(() -> SampleFiles.more(data, file("1 3:1"), null))
                 .hasMessageEndingWith(
                         " has indices from 3 to 3; those of the training data are 0 to 2, so that these may"
                                 + " begin with 1: both must begin with the same");
-        SampleFile ones = SampleFile.read(file("1 1:5 2:7"), null);
-        assertThatThrownBy(() -> ones.more(file("1 0:1"), null))
+        SampleFile ones = SampleFiles.read(file("1 1:5 2:7"), null);
+        assertThatThrownBy(() -> SampleFiles.more(ones, file("1 0:1"), null))
                 .hasMessageEndingWith(
                         "line 1: index '0' is no whole number from 1, with which those of the training data begin");
     }
@@ -99,7 +100,7 @@ class SampleFileTest {
             """)
     void whatIsWrongIsNamed(String text, String message) throws IOException {
         Path file = file(text);
-        assertThatThrownBy(() -> SampleFile.read(file, null))
+        assertThatThrownBy(() -> SampleFiles.read(file, null))
                 .isInstanceOf(DataException.class)
                 .hasMessage(file + message);
     }
@@ -118,7 +119,7 @@ class SampleFileTest {
         for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16)) {
             String plain = text.replace("\\n", "\n");
             Files.writeString(file, charset == StandardCharsets.UTF_16 ? plain.replace("\uFEFF", "") : plain, charset);
-            SampleFile data = SampleFile.read(file, null);
+            SampleFile data = SampleFiles.read(file, null);
             assertThat(data.features()).containsExactly("a");
             assertThat(data.samples().labels()).containsExactly(5, 6);
         }
@@ -126,15 +127,18 @@ class SampleFileTest {
 
     @Test
     void aTestFileHasTheSameColumns() throws IOException {
-        SampleFile data = SampleFile.read(file("a,b,y\\n1,2,3"), null);
+        SampleFile data = SampleFiles.read(file("a,b,y\\n1,2,3"), null);
 
-        assertThat(((DenseRows) data.more(file("b,y,a\\n1,2,3"), null).samples().rows()).values())
+        assertThat(((DenseRows) SampleFiles.more(data, file("b,y,a\\n1,2,3"), null)
+                                .samples()
+                                .rows())
+                        .values())
                 .isDeepEqualTo(new double[][] {{3, 1}});
-        assertThatThrownBy(() -> data.more(file("a,y\\n1,2"), null))
+        assertThatThrownBy(() -> SampleFiles.more(data, file("a,y\\n1,2"), null))
                 .hasMessageEndingWith(" has no column b, which the training data have; its columns are a, y");
-        assertThatThrownBy(() -> data.more(file("1,2"), null))
+        assertThatThrownBy(() -> SampleFiles.more(data, file("1,2"), null))
                 .hasMessageEndingWith(" has 2 columns; 3 are needed, as in the training data");
-        assertThatThrownBy(() -> SampleFile.read(file("1 1:2"), "y"))
+        assertThatThrownBy(() -> SampleFiles.read(file("1 1:2"), "y"))
                 .hasMessageEndingWith(" has no column y: the labels of LIBSVM's format begin the lines");
     }
 }

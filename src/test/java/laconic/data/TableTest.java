@@ -39,7 +39,7 @@ class TableTest {
     }
 
     private static ReadOptions reading(Boolean header, List<String> leaveOut, List<String> words, Missing missing) {
-        return new ReadOptions(null, null, header, leaveOut, words, missing, null);
+        return new ReadOptions(null, null, header, leaveOut, words, missing, null, null);
     }
 
     /** The same two samples, (1.5, 2) with label 3 and (2.5, 4) with label 1234. */
@@ -63,7 +63,7 @@ class TableTest {
             # made by hand\\na,b,c\\n1.5,2,3\\n2.5,4,1234
             """)
     void separatorsAndNumbers(String text) throws IOException {
-        SampleFile data = SampleFile.read(file(text), null);
+        SampleFile data = SampleFiles.read(file(text), null);
 
         assertThat(rows(data)).isDeepEqualTo(new double[][] {{1.5, 2}, {2.5, 4}});
         assertThat(data.samples().labels()).containsExactly(3, 1234);
@@ -82,13 +82,13 @@ class TableTest {
             5.1,setosa\\n4.9,setosa\\n7,virginica                 ! none
             """)
     void headers(String text, String header) throws IOException {
-        assertThat(SampleFile.read(file(text), null).understood()).containsEntry("header", header);
+        assertThat(SampleFiles.read(file(text), null).understood()).containsEntry("header", header);
     }
 
     @Test
     void aLineThatMayBeBothMustBeSaid() throws IOException {
         Path file = file("x,2,5\\n1,2,3\\n4,5,6");
-        assertThatThrownBy(() -> SampleFile.read(file, null))
+        assertThatThrownBy(() -> SampleFiles.read(file, null))
                 .hasMessage(
                         file + ", line 1: 'x, 2, 5' may be a header or a sample; header = true or false says which");
         assertThat(rows(SampleFile.of(file, reading(true, null, List.of(), Missing.REFUSE))))
@@ -106,7 +106,7 @@ class TableTest {
             a,y,\\n1,2,\\n3,4,                                ! 3 (empty)
             """)
     void namesAndNumbersOfRowsAreNoFeatures(String text, String leftOut) throws IOException {
-        SampleFile data = SampleFile.read(file(text), null);
+        SampleFile data = SampleFiles.read(file(text), null);
 
         assertThat(data.understood()).containsEntry("left out", leftOut);
         assertThat(rows(data)[0]).containsExactly(1);
@@ -118,10 +118,10 @@ class TableTest {
     void columnsThatCountMayBeKept() throws IOException {
         Path file = file("0,5,2\\n1,3,4\\n2,1,2\\n3,3,4\\n4,3,4");
 
-        assertThat(rows(SampleFile.read(file, null))[1]).containsExactly(3);
+        assertThat(rows(SampleFiles.read(file, null))[1]).containsExactly(3);
         assertThat(rows(SampleFile.of(file, reading(null, List.of(), List.of(), Missing.REFUSE)))[1])
                 .containsExactly(1, 3);
-        assertThat(rows(SampleFile.read(file("0,5\\n1,3\\n2,1\\n3,3\\n4,3"), null))[1])
+        assertThat(rows(SampleFiles.read(file("0,5\\n1,3\\n2,1\\n3,3\\n4,3"), null))[1])
                 .as("the only feature")
                 .containsExactly(1);
     }
@@ -134,18 +134,18 @@ class TableTest {
         "'a,Y,b', Y, by its name"
     })
     void usualNamesOfLabelsHaveAnOrder(String names, String label, String why) throws IOException {
-        assertThat(SampleFile.read(file(names + "\\n1,2,3\\n3,2,1"), null).understood())
+        assertThat(SampleFiles.read(file(names + "\\n1,2,3\\n3,2,1"), null).understood())
                 .containsEntry("label", label + ", " + why);
     }
 
     /** As pandas.get_dummies has them: a feature a word, in the order of the words. */
     @Test
     void columnsOfWordsBecomeFeatures() throws IOException {
-        SampleFile data = SampleFile.read(file("colour,size,y\\nred,5,1\\nblue,6,2\\nred,7,3\\n"), null);
+        SampleFile data = SampleFiles.read(file("colour,size,y\\nred,5,1\\nblue,6,2\\nred,7,3\\n"), null);
 
         assertThat(rows(data)).isDeepEqualTo(new double[][] {{0, 1, 5}, {1, 0, 6}, {0, 1, 7}});
         assertThat(data.features()).containsExactly("colour = blue", "colour = red", "size");
-        SampleFile test = data.more(file("y,colour,size\\n4,green,1\\n5,red,2"), null);
+        SampleFile test = SampleFiles.more(data, file("y,colour,size\\n4,green,1\\n5,red,2"), null);
         assertThat(rows(test)).isDeepEqualTo(new double[][] {{0, 0, 1}, {0, 1, 2}});
         assertThat(test.understood())
                 .containsEntry(
@@ -155,18 +155,19 @@ class TableTest {
     /** Few samples say little of themselves, so that a test file is read as the training data were. */
     @Test
     void aTestFileOfOneLine() throws IOException {
-        SampleFile data = SampleFile.read(file("size,2020,y\\n5,1,a\\n6,2,b\\n7,3,a\\n"), null);
+        SampleFile data = SampleFiles.read(file("size,2020,y\\n5,1,a\\n6,2,b\\n7,3,a\\n"), null);
 
-        assertThat(rows(data.more(file("size,2020,y\\n4,4,b"), null))).isDeepEqualTo(new double[][] {{4, 4}});
-        assertThat(rows(data.more(file("4,4,b"), null))).isDeepEqualTo(new double[][] {{4, 4}});
-        assertThatThrownBy(() -> data.more(file("size,2020,y\\nlarge,4,b"), null))
+        assertThat(rows(SampleFiles.more(data, file("size,2020,y\\n4,4,b"), null)))
+                .isDeepEqualTo(new double[][] {{4, 4}});
+        assertThat(rows(SampleFiles.more(data, file("4,4,b"), null))).isDeepEqualTo(new double[][] {{4, 4}});
+        assertThatThrownBy(() -> SampleFiles.more(data, file("size,2020,y\\nlarge,4,b"), null))
                 .hasMessageContaining(
                         "line 2, column size: 'large' is no finite number, as the training data have here");
     }
 
     @Test
     void dashesAndNoneMayBeWords() throws IOException {
-        assertThat(SampleFile.read(file("a,y\\n1,None\\n2,-\\n3,None"), null).words())
+        assertThat(SampleFiles.read(file("a,y\\n1,None\\n2,-\\n3,None"), null).words())
                 .containsExactly("-", "None");
     }
 
@@ -181,7 +182,7 @@ class TableTest {
     @Test
     void timesAreNoPairs() throws IOException {
         SampleFile data =
-                SampleFile.read(file("when\\ta\\ty\\n2020-01-01 12:30\\t1\\t2\\n2020-01-01 12:30\\t3\\t4"), null);
+                SampleFiles.read(file("when\\ta\\ty\\n2020-01-01 12:30\\t1\\t2\\n2020-01-01 12:30\\t3\\t4"), null);
         assertThat(rows(data)).isDeepEqualTo(new double[][] {{1, 1}, {1, 3}});
     }
 
@@ -189,7 +190,7 @@ class TableTest {
     void numbersMayBeWords() throws IOException {
         Path file = file("children,y\\n0,1\\n3+,2\\n0,3\\n");
 
-        assertThatThrownBy(() -> SampleFile.read(file, null))
+        assertThatThrownBy(() -> SampleFiles.read(file, null))
                 .hasMessageContaining(", line 3, column children: '3+' is no finite number");
         assertThat(rows(SampleFile.of(file, reading(null, null, List.of("children"), Missing.REFUSE))))
                 .isDeepEqualTo(new double[][] {{1, 0}, {0, 1}, {1, 0}});
@@ -199,7 +200,7 @@ class TableTest {
     void namesOfPeopleAreNoFeatures() throws IOException {
         Path file = file("name,born,age,y\\nAnn,3 May,5,1\\nBob,4 June,6,2\\nCy,5 June,7,3");
 
-        assertThatThrownBy(() -> SampleFile.read(file, null))
+        assertThatThrownBy(() -> SampleFiles.read(file, null))
                 .hasMessage(file
                         + ", line 2, column name: 'Ann' is no number, and this column has too many different words to"
                         + " make each a feature; leave-out = [name, born] leaves all columns of this kind out");
@@ -212,7 +213,7 @@ class TableTest {
     void missingNumbers(String gap) throws IOException {
         Path file = file("a,b,y\\n" + gap + ",2,3\\n4,5,6\\n7,8,9");
 
-        assertThatThrownBy(() -> SampleFile.read(file, null))
+        assertThatThrownBy(() -> SampleFiles.read(file, null))
                 .hasMessageStartingWith(file + ", line 2, column a: '" + gap + "' is no value, as 1 of 3 cells");
         SampleFile rest = SampleFile.of(file, reading(null, null, List.of(), Missing.LEAVE_OUT));
         assertThat(rows(rest)).isDeepEqualTo(new double[][] {{4, 5}, {7, 8}});
@@ -225,7 +226,7 @@ class TableTest {
     void missingWordsAreWordsWhereThatIsSaid() throws IOException {
         Path file = file("sales,region\\n1,NA\\n2,EU\\n3,NA");
 
-        assertThatThrownBy(() -> SampleFile.read(file, null))
+        assertThatThrownBy(() -> SampleFiles.read(file, null))
                 .hasMessageContaining("line 2, column region: 'NA' is no value");
         assertThat(SampleFile.of(file, reading(null, null, List.of(), Missing.WORD))
                         .words())
@@ -235,7 +236,7 @@ class TableTest {
     /** A table has no comments: colours begin with the same character. */
     @Test
     void rowsMayBeginWithAHash() throws IOException {
-        SampleFile data = SampleFile.read(file("#f00,1,5\\n#0f0,2,6\\n#f00,3,7"), null);
+        SampleFile data = SampleFiles.read(file("#f00,1,5\\n#0f0,2,6\\n#f00,3,7"), null);
         assertThat(rows(data)).isDeepEqualTo(new double[][] {{0, 1, 1}, {1, 0, 2}, {0, 1, 3}});
     }
 
@@ -245,7 +246,7 @@ class TableTest {
             """)
     void linesAboveTheHeader(String text, String message) throws IOException {
         Path file = file(text);
-        assertThatThrownBy(() -> SampleFile.read(file, null))
+        assertThatThrownBy(() -> SampleFiles.read(file, null))
                 .hasMessageStartingWith(file + message)
                 .hasMessageContaining("; the header must be right above the samples");
     }
@@ -260,7 +261,7 @@ class TableTest {
                 "Houses,,\n"
             })
     void aTitleIsSkippedAndMentioned(String top) throws IOException {
-        SampleFile data = SampleFile.read(file(top + "3,54,181.5\n2,41,99.5\n4,80,250.25\n"), null);
+        SampleFile data = SampleFiles.read(file(top + "3,54,181.5\n2,41,99.5\n4,80,250.25\n"), null);
 
         assertThat(rows(data)).isDeepEqualTo(new double[][] {{3, 54}, {2, 41}, {4, 80}});
         assertThat(data.understood().get("title")).startsWith("'Houses").endsWith(" is skipped");
@@ -277,7 +278,7 @@ class TableTest {
             """)
     void whatIsMeantOtherwiseIsNoNewWord(String text, String message) throws IOException {
         Path file = file(text);
-        assertThatThrownBy(() -> SampleFile.read(file, null)).hasMessageStartingWith(file + message);
+        assertThatThrownBy(() -> SampleFiles.read(file, null)).hasMessageStartingWith(file + message);
         String column = message.replaceAll(".*column (\\w+):.*", "$1");
         SampleFile asWritten = SampleFile.of(file, reading(null, null, List.of(column), Missing.REFUSE));
         assertThat(Math.max(asWritten.words().size(), asWritten.samples().rows().dimension()))
@@ -288,22 +289,23 @@ class TableTest {
     /** Which pictures of handwriting have. */
     @Test
     void singleLettersAreDifferentInEitherCase() throws IOException {
-        assertThat(SampleFile.read(file("1,a\\n2,A\\n3,a\\n4,A"), null).words()).containsExactly("A", "a");
+        assertThat(SampleFiles.read(file("1,a\\n2,A\\n3,a\\n4,A"), null).words())
+                .containsExactly("A", "a");
     }
 
     @Test
     void marksOfDecimalsThatContradictOrSayNothing() throws IOException {
         Path file = file("a;y\\n4.5;1\\n43,0;2");
-        assertThatThrownBy(() -> SampleFile.read(file, null))
+        assertThatThrownBy(() -> SampleFiles.read(file, null))
                 .hasMessage(
                         file + ", line 3, column a: '43,0' has a decimal comma, but '4.5' in line 2 a decimal point");
 
         file("a;y\\n2.100;1\\n3.400;2");
-        assertThatThrownBy(() -> SampleFile.read(file, null))
+        assertThatThrownBy(() -> SampleFiles.read(file, null))
                 .hasMessageStartingWith(file
                         + ", line 2, column a: '2.100' may be a thousand or have decimals; decimal = comma or point");
         for (Decimal decimal : Decimal.values()) {
-            ReadOptions specified = new ReadOptions(null, null, null, null, List.of(), Missing.REFUSE, decimal);
+            ReadOptions specified = new ReadOptions(null, null, null, null, List.of(), Missing.REFUSE, decimal, null);
             assertThat(rows(SampleFile.of(file, specified))[0][0]).isEqualTo(decimal == Decimal.POINT ? 2.1 : 2100);
         }
     }
@@ -315,21 +317,21 @@ class TableTest {
         for (String name : List.of("windows-1252", "UTF-8", "UTF-16", "UTF-16LE")) {
             Files.writeString(file, text, Charset.forName(name));
             ReadOptions specified =
-                    new ReadOptions(null, Charset.forName(name), null, null, List.of(), Missing.REFUSE, null);
+                    new ReadOptions(null, Charset.forName(name), null, null, List.of(), Missing.REFUSE, null, null);
             assertThat(SampleFile.of(file, specified).words()).as(name).containsExactly("Köln", "Kölsch");
         }
 
         Files.writeString(file, text, StandardCharsets.ISO_8859_1);
-        assertThatThrownBy(() -> SampleFile.read(file, null))
+        assertThatThrownBy(() -> SampleFiles.read(file, null))
                 .hasMessage(file
                         + ", line 2, column stadt: 'K\ufffdln' is not written in UTF-8; encoding says in what, such as"
                         + " windows-1252 for Excel in Western Europe");
         Files.writeString(file, "höhe,y\n1,2\n3,4", StandardCharsets.ISO_8859_1);
-        assertThat(SampleFile.read(file, null).understood())
+        assertThat(SampleFiles.read(file, null).understood())
                 .as("names of columns change no number")
                 .containsEntry("encoding", "UTF-8, but the names of columns are not");
         Files.writeString(file, text, StandardCharsets.UTF_16LE);
-        assertThatThrownBy(() -> SampleFile.read(file, null)).hasMessageEndingWith("such as encoding = UTF-16LE");
+        assertThatThrownBy(() -> SampleFiles.read(file, null)).hasMessageEndingWith("such as encoding = UTF-16LE");
     }
 
     /** The tables of gene expression have more columns than a spreadsheet. */
@@ -339,7 +341,7 @@ class TableTest {
         String names = IntStream.range(0, width).mapToObj(i -> "g" + i).collect(Collectors.joining(","));
         String row = ",0.5".repeat(width - 2);
 
-        SampleFile data = SampleFile.read(file(names + "\\n1" + row + ",a\\n2" + row + ",b"), null);
+        SampleFile data = SampleFiles.read(file(names + "\\n1" + row + ",a\\n2" + row + ",b"), null);
 
         assertThat(data.samples().rows().dimension()).isEqualTo(width - 1);
         assertThat(data.words()).containsExactly("a", "b");
@@ -372,8 +374,8 @@ class TableTest {
                     .get(random.nextInt(3));
             Path file = Files.writeString(directory.resolve("drawn"), text, charset);
 
-            SampleFile data =
-                    SampleFile.of(file, new ReadOptions(null, charset, null, null, List.of(), Missing.REFUSE, null));
+            SampleFile data = SampleFile.of(
+                    file, new ReadOptions(null, charset, null, null, List.of(), Missing.REFUSE, null, null));
 
             assertThat(rows(data)).as("seed %d", seed).isDeepEqualTo(rows);
             assertThat(data.features()).as("seed %d", seed).containsExactly("a", "größe");
@@ -396,7 +398,7 @@ class TableTest {
             for (double number : numbers) {
                 text.append(Double.toString(number).replace(".", mark)).append(";2\n");
             }
-            double[][] rows = rows(SampleFile.read(file(text.toString()), null));
+            double[][] rows = rows(SampleFiles.read(file(text.toString()), null));
             assertThat(IntStream.range(1, rows.length)
                             .mapToDouble(r -> rows[r][0])
                             .toArray())
@@ -413,17 +415,17 @@ class TableTest {
             """)
     void whatIsNoTableIsNamed(String text, String message) throws IOException {
         Path file = file(text);
-        assertThatThrownBy(() -> SampleFile.read(file, null)).hasMessage(file + message);
+        assertThatThrownBy(() -> SampleFiles.read(file, null)).hasMessage(file + message);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"Houses,,", "Houses"})
     void theRefusalOfALongTitleNamesTheLimit(String line) throws IOException {
         String table = "rooms,area,price\n3,54,181.5\n2,40,120\n4,90,300";
-        assertThat(rows(SampleFile.read(file((line + "\n").repeat(5) + table), null)))
+        assertThat(rows(SampleFiles.read(file((line + "\n").repeat(5) + table), null)))
                 .hasDimensions(3, 2);
 
         Path file = file((line + "\n").repeat(6) + table);
-        assertThatThrownBy(() -> SampleFile.read(file, null)).hasMessageContaining("a title may have at most 5 lines");
+        assertThatThrownBy(() -> SampleFiles.read(file, null)).hasMessageContaining("a title may have at most 5 lines");
     }
 }

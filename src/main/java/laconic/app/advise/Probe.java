@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalDouble;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import laconic.batch.RunHistory;
 import laconic.math.Ranges;
 import laconic.method.Oracle;
@@ -50,8 +49,7 @@ public record Probe(
     /** Times gradients. The loop runs its nodes one after another. */
     private static final class Stopwatch {
 
-        private final LongStream.Builder nanos = LongStream.builder();
-        private long count;
+        private final List<Long> nanos = new ArrayList<>();
 
         Gradients watching(Gradients source) {
             return new WatchedGradients() {
@@ -67,7 +65,6 @@ public record Probe(
                         source.await();
                     }
                     nanos.add(System.nanoTime() - begun);
-                    count++;
                     return true;
                 }
 
@@ -79,7 +76,6 @@ public record Probe(
                         source.await();
                     }
                     nanos.add(System.nanoTime() - begun);
-                    count++;
                     return gradient;
                 }
             };
@@ -87,13 +83,13 @@ public record Probe(
 
         /** The gradient time of one step, from the median, which is robust on a busy machine. */
         double secondsPerStep(long steps) {
-            return median(nanos.build()) * count / steps;
+            return median(nanos) * nanos.size() / steps;
         }
     }
 
     /** In seconds; 0 where there is none. */
-    private static double median(LongStream nanos) {
-        long[] sorted = nanos.sorted().toArray();
+    private static double median(List<Long> nanos) {
+        long[] sorted = nanos.stream().mapToLong(Long::longValue).sorted().toArray();
         return sorted.length == 0 ? 0 : sorted[sorted.length / 2] / 1e9;
     }
 
@@ -136,7 +132,7 @@ public record Probe(
 
         /** The median of the second half, after JIT compilation. */
         private static double warm(List<Long> nanos) {
-            return median(nanos.stream().skip(nanos.size() / 2).mapToLong(Long::longValue));
+            return median(nanos.subList(nanos.size() / 2, nanos.size()));
         }
     }
 

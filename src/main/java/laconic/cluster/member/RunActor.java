@@ -279,7 +279,8 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
         }
         run.takeReports().forEach(watching);
         if (run.resumes() && program.durability() == Durable.Mode.RELAXED && !program.gossip()) {
-            String text = "The server was" + Report.Script.RUN_RETURNS + "its checkpoint of round " + run.settledRound() + ".";
+            String text = "The server was" + Report.Script.RUN_RETURNS + "its checkpoint of round " + run.settledRound()
+                    + ".";
             reports(self).accept(new Report.Script(Report.Script.Kind.WARNING, hub, run.settledRound(), 0, text));
         }
         NodeKeys keys = new NodeKeys(run.secret());

@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
-import laconic.experiment.Decimal;
 import laconic.experiment.FaultsConfig;
 import laconic.node.Report;
 
@@ -71,7 +70,7 @@ public record IncidentMark(double round, double timeS, String kind, int node) {
     }
 
     private String line() {
-        return cell(round) + "," + cell(timeS) + "," + kind + "," + node + "\n";
+        return RoundsCsv.known(round) + "," + RoundsCsv.known(timeS) + "," + kind + "," + node + "\n";
     }
 
     /** Appends a line at once, so that it survives a killed process. */
@@ -85,10 +84,6 @@ public record IncidentMark(double round, double timeS, String kind, int node) {
         StringBuilder text = new StringBuilder(HEADER);
         marks.forEach(mark -> text.append(mark.line()));
         AtomicFile.write(file, text.toString());
-    }
-
-    private static String cell(double value) {
-        return Double.isNaN(value) ? "" : Decimal.exact(value);
     }
 
     /**

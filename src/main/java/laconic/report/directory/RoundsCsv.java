@@ -69,7 +69,8 @@ public final class RoundsCsv implements Closeable {
         return cells;
     }
 
-    private static String known(double value) {
+    /** A number as a cell; empty for NaN. */
+    static String known(double value) {
         return Double.isNaN(value) ? "" : Decimal.exact(value);
     }
 

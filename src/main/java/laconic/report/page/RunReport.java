@@ -23,10 +23,6 @@ public final class RunReport {
     private RunReport() {}
 
     /** Writes the self-contained page atomically. */
-    public static void write(Run run, Path file) throws IOException {
-        write(run, LoopProgress.NONE, file);
-    }
-
     public static void write(Run run, LoopProgress progress, Path file) throws IOException {
         List<Run> runs = List.of(run);
         LoopReport loops = new LoopReport(progress);

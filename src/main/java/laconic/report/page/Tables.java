@@ -3,12 +3,11 @@ package laconic.report.page;
 import static laconic.report.page.Page.escape;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.function.DoubleFunction;
 import java.util.function.IntPredicate;
-import java.util.function.IntToDoubleFunction;
-import java.util.function.ToDoubleFunction;
 import laconic.node.Column;
 import laconic.report.directory.NumberText;
 import laconic.report.directory.Run;
@@ -85,17 +84,11 @@ public final class Tables {
         List<List<String>> cells = new ArrayList<>();
         runs.forEach(run -> cells.add(new ArrayList<>()));
         for (String target : TARGETS) {
-            List<OptionalInt> rows = runs.stream()
-                    .map(run -> run.firstRowWithGap(Double.parseDouble(target)))
-                    .toList();
-            addColumn(cells, rows, i -> at(runs.get(i), rows.get(i), Column.ROUND), v -> NumberText.number(v, 15));
-            addColumn(
-                    cells,
-                    rows,
-                    i -> runs.get(i).totalBits(rows.get(i).getAsInt()),
-                    v -> NumberText.quantity(v, "bit"));
+            double gap = Double.parseDouble(target);
+            addColumn(cells, costs(runs, gap, Column.ROUND.key()), v -> NumberText.number(v, 15));
+            addColumn(cells, costs(runs, gap, Run.TOTAL_BITS), v -> NumberText.quantity(v, "bit"));
             if (timed) {
-                addColumn(cells, rows, i -> at(runs.get(i), rows.get(i), Column.TIME_S), NumberText::duration);
+                addColumn(cells, costs(runs, gap, Column.TIME_S.key()), NumberText::duration);
             }
         }
         for (int i = 0; i < runs.size(); i++) {
@@ -129,41 +122,36 @@ public final class Tables {
                         .formatted(timed ? 3 : 2, converged.isEmpty() ? "–" : converged.size() + " of " + count));
                 continue;
             }
-            html.append(
-                    estimate(converged, run -> run.column(Column.ROUND)[row(run, gap)], v -> NumberText.number(v, 4)));
-            html.append(estimate(converged, run -> run.totalBits(row(run, gap)), v -> NumberText.quantity(v, "bit")));
+            html.append(estimate(costs(converged, gap, Column.ROUND.key()), v -> NumberText.number(v, 4)));
+            html.append(estimate(costs(converged, gap, Run.TOTAL_BITS), v -> NumberText.quantity(v, "bit")));
             if (timed) {
-                html.append(estimate(converged, run -> run.column(Column.TIME_S)[row(run, gap)], NumberText::duration));
+                html.append(estimate(costs(converged, gap, Column.TIME_S.key()), NumberText::duration));
             }
         }
         return html.append("</tr>\n").toString();
     }
 
-    private static int row(Run run, double gap) {
-        return run.firstRowWithGap(gap).getAsInt();
+    /** Each run's value of a column when it reached a gap; NaN, whose text is a dash, if it has not. */
+    private static double[] costs(List<Run> runs, double gap, String column) {
+        return runs.stream()
+                .mapToDouble(run -> {
+                    OptionalInt row = run.firstRowWithGap(gap);
+                    return row.isEmpty() ? Double.NaN : run.column(column)[row.getAsInt()];
+                })
+                .toArray();
     }
 
-    private static String estimate(List<Run> runs, ToDoubleFunction<Run> value, DoubleFunction<String> text) {
-        SeedMean mean = SeedMean.arithmetic(runs.stream().mapToDouble(value).toArray());
+    private static String estimate(double[] values, DoubleFunction<String> text) {
+        SeedMean mean = SeedMean.arithmetic(values);
         String share = NumberText.number(100 * (mean.high() / mean.value() - 1), 2);
         return "<td>%s ± %s %%</td>".formatted(escape(text.apply(mean.value())), share);
     }
 
-    private static double at(Run run, OptionalInt row, Column column) {
-        return run.column(column)[row.getAsInt()];
-    }
-
-    private static void addColumn(
-            List<List<String>> cells, List<OptionalInt> rows, IntToDoubleFunction value, DoubleFunction<String> text) {
-        double best = Double.POSITIVE_INFINITY;
-        for (int i = 0; i < rows.size(); i++) {
-            best = rows.get(i).isPresent() ? Math.min(best, value.applyAsDouble(i)) : best;
-        }
-        for (int i = 0; i < rows.size(); i++) {
-            boolean reached = rows.get(i).isPresent();
-            double own = reached ? value.applyAsDouble(i) : Double.NaN;
-            String mark = rows.size() > 1 && own == best ? " class=\"best\"" : "";
-            cells.get(i).add("<td%s>%s</td>".formatted(mark, reached ? escape(text.apply(own)) : "–"));
+    private static void addColumn(List<List<String>> cells, double[] values, DoubleFunction<String> text) {
+        double best = Arrays.stream(values).filter(Double::isFinite).min().orElse(Double.NaN);
+        for (int i = 0; i < values.length; i++) {
+            String mark = values.length > 1 && values[i] == best ? " class=\"best\"" : "";
+            cells.get(i).add("<td%s>%s</td>".formatted(mark, escape(text.apply(values[i]))));
         }
     }
 }

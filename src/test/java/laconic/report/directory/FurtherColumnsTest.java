@@ -16,6 +16,7 @@ import laconic.math.Ranges;
 import laconic.node.Column;
 import laconic.node.Evaluator;
 import laconic.node.Hub;
+import laconic.node.LoopProgress;
 import laconic.node.Recorder;
 import laconic.node.Report.Evaluated;
 import laconic.node.Row;
@@ -70,7 +71,7 @@ class FurtherColumnsTest {
         assertThat(run.number("perplexity")).isEqualTo(11.25);
 
         Path page = directory.resolve("report.html");
-        RunReport.write(run, page);
+        RunReport.write(run, LoopProgress.NONE, page);
         JsonNode data = RunReportTest.data(Files.readString(page));
         assertThat(data.get("y").toString()).isEqualTo("[\"gap\",\"loss\",\"grad_norm_sq\",\"bleu\",\"perplexity\"]");
         assertThat(data.get("columns").get("bleu").get("label").textValue()).isEqualTo("bleu");

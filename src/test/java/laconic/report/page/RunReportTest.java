@@ -16,6 +16,7 @@ import java.util.Random;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import laconic.node.Column;
+import laconic.node.LoopProgress;
 import laconic.report.directory.NumberText;
 import laconic.report.directory.Run;
 import laconic.report.directory.SampleRuns;
@@ -30,7 +31,7 @@ public class RunReportTest {
 
     private String page(Run run) throws IOException {
         Path file = directory.resolve("report.html");
-        RunReport.write(run, file);
+        RunReport.write(run, LoopProgress.NONE, file);
         return Files.readString(file);
     }
 
