@@ -43,6 +43,7 @@ final class ColumnCheck {
             Column column = column(field);
             boolean mixed = column.numbers > 0 && field != layout.label() && !field.declaredWords();
             if (column.words > 0 && (field.words() == null || mixed)) {
+                boolean inTitle = layout.names().isEmpty() && column.word.line() == table.firstLine;
                 throw refuse(
                         column.word,
                         field,
@@ -51,7 +52,7 @@ final class ColumnCheck {
                                         ? "other cells in this column are"
                                         : "the training data have here")
                                 + "; " + remedy(field) + ", " + words(field)
-                                + " makes each different cell a feature");
+                                + " makes each different cell a feature" + (inTitle ? TableSurvey.HEADER : ""));
             }
             if (field.words() != null && column.unreadable != null) {
                 throw refuse(

@@ -77,8 +77,9 @@ final class TableSurvey extends CellReader {
             boolean longer = cells == width + 1 && blank > 0 && blanks[blank - 1] == width;
             boolean shorter = cells == width - 1 && column(cells).isEmpty();
             if (cells != width && !longer && !shorter) {
+                boolean belowTitle = cells > width && (rows < TOP || width == 1);
                 throw new DataException(file + ", line " + line + ": " + cells + (cells == 1 ? " cell" : " cells")
-                        + "; the lines before have " + width + (rows < TOP && cells > width ? HEADER : ""));
+                        + "; the lines before have " + width + (belowTitle ? HEADER : ""));
             }
             for (int i = 0; i < blank; i++) {
                 if (blanks[i] < width) {

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import laconic.process.PythonScripts;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -121,8 +122,9 @@ class AdviseTest {
         assertThat(advised.get("round_s").asDouble()).isCloseTo(round, withinPercentage(5));
     }
 
+    @Tag("long")
     @Test
-    void theAdviceForALoopNamesItsLink(@TempDir Path folder) throws IOException {
+    void theAdviceForALoopNamesItsLink(@TempDir Path folder) throws IOException, InterruptedException {
         PythonScripts.assumePython("torch");
         Path script = Files.writeString(folder.resolve("train.py"), """
                 import laconic, torch

@@ -40,7 +40,7 @@ class BadInputTest {
                 bad(
                         head + "method { type = diana, down { type = qsgd } }",
                         ", line 3: method.down is not a key of diana; its keys are step, up, init, up-memory-rate,"
-                                + " momentum, nesterov; other types have it, such as bi-qsgd, artemis, double-squeeze"),
+                                + " momentum, nesterov, second-momentum; other types have it, such as bi-qsgd"),
                 bad(
                         "workers = many",
                         ", line 1: workers = many is not allowed; it must be a whole number from 1 to 1000000"),

@@ -74,7 +74,7 @@ class ExperimentOptionsTest {
     }
 
     @Test
-    void aSyntaxErrorNamesNoOptionThatWasNotTyped() throws IOException {
+    void aSyntaxErrorNamesNoOptionThatWasNotTyped() throws IOException, InterruptedException {
         PythonScripts.assumePython("numpy");
 
         assertThat(Cli.run("run", "--out", directory.resolve("run"), script()).err())
