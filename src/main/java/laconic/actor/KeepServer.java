@@ -2,7 +2,7 @@ package laconic.actor;
 
 import akka.actor.ActorSystem;
 
-/** The name under which members of release 4b8f47a and later know {@link laconic.cluster.member.KeepServer}: Akka lets nobody join who says another. */
+/** The name by which releases from 4b8f47a on know {@link laconic.cluster.member.KeepServer}. Akka refuses members with another name. */
 public final class KeepServer extends laconic.cluster.member.KeepServer {
 
     /** Akka looks for this constructor. */
