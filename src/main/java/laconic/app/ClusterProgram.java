@@ -62,7 +62,7 @@ final class ClusterProgram implements Program.Assembler {
     private volatile boolean besideServer;
     private volatile List<String> firstMembers = List.of();
     private volatile int membersMax;
-    /** Null except in the server of {@code laconic join}. */
+    /** The program of this process's workers; null except in the server of {@code laconic join}. */
     private volatile ClusterProgram ownWorkers;
     /** Null without a token. */
     private volatile Site site;

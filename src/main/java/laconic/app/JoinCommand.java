@@ -48,10 +48,10 @@ final class JoinCommand extends Subcommand {
     /** How long a run that fails at once waits for the other machines, to notify them. */
     private static final Duration LATE_MEMBER_TIMEOUT = Duration.ofSeconds(30);
 
-    /** Kubernetes and the shortest notices of spot instances give 30 s. */
+    /** The time for a departure. Kubernetes and the shortest notices of spot instances give 30 s. */
     private static final long DEPARTURE_SECONDS = 27;
 
-    /** A run with enough members waits so long after each arrival, for machines that were started together. */
+    /** A run with enough members waits this long after each arrival, for machines that were started together. */
     private static final Duration NEXT_MEMBER_TIMEOUT = Duration.ofSeconds(3);
 
     private static final long POLL_MILLIS = 200;
@@ -94,7 +94,7 @@ final class JoinCommand extends Subcommand {
                     "This machine runs its own script and arguments, even if the server has others. The run warns of the difference.")
     private boolean allowDifferent;
 
-    /** Null until a machine with a token has learnt them. */
+    /** The range of members. A machine with a token has null until the first machine has told it the range. */
     private MemberRange members;
 
     private Consumer<String> notices;

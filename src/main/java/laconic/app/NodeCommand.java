@@ -31,7 +31,7 @@ final class NodeCommand extends Subcommand {
         return member.await();
     }
 
-    /** On a signal the member leaves in order. The signal's own exit code would hide that. */
+    /** Leaves the cluster in order after a signal. The signal's own exit code would hide that the member left in order. */
     private static void leave(ClusterMember member) {
         member.leave();
         Runtime.getRuntime().halt(member.await());

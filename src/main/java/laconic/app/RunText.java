@@ -85,11 +85,11 @@ final class RunText {
         if (script.kind() == Report.Script.Kind.OUTPUT && script.worker() == 0) {
             lines.print(script.text());
         } else if (script.namesDevices() || script.namesArrival()) {
-            if (devices.add(script.text())) { // A worker that returns names them again.
+            if (devices.add(script.text())) { // A worker that returns reports the devices again.
                 lines.println("  " + script.text());
             }
         } else if (script.namesPace()) {
-            if (shown.add(script.text().split(":")[0])) { // A server that returns says it again.
+            if (shown.add(script.text().split(":")[0])) { // A restarted server repeats the report.
                 lines.println("  " + script.text());
             }
         } else if (script.kind() == Report.Script.Kind.UNDERSTOOD && !understood) {

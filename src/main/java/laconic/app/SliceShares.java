@@ -9,7 +9,7 @@ import laconic.cluster.rules.Roster;
 /** Chooses which workers serve the model's slices: those that are there at the start. With a token they must have an open port, too. */
 final class SliceShares {
 
-    /** The share of the fastest link. A measurement of a few seconds is no finer than that. */
+    /** The share of the fastest link. Finer shares would exceed the accuracy of a measurement of a few seconds. */
     private static final int MOST = 8;
 
     private SliceShares() {}

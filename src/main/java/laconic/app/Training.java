@@ -37,7 +37,7 @@ final class Training {
     /** How long an interruption waits for a training loop to end its round and write the model. */
     private static final int MODEL_SECONDS = 10;
 
-    /** A large model gets more time: its round is longer, and so is its file. */
+    /** An interruption waits one more second for this many parameters: a large model has longer rounds and a larger file. */
     private static final int PARAMETERS_A_SECOND = 1_000_000;
 
     private final Experiment experiment;

@@ -19,7 +19,7 @@ import laconic.process.Scripts;
  */
 final class TrainingCheck implements Program.Survey {
 
-    /** Begins the server's question. No experiment begins so, and earlier releases therefore decline it. */
+    /** The prefix of the server's question. No experiment begins with it, so earlier releases decline the question. */
     private static final String QUESTION = "? training\n";
 
     /** How long a member waits for the question before it starts a script. A server of an earlier release never asks. */
@@ -30,7 +30,7 @@ final class TrainingCheck implements Program.Survey {
 
     private final TrainingDescription own;
     private final Scripts allowed;
-    /** What this machine's command names; null for none. */
+    /** The script that this machine's command names; null for none. */
     private final Script script;
 
     private final boolean allowsDifferent;
@@ -95,7 +95,7 @@ final class TrainingCheck implements Program.Survey {
         return text.startsWith(QUESTION);
     }
 
-    /** The difference and its consequence, of which this member also warns; empty for none. */
+    /** Answers the server with the difference and its consequence, and also warns of it here; empty for no difference. */
     String answer(String question) {
         TrainingDescription servers = TrainingDescription.parse(question.substring(QUESTION.length()));
         server.complete(servers);
@@ -123,7 +123,7 @@ final class TrainingCheck implements Program.Survey {
         }
     }
 
-    /** All that were printed so far. */
+    /** The warnings that were printed so far. */
     List<String> warnings() {
         return List.copyOf(warnings);
     }

@@ -25,7 +25,7 @@ import laconic.process.Script;
 record TrainingDescription(
         MemberRange members, List<SourceFile> sources, List<String> arguments, Map<String, String> settings) {
 
-    /** The name follows the file's name. */
+    /** The keys that are not compared. The experiment's name is among them, because it follows the file's name. */
     private static final Set<String> LEFT_OUT = Set.of("name", "problem.script", "problem.arguments");
 
     /** Keys whose value may be a path. A member also finds such a file by its name. */

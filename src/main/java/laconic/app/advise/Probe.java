@@ -125,7 +125,7 @@ public record Probe(
             began = now;
         }
 
-        /** The loop runs all nodes one after another, but real workers run in parallel. */
+        /** A round's seconds as if the workers ran in parallel, although the probe's loop runs them one after another. */
         double seconds(int n, boolean gossips) {
             return gossips ? warm(rounds) / n : warm(rounds) - (n - 1) * warm(workers);
         }
