@@ -23,9 +23,9 @@ public final class Criterion {
 
     /**
      * @param requested the requested metric; null for the default
-     * @param experiment any of the sweep
+     * @param experiment any one of the sweep's experiments
      * @param compared the keys among whose values the best is chosen
-     * @param tunes whether these are tuned, so that the sweep needs a best
+     * @param tunes whether those keys are tuned, so that the sweep must choose a best run
      * @throws BadInputException if it would tune by the gaps of different functions
      */
     public Criterion(RankingMetric requested, Experiment experiment, Collection<String> compared, boolean tunes) {
