@@ -19,7 +19,7 @@ public final class FaultShrinker {
     private static final long LEAST_DELAY = 1_000_000L;
 
     /**
-     * What fails.
+     * A failing run: its faults and its length.
      *
      * @param rounds after which the run ends
      */
@@ -54,7 +54,7 @@ public final class FaultShrinker {
         return null;
     }
 
-    /** Smaller cases, the boldest first. */
+    /** Smaller cases, those that remove the most first. */
     private static List<Case> candidates(Case of) {
         List<Case> all = new ArrayList<>();
         FaultsConfig f = of.faults;

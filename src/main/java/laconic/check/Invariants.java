@@ -45,7 +45,7 @@ public final class Invariants implements NodeFactory, Consumer<Report> {
     private final List<String> violations = new ArrayList<>();
     private long round = -1;
     private Report.Finished finished;
-    /** Peers that were lost last, also those that have left in the end, of which the run's model is. */
+    /** The peers that are lost at present, including those that have left at the run's end. */
     private final BitSet away = new BitSet();
 
     private long now;
@@ -205,7 +205,7 @@ public final class Invariants implements NodeFactory, Consumer<Report> {
         }
     }
 
-    /** The plain method on the same participation has the same model, bit for bit. */
+    /** Replays a round with the plain method on the same participation, which must give the same model, bit for bit. */
     private void follow(Report.RoundClosed closed) {
         if (plain == null) {
             return;

@@ -129,7 +129,7 @@ final class PeerShadow implements GossipMethod {
                 .orElseThrow();
     }
 
-    /** All peers mean the same by an epoch's number. */
+    /** A peer's epoch. All peers must agree on the epoch that a number stands for. */
     private Epoch epoch(int peer) {
         Epoch epoch = ticking(peer).epoch();
         while (epochs.size() <= epoch.number()) {
@@ -207,7 +207,7 @@ final class PeerShadow implements GossipMethod {
 
         @Override
         public void step(long now, Oracle oracle) {
-            super.step(now, oracle); // First, for it may have to wait for its gradient.
+            super.step(now, oracle); // The real step comes first, because it may wait for its gradient.
             Epoch epoch = epoch(peer);
             if (tick >= 0 && since == epoch) {
                 checkFlows(epoch);
@@ -241,7 +241,7 @@ final class PeerShadow implements GossipMethod {
         }
     }
 
-    /** The half of a peer that waits for no tick: after step t it shows version t + 1. */
+    /** The half of an asynchronous peer: after step t it sends version t + 1. */
     private final class FreeHalf extends Half {
 
         FreeHalf(int peer, PeerHalf half) {

@@ -34,7 +34,7 @@ public final class PlainPeers {
     private final Map<Integer, Mixing> mixings = new HashMap<>();
 
     /**
-     * @param mixing of the whole graph
+     * @param mixing the mixing weights of the whole graph
      * @param data a peer's gradients
      */
     public PlainPeers(GossipMethod method, Plan plan, Mixing mixing, IntFunction<Gradients> data) {
@@ -52,21 +52,21 @@ public final class PlainPeers {
         return peers.get(peer).half.model();
     }
 
-    /** A new process begins as the method does. */
+    /** Starts a new process of a peer in the method's initial state. */
     public void boot(int peer) {
         peers.get(peer).boot();
     }
 
     /**
-     * A new process takes what its neighbours hold of its vector.
+     * Restores a peer's new process from the vector that its neighbours hold.
      *
-     * @return false where the peer has never shown that vector
+     * @return false if the peer has never sent that vector
      */
     public boolean restore(int peer, double[] shown) {
         return peers.get(peer).restore(shown);
     }
 
-    /** Others take part than before. */
+    /** Tells a peer that the set of participants has changed. */
     public void renew(int peer) {
         peers.get(peer).half.renew();
     }
@@ -94,7 +94,7 @@ public final class PlainPeers {
         return peers.get(peer).hasShown(step, mine) && peers.get(other).hasShown(otherStep, theirs);
     }
 
-    /** What a peer takes of another in a tick of an epoch. */
+    /** The mixing weight of another peer, at a tick of an epoch. */
     public double weight(int peer, int other, long tick, Epoch epoch) {
         Mixing among = mixings.computeIfAbsent(epoch.number(), number -> epoch.mixing(mixing));
         return epoch.scale() * among.weight(tick, peer, other);
@@ -105,7 +105,7 @@ public final class PlainPeers {
         private final int number;
         private Gradients gradients;
         private final TreeMap<Long, double[]> shown = new TreeMap<>();
-        /** Of all that its processes have shown after a step. */
+        /** For each step, the digests of all vectors that this peer's processes have sent after that step. */
         private final Map<Long, Set<Long>> digests = new HashMap<>();
 
         private Outlet own;
@@ -140,7 +140,7 @@ public final class PlainPeers {
             return known;
         }
 
-        /** Versions are ticks. What nobody can need any more, since all have stepped after it, is dropped. */
+        /** Takes a tick's step; versions are ticks. Drops the vectors that all peers have stepped past. */
         void step(long tick) {
             if (own.version() != tick) {
                 own.renumber(tick);

@@ -99,7 +99,7 @@ public final class PlainServer {
         return asked;
     }
 
-    /** These workers are lost from the open round on, until they count again. */
+    /** Marks these workers as lost from the open round on, until they count again. */
     public void lose(Collection<Integer> workers) {
         workers.forEach(lost::set);
     }
@@ -151,7 +151,7 @@ public final class PlainServer {
         return plan.lost() == Plan.Lost.STAND_IN || !lost.get(worker);
     }
 
-    /** The share of the last 64 rounds that a worker answered of those that asked it while it was not lost, one more on both sides. */
+    /** A worker's response rate: (k + 1) / (m + 1) for k answers in the last m ≤ 64 rounds that asked it while it was not lost. */
     private double rate(int worker) {
         double answered = 1;
         int rounds = Math.min(asks[worker], ROUNDS_REMEMBERED);
@@ -208,7 +208,7 @@ public final class PlainServer {
             streams.endStep(step.round);
         }
 
-        /** The step counts: both ends move. */
+        /** Commits the step: the replicas at both ends advance. */
         void count() throws DecodeException {
             streams.locals()
                     .forEach(local -> local.settle(true)); // A range repeats its step for them, so they come first.

@@ -29,7 +29,7 @@ final class ReplicaCheck {
     private final Consumer<String> wrong;
     private final int streams;
     private final boolean exist;
-    /** For each peer without a global round, the digests of what it has shown, by version. */
+    /** For each asynchronous peer, the digests of the vectors that it has sent, by version. */
     private final List<TreeMap<Long, Set<Long>>> shown = new ArrayList<>();
 
     private long compared;
@@ -139,7 +139,7 @@ final class ReplicaCheck {
         return one.copyOf(j).version() >= first && other.copyOf(i).version() >= first;
     }
 
-    /** I14: what a peer takes of its neighbours is at least 0 and at most 1, and they take as much of it. */
+    /** I14: a peer's weights of its neighbours are between 0 and 1, and each neighbour gives the peer the same weight. */
     private void checkWeights(PeerNode peer, int i) {
         double sum = 0;
         for (int j : trial.mixing().neighbours(i)) {

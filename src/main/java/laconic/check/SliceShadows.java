@@ -38,9 +38,9 @@ final class SliceShadows implements SlicedNode.Observer {
     private final SliceSetup setup;
     private final Consumer<String> wrong;
     private final Runnable progress;
-    /** By worker and round, the newest first: a round is computed again after a crash. */
+    /** The computed gradients by worker and round, the newest first: a round is computed again after a crash. */
     private final Map<List<Long>, Deque<Computed>> gradients = new HashMap<>();
-    /** By slice and term. */
+    /** The reference servers by slice and term. */
     private final Map<List<Integer>, Shadow> shadows = new HashMap<>();
 
     private long moves;

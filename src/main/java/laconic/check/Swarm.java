@@ -19,10 +19,10 @@ public final class Swarm {
     private static final int CRASHES_MAX = 4;
 
     /**
-     * What a method can bear and do.
+     * The faults and features that a method supports.
      *
      * @param gossips whether it has no server: then nobody is sampled
-     * @param survives whether it bears the loss of a node
+     * @param survives whether it survives the loss of a node
      * @param asynchronous whether it can do without a barrier, as every third seed then does
      * @param leaving whether lost workers can leave its means, as they do in half of the seeds then
      * @param sliced whether its server is in slices, of which each seed then draws the number or the shares
@@ -79,7 +79,7 @@ public final class Swarm {
         return drawn;
     }
 
-    /** So many equal slices. A third of the seeds has shares instead, for at most so many workers. */
+    /** Overrides for {@code count} equal slices. A third of the seeds has shares instead, for at most that many workers. */
     private List<String> slices(int n, int count) {
         if (random.nextInt(3) > 0) {
             return List.of("slices=" + count, "slice-shares=null");
@@ -177,7 +177,7 @@ public final class Swarm {
                 at + 1 + random.nextDouble(4000));
     }
 
-    /** How long a process is away, in milliseconds: less than messages are in flight, soon back, or given up before. */
+    /** A process's downtime in milliseconds: shorter than a message's flight, short, or so long that it is given up. */
     private double away() {
         return switch (random.nextInt(4)) {
             case 0 -> 1e-3;
