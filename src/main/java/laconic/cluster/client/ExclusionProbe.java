@@ -12,7 +12,7 @@ import laconic.cluster.protocol.Control;
  */
 public final class ExclusionProbe {
 
-    /** A heartbeat's interval. After it a server that was only paused has heard from its members again. */
+    /** One heartbeat interval, after which a server that was only paused has heard from its members again. */
     private static final Duration CONFIRM_AFTER = Duration.ofSeconds(3);
 
     private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(1);

@@ -42,7 +42,7 @@ public final class CountedMailbox implements MailboxType, ProducesMessageQueue<C
 
     /** Akka calls this constructor by reflection. */
     public CountedMailbox(ActorSystem.Settings settings, Config config) {
-        // It has no settings.
+        // The mailbox has no settings.
     }
 
     @Override

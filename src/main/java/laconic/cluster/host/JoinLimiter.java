@@ -18,7 +18,7 @@ final class JoinLimiter {
         this.meter = meter;
     }
 
-    /** Counts a message that it refuses. */
+    /** Whether to pass a message on. A refused message is counted. */
     boolean admits(Message message) {
         boolean admitted = !(message instanceof Message.Join) || joins.tryAcquire(System.nanoTime());
         if (!admitted) {

@@ -65,7 +65,7 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
     /** A report of another node in this JVM. The hub's actor passes all reports on in one order. */
     record Reported(Report report) implements Commands.Node {}
 
-    /** The set of reachable nodes has corrupted. */
+    /** The set of reachable nodes has changed. */
     public record Reachable(BitSet nodes) implements Commands.Node {}
 
     /** Asks for {@link Node#lacksNodes}. */
@@ -74,7 +74,7 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
     /** The hub writes a checkpoint: add the node's present state. */
     record Save(Consumer<SavedState> into) implements Commands.Node {}
 
-    /** Stores a node's state, and has the clock of a run that continues. */
+    /** Stores a node's state, and supplies the clock of a resumed run. */
     public interface StateStore {
 
         /** Stores nothing; the run begins at 0. */
@@ -96,7 +96,7 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
     }
 
     /**
-     * What an actor hosts.
+     * The node that an actor hosts, with its connections.
      *
      * @param number the node's number
      * @param hub the hub's number
@@ -124,7 +124,7 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
     private final StepTimer timer;
     private final FaultInjector injector;
     private final List<Runnable> held = new ArrayList<>();
-    /** What other nodes have sent before this one has begun. The keys that open it come with the beginning. */
+    /** Messages that arrived before {@link Begin}. The keys to check them are not known until the run begins. */
     private final List<TransportMessage> early = new ArrayList<>();
 
     private boolean paused;
@@ -199,7 +199,7 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
         early.clear();
     }
 
-    /** Pauses until a moment; after it, handles the events that have arrived meanwhile. */
+    /** Pauses the node until the given time, and then handles the events that have arrived meanwhile. */
     private Behavior<Commands.Node> pause(Resume when) {
         long left = when.untilNanos - nanos();
         if (left > 0) {

@@ -39,12 +39,12 @@ public record Program(
         /** @throws Exception if this machine cannot run the experiment; the user sees the one-sentence message */
         Program assemble(String experiment) throws Exception;
 
-        /** The same for a member that is to host these nodes. */
+        /** Builds the program for a member that is to host these nodes. */
         default Program assemble(String experiment, List<Integer> nodes) throws Exception {
             return assemble(experiment);
         }
 
-        /** The same for workers that store their state in a folder. The supplier returns null if the folder cannot be created. */
+        /** Builds the program for workers that store state in a folder. The supplier returns null if it cannot create one. */
         default Program assemble(String experiment, List<Integer> nodes, Supplier<Path> folder) throws Exception {
             return assemble(experiment, nodes);
         }

@@ -5,7 +5,7 @@ import laconic.node.Message;
 import laconic.node.Report;
 import laconic.node.SliceMessage;
 
-/** What a worker or peer may send. A frame's seal names the sender; these rules keep the sender from taking the hub's part. */
+/** Checks what a worker or peer may send. A frame's seal proves its sender, and these rules keep the sender from acting as the hub. */
 final class SenderRules {
 
     private SenderRules() {}

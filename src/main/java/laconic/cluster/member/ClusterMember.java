@@ -134,7 +134,7 @@ public final class ClusterMember {
                     ? null
                     : TlsCredentials.read(tls).chain().get(0).getNotAfter().toInstant();
         } catch (ClusterException e) {
-            return null; // its files are being replaced
+            return null; // The certificate files are being replaced.
         }
     }
 

@@ -83,7 +83,7 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
     record Encoding(FrameCodec codec, NodeKeys keys, FrameVersions wires) {}
 
     private static final Duration TICK = Duration.ofSeconds(1);
-    /** Without a shared page, a status only checks that a member still hosts its slots. It is then sent once in this many ticks. */
+    /** If the live page is not shared, a status only checks that a member still hosts its slots, once in this many ticks. */
     private static final int TICKS_WITHOUT_PAGE = 10;
 
     private final Plan plan;

@@ -39,7 +39,7 @@ final class JoinDiagnosis {
 
     private final Path tls;
     private final Predicate<InetAddress> isRemoteServer;
-    /** By seed: since when it has listened with fitting settings, in nanoseconds. */
+    /** For each seed, the time in nanoseconds since which it has listened with matching settings. */
     private final Map<String, Long> listening = new HashMap<>();
 
     /**

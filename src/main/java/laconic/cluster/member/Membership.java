@@ -72,7 +72,7 @@ final class Membership {
     private final NodeMetrics metrics;
     private final LivePage page;
     private final CompletableFuture<Control.Dismiss> dismissal;
-    /** If this member is a seed, it appears under its own name. */
+    /** The seeds, as host:port. If this member is a seed, it appears under its own name. */
     private final List<String> seeds;
     /** The own names of servers that were addressed by an alias. */
     private final Set<String> names = new ConcurrentSkipListSet<>();
@@ -104,7 +104,7 @@ final class Membership {
                 .map(seed -> config.site() == null && HostAliases.isThis(seed, own) ? own : seed)
                 .toList();
         boolean ofJoin = config.akka().hasPath(AkkaSettings.ONE_RUN);
-        // A server that has told its own name has connected back.
+        // A server that has reported its own name was able to connect back to this member.
         diagnosis = new JoinDiagnosis(
                 config.certificates(), seed -> ofJoin && names.isEmpty() && !HostAliases.isOfThisMachine(seed));
         system = ActorSystems.create(
@@ -165,7 +165,7 @@ final class Membership {
         rendezvous = seeds.isEmpty() ? Rendezvous.start(system) : null;
     }
 
-    /** Whether it also joins through its former members. */
+    /** Whether this member also joins through the members of its former cluster. */
     private boolean remembers() {
         return config.recovery().states() != null && !config.seeds().isEmpty();
     }
@@ -209,7 +209,7 @@ final class Membership {
                 context.spawn(
                         ServerWatch.create(seeds, client, () -> metrics.nodesHosted() > 0, () -> {
                             strayed = true;
-                            here.down(here.selfAddress()); // No leader is there to let it leave.
+                            here.down(here.selfAddress()); // No leader exists that could let this member leave.
                         }),
                         "server-watch");
             }
@@ -242,7 +242,7 @@ final class Membership {
         return MemberActor.create(key, assembler, metrics, page, wires, config.recovery());
     }
 
-    /** Waits until it has joined. Returns false after the time-out, or if it has ended. */
+    /** Waits until this member has joined. Returns false after the time-out, or if the membership has ended. */
     boolean joins(Duration timeout) throws InterruptedException {
         try {
             return joined.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
@@ -258,7 +258,7 @@ final class Membership {
         return cluster.state().getMembers().iterator().hasNext();
     }
 
-    /** Probable reasons why it has not joined. {@code isLast} is whether it gives up now. */
+    /** Probable reasons why this member has not joined. {@code isLast} is whether it gives up now. */
     List<Finding> obstacles(boolean isLast) {
         if (remembers() && !isKnown() && seeds.equals(List.of(config.host() + ":" + config.port()))) {
             return List.of(Finding.waiting("this server looks for its former members before it begins a cluster"));
@@ -281,7 +281,7 @@ final class Membership {
         return Stream.concat(found, further).toList();
     }
 
-    /** Whether it is in a cluster that has a server, and takes part in a run where its file asks for that. */
+    /** Whether this member is in a cluster with a server and, if its file asks for that, takes part in a run. */
     boolean isReady() {
         return cluster.selfMember().status().equals(MemberStatus.up())
                 && ServerWatch.hasServer(cluster)
@@ -305,8 +305,8 @@ final class Membership {
     }
 
     /**
-     * Dismisses the other members. Each acknowledges by leaving the cluster itself. One that is removed first could end before it has read
-     * the exit code, so only those that have not begun to leave after {@value #DISMISS_SECONDS} seconds are made to.
+     * Dismisses the other members. Each acknowledges by leaving the cluster itself. A member that is removed first could end before it has
+     * read the exit code. So only members that have not begun to leave after {@value #DISMISS_SECONDS} seconds are forced to leave.
      */
     void dismissOthers(Control.Dismiss dismiss) {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(DISMISS_SECONDS);
@@ -334,13 +334,13 @@ final class Membership {
                 .filter(member -> !member.address().equals(cluster.selfAddress()));
     }
 
-    /** Leaves the cluster; {@link #end} tells when it has. */
+    /** Starts leaving the cluster; {@link #end} completes when this member has left. */
     void leave() {
         system.terminate();
         limit();
     }
 
-    /** Akka's shutdown can hang. {@link Remoting} removes the known causes. */
+    /** Limits the wait for Akka's shutdown, which can hang. {@link Remoting} removes the known causes. */
     private void limit() {
         end.completeOnTimeout(null, END_SECONDS, TimeUnit.SECONDS);
     }
@@ -350,7 +350,7 @@ final class Membership {
         return end;
     }
 
-    /** Whether it has ended because the server is in another cluster. */
+    /** Whether the membership has ended because the server is in another cluster. */
     boolean strayed() {
         return strayed;
     }
@@ -367,7 +367,7 @@ final class Membership {
         return system;
     }
 
-    /** The server's actor; null in others. */
+    /** The server's actor; null if this member is no server. */
     ActorRef<Commands.Server> runner() {
         return runner;
     }

@@ -213,12 +213,12 @@ final class PersistentRun implements NodeActor.StateStore {
         return this;
     }
 
-    /** Empty for any. */
+    /** The member that is to host worker 0, as host:port; empty for any. */
     String firstMember() {
         return firstMember;
     }
 
-    /** 0 for the first server. */
+    /** The server's term: 0 for the run's first server. */
     int term() {
         return log == null ? 0 : log.term();
     }

@@ -86,7 +86,7 @@ final class ServerWatch extends AbstractBehavior<ServerWatch.Command> {
     private final BooleanSupplier holding;
     private final Runnable strayed;
     private final ForeignListener foreignListener;
-    /** Null if the server is not asked. */
+    /** The client that asks the server whether it has removed this member; null if the server is not asked. */
     private final ClusterSubmission.Client client;
 
     private boolean alone;

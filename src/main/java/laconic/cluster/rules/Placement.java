@@ -26,8 +26,8 @@ import laconic.frame.FrameVersions;
  *
  * <p>A lost member costs a run time or rounds. It ends a run that cannot continue without the lost nodes' state.
  *
- * <p>A cluster for one run has a largest number of members. The slots of members that have not come are like those of lost members. A
- * member that is too many is refused, but only when all hosts have answered since it came: it may replace one that has just been killed.
+ * <p>A cluster for one run limits its number of members. The slots of members that have not arrived count as lost. A surplus member is
+ * refused, but only after all hosts have answered since it arrived: it may replace a member that has just been killed.
  *
  * @param <M> a member
  * @param <N> a node's address
@@ -114,7 +114,7 @@ public final class Placement<M, N> {
             Duration timeout,
             int most) {
 
-        /** Whether the run begins with {@code members}, and takes in more. */
+        /** Whether the run begins with {@code members} members, and admits more later. */
         private boolean grows() {
             return most > members;
         }
@@ -157,7 +157,7 @@ public final class Placement<M, N> {
     private final Map<M, PendingRequest> open = new LinkedHashMap<>();
     private final Map<M, Long> processes = new HashMap<>();
     private final Map<Integer, N> nodes = new HashMap<>();
-    /** The members that are too many, unless a host fails to answer. */
+    /** The members beyond the limit. They are refused unless a host fails to answer. */
     private final Set<M> surplus = new HashSet<>();
 
     private final Set<M> refused = new HashSet<>();
@@ -531,7 +531,7 @@ public final class Placement<M, N> {
         }
     }
 
-    /** A new address table serves as the question whether the hosts are alive. */
+    /** Refuses surplus members. A new address table first checks that the hosts are alive, because each must answer it. */
     private void refuseSurplus() {
         List<M> extra = terms.most == 0 ? List.of() : roster.surplus(terms.most);
         surplus.retainAll(extra);

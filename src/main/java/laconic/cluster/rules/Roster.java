@@ -95,7 +95,7 @@ public final class Roster<M> {
     /**
      * Adopts an existing placement of n slots, whose members count as confirmed.
      *
-     * @param members the gaps become blocks without a member, as so many members would have them; 1 for one block in each gap
+     * @param members the member count by which gaps are cut into blocks without a member; 1 for one block in each gap
      */
     void adopt(int n, List<Task<M>> tasks, int members) {
         hosts = new ArrayList<>();

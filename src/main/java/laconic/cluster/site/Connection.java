@@ -49,7 +49,7 @@ final class Connection implements AutoCloseable {
 
     /**
      * @param name of the dialling site
-     * @param terms what the first site says of its run; empty in all but its control connections
+     * @param terms the first site's description of its run; empty except on its control connections
      */
     record Welcome(String name, String terms) {}
 
@@ -125,7 +125,7 @@ final class Connection implements AutoCloseable {
         }
     }
 
-    /** The dialling end's greeting; null if it is of another release, which it is told. */
+    /** Reads the dialling end's greeting. If that end is of another release, tells it so and returns null. */
     Hello readHello() throws IOException {
         if (in.readInt() != GREETING) {
             answer(Verdict.OTHER_RELEASE);
@@ -183,7 +183,7 @@ final class Connection implements AutoCloseable {
         return out;
     }
 
-    /** Makes a read fail after so long a silence. */
+    /** Makes a read fail after {@code millis} without data. */
     void expectHeartbeats(int millis) throws IOException {
         plain.setSoTimeout(millis);
     }

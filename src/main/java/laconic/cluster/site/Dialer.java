@@ -13,7 +13,7 @@ import laconic.cluster.tls.PortProbe;
 /** Opens links to one other site. */
 final class Dialer {
 
-    /** A link has one bulk connection for each of these of its round trip: TCP's rate under loss falls as the round trip grows. */
+    /** A link has one bulk connection for each 3 ms of its round trip: TCP's rate under loss falls as the round trip grows. */
     private static final long NANOS_PER_CONNECTION = 3_000_000;
 
     private final String peer;
@@ -51,7 +51,7 @@ final class Dialer {
         return link;
     }
 
-    /** A link can do without all but one of its bulk connections, as behind a router that limits them. */
+    /** Opens a bulk connection. A link needs only one, so the others may fail, as behind a router that limits connections. */
     private void addBulk(Link link, InetSocketAddress at, String name, boolean isNeeded) throws IOException {
         try {
             Connection connection = Connection.dial(at, context);

@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What the first site tells all others whenever it changes.
+ * The list of sites and experiments that the first site sends to all others whenever it changes.
  *
  * @param sites by name, each connected site's host:port; empty if it cannot be dialled
  * @param experiments the hashes of the experiments that the server asks members to run
@@ -45,7 +45,7 @@ record Directory(Map<String, String> sites, Set<String> experiments) {
         return !sites.getOrDefault(site, "").isEmpty();
     }
 
-    /** Whether one site dials the other. Of two that listen, the first by name dials. */
+    /** Whether {@code site} dials {@code other}. If both listen, the one whose name sorts first dials. */
     boolean dials(String site, String other) {
         return sites.containsKey(site) && listens(other) && (!listens(site) || site.compareTo(other) < 0);
     }

@@ -25,7 +25,7 @@ public final class FirstSite extends Site {
     private final String terms;
     private final int port;
     private final String client = "client-" + HexFormat.of().formatHex(Token.newSecret());
-    /** By site: its host:port, or empty, when the probe has ended. */
+    /** For each site, its host:port, or empty if it cannot be dialled. Completes when the probe has ended. */
     private final Map<String, CompletableFuture<String>> addresses = new TreeMap<>();
 
     private final Set<String> experiments = new HashSet<>();
@@ -54,7 +54,7 @@ public final class FirstSite extends Site {
         return firstName();
     }
 
-    /** The host of this process's client. No other site learns it, so the server knows its own client by it. */
+    /** The host name of this process's client. No other site learns the name, so the server recognizes its client by it. */
     public String client() {
         return client;
     }

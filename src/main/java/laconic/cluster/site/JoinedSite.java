@@ -20,7 +20,7 @@ public final class JoinedSite extends Site {
 
     private static final long RETRY_MILLIS = 500;
 
-    /** Frames pass the first site meanwhile. */
+    /** The wait before a site is dialled again. Meanwhile the first site relays the frames. */
     private static final long PEER_RETRY_MILLIS = 5000;
 
     private final Consumer<String> notices;
@@ -96,7 +96,7 @@ public final class JoinedSite extends Site {
         }
     }
 
-    /** Returns the reason when the link has ended. */
+    /** Uses a link until it ends, and returns the reason why it ended. */
     private String use(Link link) {
         add(link);
         link.start();

@@ -21,7 +21,7 @@ final class Link {
     @FunctionalInterface
     interface Receiver {
 
-        /** @param taken to be run when the packet needs no more memory in a queue */
+        /** @param taken the receiver runs this when the packet has left its queue, which makes room for further packets */
         void onPacket(Link link, Packet packet, Runnable taken);
     }
 
@@ -40,7 +40,7 @@ final class Link {
     private static final Outgoing HEARTBEAT =
             new Outgoing(new Packet(Packet.Kind.HEARTBEAT, "", "", new byte[0]), sent -> {});
 
-    /** @param done learns whether the packet was written */
+    /** @param done is told whether the packet was written */
     private record Outgoing(Packet packet, Consumer<Boolean> done) {}
 
     private final String peer;

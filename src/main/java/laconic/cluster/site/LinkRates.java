@@ -23,7 +23,7 @@ final class LinkRates {
 
     private final Map<String, Long> received = new HashMap<>();
     private long began = System.nanoTime() - NANOS;
-    /** In the first site: bits a second. */
+    /** The bits per second that the sites have reported. Only the first site fills this map. */
     private final Map<Direction, Double> reported = new ConcurrentHashMap<>();
 
     synchronized void begin() {
@@ -31,7 +31,7 @@ final class LinkRates {
         received.clear();
     }
 
-    /** Sends filler for the rest of the measurement. Each packet follows the last one's writing. */
+    /** Sends filler until the measurement ends. Each packet is queued when the previous one has been written. */
     void fill(Link link, String self) {
         if (elapsed() < NANOS) {
             link.send(new Packet(Packet.Kind.FILLER, self, link.peer(), FILLER), written -> {

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A site's open port. Anyone may connect, so a connection has a short time to show the secret. If too many wait, the address with the most
- * of them loses its oldest. So silent connections cannot keep a worker out.
+ * A site's open port. Anyone may connect, so a connection has a short time to show the secret. If too many connections wait, the oldest one
+ * of the address with the most is closed. So silent connections cannot keep a worker out.
  */
 final class Listener {
 
@@ -40,7 +40,7 @@ final class Listener {
     private final SSLContext context;
     private final Token token;
     private final Admitted admitted;
-    /** The oldest first. */
+    /** The connections that have not shown the secret yet, the oldest first. */
     private final List<Socket> unverified = new ArrayList<>();
 
     /** Binds the port. Connections are accepted from {@link #start} on. */
@@ -69,7 +69,7 @@ final class Listener {
                     Socket socket = port.accept();
                     add(socket);
                     threads.start(() -> verify(socket));
-                } catch (IOException e) { // A lack of file descriptors lasts, so pause before the retry.
+                } catch (IOException e) { // A shortage of file descriptors persists, so pause before the retry.
                     LOG.debug("a connection was not accepted", e);
                     Thread.sleep(PAUSE_MILLIS);
                 }

@@ -38,7 +38,7 @@ public abstract sealed class Site implements AutoCloseable permits FirstSite, Jo
 
     static final Logger LOG = LoggerFactory.getLogger("laconic.cluster");
 
-    /** The server's port in its name. Such ports only tell apart the members of a site. */
+    /** The port in the server's host:port name. It is never opened: such ports only tell the members of a site apart. */
     public static final int SERVER_PORT = 1;
 
     private static final int PORTS_FROM = 1000;
@@ -57,7 +57,7 @@ public abstract sealed class Site implements AutoCloseable permits FirstSite, Jo
         this.token = token;
     }
 
-    /** The host of this process's members. */
+    /** The site's name, which is the host name of this process's members. */
     public abstract String name();
 
     abstract Directory directory();
@@ -93,7 +93,7 @@ public abstract sealed class Site implements AutoCloseable permits FirstSite, Jo
         return firstName() + ":" + SERVER_PORT;
     }
 
-    /** A port for a member. A restarted first site has its old name, so the ports begin at random. */
+    /** A port number for a member's name. A restarted first site has its old name, so the numbers begin at random. */
     public final int newPort() {
         return PORTS_FROM + ports.getAndIncrement() % PORTS;
     }
@@ -117,7 +117,7 @@ public abstract sealed class Site implements AutoCloseable permits FirstSite, Jo
         return HexFormat.of().formatHex(Identity.sha256(experiment.getBytes(StandardCharsets.UTF_8)));
     }
 
-    /** @param member as host:port. The result detaches it. */
+    /** @param member as host:port; running the returned task detaches its endpoint */
     public final Runnable attach(String member, Endpoint endpoint) {
         endpoints.put(member, endpoint);
         return () -> endpoints.remove(member, endpoint);
@@ -128,7 +128,7 @@ public abstract sealed class Site implements AutoCloseable permits FirstSite, Jo
         route(new Packet(Packet.Kind.AKKA, name(), member, bytes), sent -> {});
     }
 
-    /** Never waits. {@code done} learns, on any thread, whether the frame has left. */
+    /** Sends a frame without blocking. {@code done} is told, on any thread, whether the frame has left. */
     public final void sendFrame(String member, String actor, CompositeBuffer frame, Consumer<Boolean> done) {
         CompositeBuffer sealed = endpoints.containsKey(member) ? CompositeBuffer.of(frame.toBytes()) : frame;
         route(new Packet(Packet.Kind.FRAME, name(), member + " " + actor, sealed), done);
@@ -168,7 +168,7 @@ public abstract sealed class Site implements AutoCloseable permits FirstSite, Jo
         taken.run();
     }
 
-    /** Fills all links, and then reports what has arrived. */
+    /** Sends filler over all links, and then reports how much has arrived. */
     final CompletableFuture<Void> measure(Consumer<byte[]> reports) {
         rates.begin();
         links.values().forEach(link -> rates.fill(link, name()));
@@ -176,7 +176,7 @@ public abstract sealed class Site implements AutoCloseable permits FirstSite, Jo
                 () -> rates.report(reports), CompletableFuture.delayedExecutor(LinkRates.NANOS, TimeUnit.NANOSECONDS));
     }
 
-    /** Makes a link the one to its site, in place of an earlier one. */
+    /** Registers a link to a site, in place of any earlier link to that site. */
     final void add(Link link) {
         Link earlier = links.put(link.peer(), link);
         if (earlier != null) {
@@ -222,7 +222,7 @@ public abstract sealed class Site implements AutoCloseable permits FirstSite, Jo
             try {
                 connection.welcome(onLinkAccepted(link, connection, hello));
             } finally {
-                link.start(); // It ends at once if the connection has failed.
+                link.start(); // The link ends at once if the connection has failed.
             }
             return;
         }

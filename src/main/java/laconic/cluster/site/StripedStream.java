@@ -24,7 +24,7 @@ final class StripedStream {
     /** The chunks that may arrive ahead of the reader. Beyond them the connections are not read, which stops the sender. */
     static final int WINDOW = 2048;
 
-    /** Routers forget a connection that is idle for minutes. */
+    /** The heartbeat interval of an idle connection, because routers forget a connection that is idle for minutes. */
     private static final int HEARTBEAT_MILLIS = 15_000;
 
     private static final int SILENCE_MILLIS = 4 * HEARTBEAT_MILLIS;
@@ -91,7 +91,7 @@ final class StripedStream {
         return arrived.remove(wanted++);
     }
 
-    /** For one thread. */
+    /** The sending end of the stream. Only one thread may use it. */
     OutputStream output() {
         return new OutputStream() {
             private byte[] buffer = new byte[CHUNK];
@@ -131,7 +131,7 @@ final class StripedStream {
         };
     }
 
-    /** For one thread. */
+    /** The receiving end of the stream. Only one thread may use it. */
     InputStream input() {
         return new InputStream() {
             private byte[] chunk = {};

@@ -21,7 +21,7 @@ final class Threads {
         this.name = name;
     }
 
-    /** An exception of the work ends all threads. */
+    /** Runs the work on a new thread. If the work throws, all threads end. */
     void start(Work work) {
         Thread thread = new Thread(
                 () -> {
@@ -40,7 +40,7 @@ final class Threads {
         thread.start();
     }
 
-    /** Runs {@code close} at the end; now if that has passed. It may run twice. */
+    /** Runs {@code close} when the threads end, or now if they have ended. It may run twice. */
     void onEnd(Runnable close) {
         closers.add(close);
         if (ended.isDone()) {
@@ -54,7 +54,7 @@ final class Threads {
         }
     }
 
-    /** Completes with the reason. */
+    /** Completes with the reason why the threads have ended. */
     CompletableFuture<String> ended() {
         return ended;
     }

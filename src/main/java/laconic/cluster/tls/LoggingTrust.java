@@ -17,7 +17,7 @@ public final class LoggingTrust extends X509ExtendedTrustManager {
     }
 
     private static final Logger LOG = LoggerFactory.getLogger("laconic.cluster");
-    /** Limits the log, because refused members retry constantly. */
+    /** Limits the rate of log lines, because refused members retry constantly. */
     private static final double LINES_A_SECOND = 0.1;
 
     /** The number of connections that this process has refused. */

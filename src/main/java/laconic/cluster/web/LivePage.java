@@ -46,7 +46,7 @@ public final class LivePage {
     private final long started = System.nanoTime();
     private volatile String runStatus;
     private volatile Cluster cluster;
-    /** By address, the oldest first. */
+    /** The absent members by address, the oldest first. */
     private final Map<String, Absence> absences = new LinkedHashMap<>();
 
     public LivePage(String role, String version) {

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 /** A TCP connection that sends frames to another member's {@link DirectPort}. Frames in flight are lost when it breaks, and nodes retry. */
 final class DirectConnection {
 
-    /** Learns what became of a frame, on any thread. */
+    /** Is told, on any thread, whether a frame was sent or lost. */
     interface Observer {
 
         void onWritten(CompositeBuffer frame);
@@ -33,7 +33,7 @@ final class DirectConnection {
     private static final int CONNECT_MILLIS = 5000;
     private static final long RETRY_NANOS = 60_000_000_000L;
     private static final int BUFFER = 1 << 16;
-    /** As long as Akka's own queue. */
+    /** The most frames that may wait; the same limit as in Akka's own queue. */
     private static final int QUEUE_MAX = 1 << 14;
 
     private final Address member;
@@ -148,7 +148,7 @@ final class DirectConnection {
         return ended;
     }
 
-    /** Whether it leads to the process with this port and key. */
+    /** Whether this connection leads to the process with this port and key. */
     boolean leadsTo(int otherPort, long otherKey) {
         return port == otherPort && key == otherKey;
     }

@@ -51,7 +51,7 @@ public final class DirectPort implements Extension {
     /** The key in Akka's settings that turns direct connections on. */
     public static final String ENABLED = "laconic.direct";
 
-    /** The byte that a receiver sends. The first one accepts the connection. */
+    /** The heartbeat byte that a receiver sends. The first heartbeat accepts the connection. */
     static final int HEARTBEAT = 1;
 
     /** The last byte is the version. Earlier releases have 2 and 3, and use Akka with this one. */
@@ -85,7 +85,7 @@ public final class DirectPort implements Extension {
     /** Limits the connections that have not shown the key yet. */
     private final Semaphore unverified = new Semaphore(UNVERIFIED_MAX);
 
-    /** With the sender's address; empty before the greeting. */
+    /** The accepted connections, each with its sender's address; that address is empty before the greeting. */
     private final Map<Socket, String> incoming = new ConcurrentHashMap<>();
 
     private final Map<Address, DirectConnection> outgoing = new HashMap<>();
@@ -172,7 +172,7 @@ public final class DirectPort implements Extension {
                     socket.close();
                 }
             } catch (IOException e) {
-                if (!listening.isClosed()) { // A lack of file descriptors lasts, so pause before the retry.
+                if (!listening.isClosed()) { // A shortage of file descriptors persists, so pause before the retry.
                     LOG.warn("a direct connection was not accepted: {}", e.toString());
                     LockSupport.parkNanos(PAUSE_NANOS);
                 }

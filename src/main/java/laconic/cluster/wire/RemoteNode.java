@@ -17,7 +17,7 @@ public final class RemoteNode implements FrameSender.Transports, DirectConnectio
     private final int number;
     private final ActorRef<Commands.Node> actor;
     private final DirectPort port;
-    /** Null without a token. */
+    /** Sends frames through this member's site; null unless the run has a token. */
     private final BiConsumer<CompositeBuffer, Consumer<Boolean>> site;
 
     private final TrafficMeter meter;

@@ -54,7 +54,7 @@ public final class SiteTransport implements Extension, Site.Endpoint {
 
     private static final int QUEUE = 1024;
 
-    /** A site that has gone sends nothing more. */
+    /** An inbound stream is closed after this long without bytes, because a site that has gone never closes it. */
     private static final Duration IDLE = Duration.ofMinutes(10);
 
     private record Stream(String from, byte number) {}
@@ -183,7 +183,7 @@ public final class SiteTransport implements Extension, Site.Endpoint {
 
         private final Site site;
         private final String member;
-        /** 0 until the connection's header is written. */
+        /** Akka's stream number; 0 until the connection's header is written. */
         private byte stream;
 
         Outbound(Site site, String member) {

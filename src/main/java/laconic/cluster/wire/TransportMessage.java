@@ -49,8 +49,8 @@ public sealed interface TransportMessage extends Commands.Node, Commands.Run, Co
     /**
      * A frame that has arrived over a direct connection or a site's link. Akka never serializes it.
      *
-     * @param site that has sent it; null for a direct connection
-     * @param taken to be run by the receiver, so that further frames may wait for it
+     * @param site the sending site; null for a direct connection
+     * @param taken the receiver runs this when it has the frame, which makes room for further frames
      */
     record Direct(CompositeBuffer frame, String site, Runnable taken) implements TransportMessage {
 
@@ -71,7 +71,7 @@ public sealed interface TransportMessage extends Commands.Node, Commands.Run, Co
      * @param from the receiving node
      * @param received the number of the newest piece plus one
      * @param port 0 for none
-     * @param key that the port asks for
+     * @param key the secret that the port requires
      */
     record Credit(int from, long received, int port, long key) implements TransportMessage {
 
