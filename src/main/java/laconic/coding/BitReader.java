@@ -108,7 +108,7 @@ public final class BitReader {
         return 1 << length | bits(length);
     }
 
-    /** Moves the cursor on by a number of bits that {@code Source.require} has found present, from the run's start. */
+    /** The cursor's position in bits. */
     long position() {
         return at;
     }

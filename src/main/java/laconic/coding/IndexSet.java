@@ -23,9 +23,9 @@ public final class IndexSet {
 
         private final int first;
         private final int members;
-        /** Of the quotients by each candidate. */
+        /** For each candidate parameter, the sum of the gaps' quotients. */
         private final long[] sum = new long[CANDIDATES];
-        /** More of the same, in lanes that do not wait for one another; null for a short set. Its gaps add up to less than 2^31. */
+        /** Partial sums in independent lanes, for speed; null for a short set. A set's gaps add up to less than 2^31. */
         private final int[][] lanes;
 
         Costs(int members, int size) {
@@ -209,7 +209,7 @@ public final class IndexSet {
     }
 
     /**
-     * The same, writing the members to {@code into}.
+     * Checks a set like the other {@code check}, and writes its members to {@code into}.
      *
      * @param k at most m / 2, or {@code into} is null
      */
@@ -223,7 +223,7 @@ public final class IndexSet {
         for (int from = 0; reader.left > 0; from += BLOCK) {
             int n = Math.min(reader.left, BLOCK);
             reader.gaps(gap, n);
-            costs.add(gap, n); // before members takes the place of the gaps
+            costs.add(gap, n); // Before the members overwrite the gaps.
             reader.members(gap, n, into == null ? gap : into, into == null ? 0 : from);
         }
         if (costs.best() != reader.parameter) {

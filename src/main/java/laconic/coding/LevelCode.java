@@ -21,7 +21,7 @@ public final class LevelCode {
     static final long LOWER = 1L << 16;
 
     private final int[] count = new int[TOKENS];
-    /** Further lanes of the count while it is made, lest equal neighbours wait for each other. */
+    /** Further histograms, so that equal neighbouring tokens do not wait for each other's increment. */
     private final int[][] lane = new int[3][TOKENS];
 
     private int used;
@@ -33,7 +33,7 @@ public final class LevelCode {
     private int[] compact = new int[0];
     private int coded;
 
-    /** Whether so few are not zero that their positions are written. */
+    /** Whether the non-zeros are so few that their positions are written. */
     public static boolean sparse(int nonZeros, int m) {
         return nonZeros < m - 7L * nonZeros;
     }
@@ -95,12 +95,12 @@ public final class LevelCode {
         }
     }
 
-    /** The magnitude of the last token that occurs where that is one of its own, else 0. */
+    /** The largest magnitude if the last token that occurs stands for a single magnitude; else 0. */
     static int most(int last, int directBits) {
         return last <= 1 << directBits ? last : 0;
     }
 
-    /** The largest magnitude that {@link #write(int[], int, Sink)} wrote last; 0 where that is no token of its own. */
+    /** The largest magnitude that {@link #write(int[], int, Sink)} wrote last; 0 if it shares its token with other magnitudes. */
     public int most() {
         return most;
     }
@@ -110,7 +110,7 @@ public final class LevelCode {
         return coded;
     }
 
-    /** The positions of these where they are not all, ascending. */
+    /** The positions of the coded levels, ascending, if not all levels were coded. */
     public int[] index() {
         return Arrays.copyOf(index, coded);
     }
@@ -134,10 +134,10 @@ public final class LevelCode {
     }
 
     /**
-     * The same for a vector whose non-zeros are few and known.
+     * Writes a vector whose non-zeros are few and already known.
      *
-     * @param position of each, ascending
-     * @param level of each
+     * @param position the position of each non-zero, ascending
+     * @param level the level of each non-zero
      */
     public void write(int[] position, int[] level, int nonZeros, int m, Sink out) {
         out.varint(nonZeros);
@@ -221,7 +221,7 @@ public final class LevelCode {
         }
     }
 
-    /** Signs of non-zeros and extra bits, in order; without a branch on the sign, which nothing predicts. */
+    /** Writes the signs of non-zeros and the extra bits, in order. A branch on the sign would be mispredicted. */
     private static void writeRaw(int[] coded, int symbols, int direct, Sink out) {
         int limit = 1 << direct;
         long word = 0;

@@ -13,7 +13,7 @@ public final class LevelReader {
     private final boolean check;
     /** The count of each token, from the header. */
     private final int[] count;
-    /** Of each token, as they come, in lanes one behind the other, lest equal neighbours wait; empty where nobody asks. */
+    /** The counts of the tokens read so far, in several lanes so that equal neighbours do not stall; empty unless checking. */
     private final int[] seen;
 
     private final int symbols;
@@ -27,7 +27,7 @@ public final class LevelReader {
     private int largest;
     /** The state that the next symbol comes from. */
     private long state;
-    /** Where there are two, the state that the symbol after it comes from. */
+    /** With two rANS states, the state of the symbol after the next one. */
     private long other;
 
     /**
@@ -145,7 +145,7 @@ public final class LevelReader {
         return index;
     }
 
-    /** The largest magnitude of the levels; 0 where that is no token of its own. */
+    /** The largest magnitude of the levels; 0 if it shares its token with other magnitudes. */
     public int most() {
         return LevelCode.most(count.length - 1, direct);
     }
@@ -189,7 +189,7 @@ public final class LevelReader {
         }
     }
 
-    /** Turns tokens into levels by their signs and extra bits, without a branch on what nothing predicts. */
+    /** Turns tokens into levels by their signs and extra bits, without branches that would be mispredicted. */
     private void raw(int n, int[] into) throws DecodeException {
         int limit = 1 << direct;
         long word = raw.peek();
@@ -220,7 +220,7 @@ public final class LevelReader {
         raw.skip(used);
     }
 
-    /** rANS where all the words that n symbols can ask for are there. */
+    /** Decodes n tokens. The fast path, for when all words that n symbols may need are present. */
     private void tokens(int n, int[] into) {
         byte[] bytes = in.bytes;
         int at = in.position;

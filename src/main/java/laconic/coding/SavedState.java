@@ -11,8 +11,8 @@ import java.util.List;
 public record SavedState(Chunks chunks, int format, boolean borrowed) {
 
     /**
-     * The format that is written today. Every earlier one is read, too: whoever adds, removes or moves a field of a checkpoint raises this
-     * number and asks {@link StateReader#isBefore} where the field is read.
+     * The format that this release writes. All earlier formats are read, too. If you add, remove or move a field of a checkpoint, raise
+     * this number, and check {@link StateReader#isBefore} where the field is read.
      */
     public static final int FORMAT = 4;
 
@@ -25,7 +25,7 @@ public record SavedState(Chunks chunks, int format, boolean borrowed) {
         this(Chunks.of(parts), format, false);
     }
 
-    /** In today's format. */
+    /** A state in the current {@link #FORMAT}. */
     public SavedState(List<byte[]> parts) {
         this(parts, FORMAT);
     }
@@ -38,7 +38,7 @@ public record SavedState(Chunks chunks, int format, boolean borrowed) {
         return chunks.length();
     }
 
-    /** The same state in memory, which stays as it is. */
+    /** A copy of this state in memory, which later events of the node do not change. */
     public SavedState copied() {
         return borrowed ? new SavedState(parts(), format) : this;
     }

@@ -36,7 +36,7 @@ public final class Sink {
         pendingBits = 0;
     }
 
-    /** What was written: a copy, or the buffer itself where it is full, and another one takes its place. */
+    /** The bytes written. A full buffer is handed over without a copy, and a new buffer replaces it. */
     public byte[] toBytes() {
         if (position < bytes.length) {
             return Arrays.copyOf(bytes, position);
@@ -47,7 +47,7 @@ public final class Sink {
         return full;
     }
 
-    /** Makes room for {@code count} more bytes and not for one beyond, where a message ends with them. */
+    /** Makes room for exactly {@code count} more bytes, the last ones of a message, so that {@link #toBytes} need not copy. */
     public void last(int count) {
         int needed = Math.addExact(position, count);
         if (needed > bytes.length) {
@@ -127,7 +127,7 @@ public final class Sink {
                 Kernels.over(count, (kernels, j, n) -> kernels.put(factor, x, from + j, n, bytes, start + 4 * j)));
     }
 
-    /** The same for all of x − y. */
+    /** Writes all entries of x − y as {@link #float32}. */
     public Float32Summary floats(double[] x, double[] y) {
         last(Math.multiplyExact(4, x.length));
         int start = position;
@@ -136,7 +136,7 @@ public final class Sink {
                 Kernels.over(x.length, (kernels, j, n) -> kernels.put(x, y, j, n, bytes, start + 4 * j)));
     }
 
-    /** Goes behind {@code count} bytes that have been written. */
+    /** Moves the position past {@code count} bytes that were written directly into the buffer. */
     public void skip(int count) {
         position += count;
     }

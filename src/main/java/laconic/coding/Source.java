@@ -109,14 +109,14 @@ public final class Source {
         return new Float32Summary(Kernels.over(count, (kernels, j, n) -> kernels.scan(bytes, start + 4 * j, n)));
     }
 
-    /** Adds rate times the next {@code count} floats to the entries of v from {@code to} on, and goes behind them. */
+    /** Adds rate times the next {@code count} floats to the entries of v from {@code to} on, and advances past them. */
     public void add(int count, double rate, double[] v, int to) {
         int start = position;
         position += 4 * count;
         Kernels.over(count, (kernels, j, n) -> kernels.add(bytes, start + 4 * j, n, rate, v, to + j));
     }
 
-    /** The same for the {@code index}-th … of the floats that follow; it stays where it is, and serves many threads. */
+    /** Adds floats from the {@code index}-th following one on. The cursor does not move, so several threads may call this. */
     public void add(int index, int count, double rate, double[] v, int to) {
         Kernels.of(remaining() / 4).add(bytes, position + 4 * index, count, rate, v, to);
     }

@@ -36,7 +36,7 @@ public final class StateReader {
         return part.remaining() + behind;
     }
 
-    /** The part that the next byte is in; {@code count} ≥ 1 bytes are left. */
+    /** Checks that {@code count} ≥ 1 bytes remain, and returns the part that has the next byte. */
     private ByteBuffer need(long count) throws DecodeException {
         if (count > left()) {
             throw new DecodeException("a kept state ends at byte " + length + ", where " + count
@@ -117,7 +117,7 @@ public final class StateReader {
         return workers;
     }
 
-    /** A count of things that take at least {@code bytesEach} bytes each, which are there. */
+    /** Reads a count of items of at least {@code bytesEach} bytes each, and checks that so many bytes remain. */
     public int length(int bytesEach) throws DecodeException {
         long count = count();
         if (count > Math.min(Integer.MAX_VALUE, left() / bytesEach)) {
@@ -148,7 +148,7 @@ public final class StateReader {
         return value;
     }
 
-    /** The same bytes, which stay where they are if they are a part of their own. */
+    /** Reads a length and that many bytes. Bytes that form a part of their own are not copied. */
     public Chunks.Chunk chunk() throws DecodeException {
         int length = length(1);
         if (part.hasRemaining() || parts.isEmpty() || parts.element().length() != length) {
@@ -203,7 +203,7 @@ public final class StateReader {
     /** All that is left: what {@link StateWriter#rest} wrote. */
     public SavedState rest() throws DecodeException {
         if (isBefore(3)) {
-            length(1); // It was written behind its length.
+            length(1); // Older formats have a length first.
         }
         List<Chunks.Chunk> rest = new ArrayList<>();
         if (part.hasRemaining()) {

@@ -22,7 +22,7 @@ public final class StateWriter {
     /** Numbers in a part that is borrowed. */
     private static final int BORROWED_NUMBERS = 1 << 17;
 
-    /** Bytes from which an array is a part of its own, and is not copied. */
+    /** An array of at least this many bytes becomes a part of its own, and is not copied. */
     private static final int LARGE = 1 << 15;
 
     private final List<Chunks.Chunk> parts = new ArrayList<>();
@@ -92,7 +92,7 @@ public final class StateWriter {
         return this;
     }
 
-    /** A count and that many bytes, to which nobody writes any more. */
+    /** Writes a count and that many bytes. The caller must not modify the array afterwards. */
     public StateWriter blob(byte[] value) {
         if (borrows && value.length >= LARGE) {
             return blob(Chunks.Chunk.of(value));
@@ -135,7 +135,7 @@ public final class StateWriter {
         return this;
     }
 
-    /** The same for a vector that has to be computed. A borrowed state computes it when it is stored. */
+    /** Writes a vector that has to be computed. A borrowed state computes it only when the state is stored. */
     public StateWriter vector(int length, Supplier<double[]> value) {
         return borrows
                 ? count(length)
