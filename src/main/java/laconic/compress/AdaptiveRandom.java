@@ -32,7 +32,7 @@ public record AdaptiveRandom() implements Sparsifier, Compressor.Contractive {
         };
     }
 
-    /** The drawn coordinate; -1 for the zero vector. Scaled by the largest entry, so that no sum overflows. */
+    /** The drawn coordinate; -1 for the zero vector. Entries are divided by the largest, so that no sum overflows. */
     private static int choose(double[] x, int offset, int m, double uniform, Output out) {
         double most = out.finite(Norm.LINF.of(x, offset, m));
         if (most == 0) {

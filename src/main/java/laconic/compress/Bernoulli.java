@@ -11,7 +11,7 @@ import laconic.math.Draw;
  */
 public sealed interface Bernoulli extends Sparsifier {
 
-    /** What one coin decides. */
+    /** Whether a coin toss selects one coordinate or the whole vector. */
     enum Each {
         COORDINATE,
         VECTOR
@@ -26,12 +26,12 @@ public sealed interface Bernoulli extends Sparsifier {
         return dimension;
     }
 
-    /** x/q where the coin shows it. */
+    /** Sends x/q where the coin selects it. */
     static Unbiased unbiased(Each each, double probability) {
         return new Unbiased(each, probability);
     }
 
-    /** x where the coin shows it. */
+    /** Sends x where the coin selects it. */
     static Biased biased(Each each, double probability) {
         return new Biased(each, probability);
     }

@@ -10,7 +10,7 @@ package laconic.compress;
  * @param gamma2 γ of B2, above 0
  * @param beta2 β of B2, above 0
  * @param delta3 δ of B3, at least 1
- * @deprecated no method asks for it: theorems take {@link Compressor.Unbiased#omega} or {@link Compressor.Contractive#alpha}
+ * @deprecated no method uses it: theorems take {@link Compressor.Unbiased#omega} or {@link Compressor.Contractive#alpha}
  */
 @Deprecated
 public record Bias(double alpha1, double beta1, double gamma2, double beta2, double delta3) {

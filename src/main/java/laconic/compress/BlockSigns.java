@@ -28,7 +28,7 @@ public record BlockSigns(int bits) implements Compressor.Contractive {
         }
     }
 
-    /** That of {@link ScaledSign} on a block, less a little for the rounded scale. */
+    /** The α of {@link ScaledSign} on a block, slightly lowered because the scale is rounded. */
     @Override
     public double alpha(int dimension) {
         return 0.999 / Math.min(dimension, BLOCK);
@@ -94,7 +94,7 @@ public record BlockSigns(int bits) implements Compressor.Contractive {
             }
         }
 
-        /** Returns the scale. x has a whole block from {@code from} on, with zeros behind the {@code count} entries. */
+        /** Writes one plane and returns its scale. x has a whole block at {@code from}, zero beyond {@code count} entries. */
         private double writeSigns(double[] x, int from, int count) {
             Arrays.fill(sums, 0);
             kernels.signs(x, from, 0, below.length, below, zero, sums);

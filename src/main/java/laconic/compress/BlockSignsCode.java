@@ -58,7 +58,7 @@ final class BlockSignsCode implements Code {
         return (double) Byte.SIZE * (in.source.position() - begin - 1);
     }
 
-    /** Finds where each block begins, and checks the bytes if they are to be checked. */
+    /** Finds where each block begins, and validates the bytes if {@link Input#check} is set. */
     @Override
     public Ranged ranged(Input in, int m) throws DecodeException {
         Source source = in.source;
@@ -81,7 +81,7 @@ final class BlockSignsCode implements Code {
         return new Planes(source.here(), starts, m);
     }
 
-    /** Returns false for a scale of 0. */
+    /** Skips one plane. Returns false for a scale of 0, which ends the block. */
     private static boolean skipPlane(Input in, int count) throws DecodeException {
         Source source = in.source;
         int head = source.u8() | source.u8() << Byte.SIZE;

@@ -18,7 +18,7 @@ public sealed interface Blocks extends Compressor {
 
     Compressor inner();
 
-    /** Block-wise {@code inner}: contractive if that is, otherwise unbiased. */
+    /** Applies {@code inner} to each block. The result is contractive if {@code inner} is, and else unbiased. */
     static Compressor of(Compressor inner, List<Integer> sizes) {
         return inner instanceof Contractive contractive
                 ? new ContractiveBlocks(contractive, sizes)
@@ -78,7 +78,7 @@ public sealed interface Blocks extends Compressor {
         }
     }
 
-    /** Which of its blocks a fragment is. */
+    /** How a fragment compressor chooses the round's block. */
     enum Order {
         /** One after the other, round by round. */
         IN_TURN {

@@ -41,7 +41,7 @@ final class BlocksCode implements Code {
         }
     }
 
-    /** Writes blocks, each by its encoder where it is sent; false when all are zero. */
+    /** Writes the blocks, each sent one with its encoder. Returns false if all are zero. */
     static boolean write(
             int[] size, NodeEncoder[] part, IntPredicate sent, double[] x, int offset, Draw draw, Output out) {
         write(size, out);

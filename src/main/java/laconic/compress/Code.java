@@ -15,16 +15,16 @@ interface Code {
     double read(Input in, int m, Draw draw, double[] v, int offset, double rate) throws DecodeException;
 
     /**
-     * The vector by its entries, with which {@link Entries#addTo} does to the bit what {@link #read} does, where these are few and
-     * quickly known; otherwise null. Bytes that are to be checked are, or null is the answer.
+     * Decodes the vector as sparse entries, or returns null if the entries are many or slow to decode. {@link Entries#addTo} gives the same
+     * bits as {@link #read}. If {@link Input#check} is set, a result other than null has been validated.
      */
     default Entries entries(Input in, int m, Draw draw) throws DecodeException {
         return null;
     }
 
     /**
-     * The vector by any part of it, with the cursor moved behind it; null where that takes longer than {@link #read}. The bytes have been
-     * checked.
+     * Returns a random-access view of the vector, and moves the cursor behind it; null if that is slower than {@link #read}. The bytes have
+     * been validated.
      */
     default Ranged ranged(Input in, int m) throws DecodeException {
         return null;

@@ -11,7 +11,7 @@ import laconic.math.Formula;
  */
 public interface Compressor {
 
-    /** The worker that compresses one vector after another; it holds scratch buffers and serves one thread at a time. */
+    /** Compresses one vector after another. It holds scratch buffers, and serves one thread at a time. */
     interface Encoder {
 
         /**
@@ -24,7 +24,7 @@ public interface Compressor {
          */
         Payload encode(double[] x, Draw draw);
 
-        /** Compresses a vector that is worked out on the way, to {@code x}, of which nothing is read before. */
+        /** Compresses a formula's result, which is computed into {@code x}. The old contents of x are not read. */
         default Payload encode(Formula formula, double[] x, Draw draw) {
             formula.write(x);
             return encode(x, draw);
@@ -72,9 +72,9 @@ public interface Compressor {
     }
 
     /**
-     * Where C lies among the biased compressors.
+     * This compressor's constants in the classes of biased compressors.
      *
-     * @deprecated as {@link Bias} is
+     * @deprecated like {@link Bias}
      */
     @Deprecated
     default Bias bias(int dimension) {

@@ -9,7 +9,7 @@ package laconic.compress;
  * α = α_outer/(1 + ω); unscaled it is in B1 and B2 with (α_outer, 1 + ω).
  *
  * @param outer a contractive sparsifier
- * @param inner what compresses the picked values
+ * @param inner the compressor of the picked values
  */
 public record ContractiveComposition(Sparsifier outer, Compressor inner) implements Compressor.Contractive {
 

@@ -22,7 +22,7 @@ final class DenseCode implements Code {
                 out);
     }
 
-    /** Nothing but loads, so that many are under way at a time. */
+    /** Copies the values at these positions. The loop has only loads, so that their cache misses overlap. */
     private static double[] gathered(double[] x, int offset, int[] position, int m) {
         double[] values = new double[m];
         for (int j = 0; j < m; j++) {
@@ -31,7 +31,7 @@ final class DenseCode implements Code {
         return values;
     }
 
-    /** The same for x − y. */
+    /** Writes x − y; false when every value rounds to zero. */
     static boolean write(double[] x, double[] y, Output out) {
         if (out.wire != Wire.FLOAT32) {
             return write(x.length, j -> x[j] - y[j], out);

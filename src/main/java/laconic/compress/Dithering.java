@@ -59,7 +59,7 @@ public record Dithering(double base, int levels, Norm norm) implements Compresso
         private final double[] table = table(base, levels);
         private final int[] start = new int[BINADES];
 
-        /** For every exponent -e of y, the first level at or below 2^(1-e), from which a step down or more finds y's. */
+        /** Tabulates, for each exponent -e of y, the first level at or below 2^(1-e). The search for y's level starts there. */
         DitheringEncoder(int dimension, Wire wire) {
             super(dimension, wire);
             int k = 0;

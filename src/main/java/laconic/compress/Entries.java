@@ -7,10 +7,10 @@ import laconic.math.Vectors;
 /**
  * A decoded sparse vector: the positions and values of its non-zero coordinates.
  *
- * @param position of the coordinates, ascending
- * @param value of each, before the factor
- * @param factor of all, which is multiplied with a rate first
- * @param theoryBits that the papers count for the vector
+ * @param position the coordinates, ascending
+ * @param value the value of each coordinate, before the factor
+ * @param factor the common factor of all values; it is multiplied by the caller's rate first
+ * @param theoryBits the vector's size as the papers count it
  */
 record Entries(int[] position, double[] value, double factor, double theoryBits) implements Ranged {
 
@@ -50,7 +50,7 @@ record Entries(int[] position, double[] value, double factor, double theoryBits)
         return found < 0 ? -found - 1 : found;
     }
 
-    /** The same as {@link #addTo(double[], double)}; returns by how much {@link Vectors#digest(double[])} grows. */
+    /** Adds like {@link #addTo(double[], double)}, and returns the change of {@link Vectors#digest(double[])}. */
     long move(double[] v, double rate) {
         double scale = rate * factor;
         return ParallelPasses.sum(position.length, ParallelPasses.APART, (start, end) -> {
@@ -59,7 +59,7 @@ record Entries(int[] position, double[] value, double factor, double theoryBits)
             long grows = 0;
             for (int from = start; from < end; from += BLOCK) {
                 int n = Math.min(BLOCK, end - from);
-                for (int i = 0; i < n; i++) { // little but loads, so that many are under way at a time
+                for (int i = 0; i < n; i++) { // The loop does little but load, so that its cache misses overlap.
                     int j = position[from + i];
                     before[i] = v[j];
                     after[i] = before[i] + scale * value[from + i];

@@ -9,7 +9,7 @@ import laconic.math.Quantisation;
 /** QSGD's fast path for a long vector that quantises to mostly zeros: finds and writes only the non-zero levels. */
 final class FewLevels {
 
-    /** Of each piece in turn. */
+    /** The positions of the non-zero levels, one array for each piece of the vector. */
     private final int[][] position;
 
     private final int[][] level;
@@ -22,7 +22,7 @@ final class FewLevels {
     }
 
     /**
-     * Those of {@code x[offset … offset+m-1]}; null where they are not few.
+     * The non-zero levels of {@code x[offset … offset+m-1]}; null if there are too many.
      *
      * @param s levels of the norm
      * @param scale the norm, above 0
@@ -57,7 +57,7 @@ final class FewLevels {
         return Arrays.stream(position).mapToInt(piece -> piece.length).sum();
     }
 
-    /** Writes them; false, with nothing written, where there is none. */
+    /** Writes the levels. Returns false, and writes nothing, if all are zero. */
     boolean write(LevelCode code, Output out) {
         int count = count();
         if (count > 0) {

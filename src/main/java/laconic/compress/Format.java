@@ -23,7 +23,7 @@ final class Format {
 
     private Format() {}
 
-    /** Validates a sparse payload and returns its entries; null if they are not quickly known, which implies nothing about validity. */
+    /** Validates a sparse payload and returns its entries. Null if they are slow to decode; the payload may still be valid. */
     static Entries checked(byte[] bytes, int dimension, Draw draw, Levels levels) throws DecodeException {
         Input in = new Input(bytes, dimension, true, levels);
         Entries entries = in.entries(dimension, draw);
@@ -69,7 +69,7 @@ final class Format {
         }
     }
 
-    /** The payload's vector by any part of it; null where it has to be read whole. */
+    /** A random-access view of the payload's vector; null if the vector can only be read whole. */
     static Ranged ranged(byte[] bytes, int dimension, Levels levels) {
         try {
             return new Input(bytes, dimension, false, levels).ranged(dimension);
@@ -78,7 +78,7 @@ final class Format {
         }
     }
 
-    /** The payload's vector by its entries; null where they are many or not quickly known. */
+    /** The payload's vector as sparse entries; null if they are many, or slow to decode. */
     static Entries entries(byte[] bytes, int dimension, Draw draw, Levels levels) {
         try {
             return new Input(bytes, dimension, false, levels).entries(dimension, draw);
@@ -92,7 +92,7 @@ final class Format {
         return 64 - Long.numberOfLeadingZeros(v - 1);
     }
 
-    /** The answer of {@link #subsetBits} that was asked for last, and mostly is again. */
+    /** Caches the last result of {@link #subsetBits}, whose arguments rarely change. */
     private record Subset(int m, int k, double bits) {}
 
     private static volatile Subset lastSubset = new Subset(1, 1, 0);

@@ -42,7 +42,7 @@ final class GridEncoder extends LevelEncoder {
                 double signed = x[offset + from + j];
                 int shifted = signed == 0 ? 0 : round(Math.abs(signed), uniform[j], out);
                 most = Math.max(most, shifted);
-                // A branch on the sign would be guessed wrong every other time.
+                // A branch on the sign would be mispredicted half of the time.
                 int sign = (int) (Double.doubleToRawLongBits(signed) >> 63);
                 level[from + j] = (shifted ^ sign) - sign;
             }

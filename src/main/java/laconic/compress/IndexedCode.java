@@ -7,7 +7,7 @@ import laconic.math.Draw;
 /** The wire format of a sparse vector with explicit positions: its k values as a nested part, and the index set. */
 final class IndexedCode implements Code {
 
-    /** Where fewer than a coordinate in this many has a value, its position is worth knowing. */
+    /** A vector is decoded to {@link Entries} only if at most one coordinate in this many has a value. */
     private static final int FEW = 4;
 
     /** Writes {@code x[offset + position[i]]}, i < k, of m coordinates; false when they are zero. */
@@ -54,7 +54,7 @@ final class IndexedCode implements Code {
         return Format.subsetBits(m, k) + bits;
     }
 
-    /** Values that are compressed themselves are checked first, and then mostly known. */
+    /** Compressed values are validated first, which usually caches their levels for the read that follows. */
     @Override
     public Entries entries(Input in, int m, Draw draw) throws DecodeException {
         int k = in.count(1, m);

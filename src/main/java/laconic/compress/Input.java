@@ -12,10 +12,10 @@ final class Input {
 
     final Source source;
     final Wire wire;
-    /** Whether bytes are being judged: then what only the encoder's choice decides is checked too. */
+    /** Whether the bytes are being validated. Then the encoder's choices must also be the canonical ones. */
     final boolean check;
 
-    /** Those that were read before, or will be known then. */
+    /** The payload's cache of decoded levels, which reading uses and fills. */
     final Levels levels;
 
     private final int head;
@@ -47,7 +47,7 @@ final class Input {
         if (kind >= Kind.COUNT) {
             throw new DecodeException("no payload kind " + kind);
         }
-        if (kind == Kind.FRAGMENT.ordinal()) { // It stands before a payload's part, and does not count as a level.
+        if (kind == Kind.FRAGMENT.ordinal()) { // It precedes the payload's part, and adds no nesting depth.
             if (depth > 0) {
                 throw new DecodeException("a fragment within a part");
             }
@@ -72,7 +72,7 @@ final class Input {
         return bits;
     }
 
-    /** Reads the next part, which must not be the zero vector: only a whole payload or a block is. */
+    /** Reads the next part, and refuses the zero vector: only a whole payload or a block may be zero. */
     double readNonZero(int m, Draw draw, double[] v, int offset, double rate) throws DecodeException {
         double bits = read(m, draw, v, offset, rate);
         if (bits == ZeroCode.BITS) {
@@ -82,8 +82,8 @@ final class Input {
     }
 
     /**
-     * The byte position of the next part's k values where that part is plain values, with the cursor moved behind them;
-     * -1 where it is anything else. Bytes that are to be checked are.
+     * If the next part is k uncompressed values, returns their byte position and moves the cursor behind them; else returns -1. The values
+     * are validated if {@link #check} is set.
      */
     int plain(int k) throws DecodeException {
         int at = source.position();
@@ -100,12 +100,12 @@ final class Input {
         return wire == Wire.FLOAT32 ? source.float32At(at + 4 * i) : source.float64At(at + 8 * i);
     }
 
-    /** The next part, a vector of m coordinates, by its entries; see {@link Code#entries}. */
+    /** The next part, a vector of m coordinates, as sparse entries; see {@link Code#entries}. */
     Entries entries(int m, Draw draw) throws DecodeException {
         return open().entries(this, m, draw);
     }
 
-    /** The next part, a vector of m coordinates, by any part of it; see {@link Code#ranged}. */
+    /** A random-access view of the next part, a vector of m coordinates; see {@link Code#ranged}. */
     Ranged ranged(int m) throws DecodeException {
         Ranged part = open().ranged(this, m);
         depth--;
@@ -125,7 +125,7 @@ final class Input {
         return finite(wire == Wire.FLOAT32 ? source.float32() : source.float64());
     }
 
-    /** A value of the wire type that scales: finite and above zero. */
+    /** Reads a scale of the wire type, which must be finite and above zero. */
     double scale() throws DecodeException {
         double scale = value();
         if (!(scale > 0)) {

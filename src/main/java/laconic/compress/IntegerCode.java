@@ -26,7 +26,7 @@ final class IntegerCode extends LevelCode {
         @Override
         public void check(int most, boolean one) {}
 
-        /** A word of the wire type an entry. */
+        /** The papers count one value of the wire type for each entry. */
         @Override
         public double theoryBits(int m) {
             return (double) m * wire.bits();

@@ -3,10 +3,7 @@ package laconic.compress;
 import laconic.coding.DecodeException;
 import laconic.math.Draw;
 
-/**
- * The wire format of lazy {@link Bernoulli} compression: a sent vector is one nested part, a skipped vector is the zero vector. One that
- * the coin held back is the zero vector.
- */
+/** The wire format of lazy {@link Bernoulli} compression: a sent vector is one nested part, a skipped vector is the zero vector. */
 final class LazyCode implements Code {
 
     @Override

@@ -6,7 +6,7 @@ import laconic.math.Quantisation;
 /** The base of the quantisers' encoders: holds the buffers for turning every coordinate into a small signed integer. */
 abstract class LevelEncoder extends NodeEncoder {
 
-    /** Uniforms are asked for in blocks of this many. */
+    /** Uniform random numbers are drawn in blocks of this many. */
     static final int BLOCK = Quantisation.BLOCK;
 
     /** Null until it is needed. */
@@ -20,7 +20,7 @@ abstract class LevelEncoder extends NodeEncoder {
         uniform = new double[Math.min(dimension, BLOCK)];
     }
 
-    /** Room for a level of every coordinate; for one thread to ask. */
+    /** The buffer with a level for every coordinate, allocated at the first call. Not thread-safe. */
     final int[] level() {
         if (level == null) {
             level = new int[dimension];

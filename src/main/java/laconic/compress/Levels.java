@@ -14,26 +14,26 @@ import laconic.math.ParallelPasses;
  */
 final class Levels {
 
-    /** Fewer are read again in no time. */
+    /** Fewer levels are not cached, because decoding them again is fast. */
     private static final int LEAST = 512;
-    /** More would take too much room. */
+    /** The most levels that one payload caches, to limit the memory. */
     private static final int ALL_MOST = 1 << 20;
 
     /**
-     * Those of one part.
+     * The cached levels of one part of the payload.
      *
-     * @param index the positions of the coded ones; null for all
+     * @param index the positions of the coded levels; null if all are coded
      * @param most the largest magnitude
      * @param end where the part ends in the payload
      */
     private record Part(int[] index, byte[] level, int most, int end) {}
 
-    /** By the place where the code of their levels begins. */
+    /** The cached parts, by the byte position at which their code begins. */
     private Map<Integer, Part> parts = Map.of();
 
     private int cachedLevels;
 
-    /** Parts of signs, likewise. */
+    /** The cached parts of signs, by the byte position at which their code begins. */
     private Map<Integer, Signs> signs = Map.of();
 
     private void put(int begin, Part part) {
@@ -44,7 +44,7 @@ final class Levels {
         cachedLevels += part.level.length;
     }
 
-    /** What was written from there on is written anew. */
+    /** Drops the cached parts from this byte position on, because those bytes are being rewritten. */
     void forget(int from) {
         if (!parts.isEmpty()) {
             parts.keySet().removeIf(begin -> begin >= from);
@@ -62,7 +62,7 @@ final class Levels {
         signs.put(begin, read);
     }
 
-    /** The signs of the part whose code begins there; null where they are not known. */
+    /** The cached signs of the part whose code starts at {@code begin}; null if they are not cached. */
     Signs signs(int begin) {
         return signs.get(begin);
     }
@@ -98,7 +98,7 @@ final class Levels {
         return levels >= LEAST && levels <= ALL_MOST - cachedLevels;
     }
 
-    /** Goes over the levels of the part that comes next, from memory or from their code. */
+    /** Starts reading the levels of the next part, from the cache or from the bytes. */
     Pass pass(Input in, int m) throws DecodeException {
         int begin = in.source.position();
         Part known = parts.get(begin);
@@ -109,12 +109,12 @@ final class Levels {
         return new Pass(known);
     }
 
-    /** A way over the levels of a part. */
+    /** An iterator over the levels of one part. */
     final class Pass {
 
         private final Input in;
         private final int begin;
-        /** Null where the levels are known. */
+        /** Null if the levels are cached. */
         private final LevelReader reader;
 
         private final int[] index;
@@ -143,7 +143,7 @@ final class Levels {
             level = most > 0 && hasRoom(symbols) ? new byte[symbols] : null;
         }
 
-        /** Whether they need not be read. */
+        /** Whether the levels are cached, and so need no decoding. */
         boolean known() {
             return reader == null;
         }
@@ -152,12 +152,12 @@ final class Levels {
             return symbols;
         }
 
-        /** Their positions, ascending; null for all. */
+        /** The positions of the coded levels, ascending; null if all are coded. */
         int[] index() {
             return index;
         }
 
-        /** The next {@code n}. */
+        /** Reads the next {@code n} levels. */
         void next(int n, int[] into) throws DecodeException {
             reader.next(n, into);
             if (level != null) {

@@ -6,7 +6,7 @@ import laconic.math.Draw;
 /** The wire format of {@link PowerSgd}'s low-rank matrix P Qᵀ: the rank, the columns of P, the columns of Q. */
 final class LowRankCode implements Code {
 
-    /** Entries of an orthonormal column, rounded, stay below this. */
+    /** A bound on the entries of an orthonormal column, with room for rounding. */
     private static final double UNIT = 1.001;
 
     @Override

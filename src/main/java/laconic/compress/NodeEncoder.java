@@ -12,17 +12,17 @@ abstract class NodeEncoder implements Compressor.Encoder {
 
     private final Output out;
 
-    /** Null until it is needed. */
+    /** The buffer for x − y; null until it is needed. */
     private double[] difference;
 
-    /** The nesting depth of its payloads, counting itself. */
+    /** The nesting depth of this encoder's payloads, including its own level. */
     final int depth;
 
     NodeEncoder(int dimension, Wire wire) {
         this(dimension, wire, 0);
     }
 
-    /** With parts that are themselves {@code inner} deep. */
+    /** An encoder whose nested parts have the depth {@code inner}. */
     NodeEncoder(int dimension, Wire wire, int inner) {
         if (dimension < 1) {
             throw new IllegalArgumentException("dimension = " + dimension + " is not a count of at least 1");
@@ -44,18 +44,18 @@ abstract class NodeEncoder implements Compressor.Encoder {
     }
 
     /**
-     * Writes C(x) for the m ≤ dimension coordinates {@code x[offset … offset+m-1]}; false, and whatever was written is to be
-     * forgotten, when that is the zero vector.
+     * Writes C(x) for the m ≤ dimension coordinates {@code x[offset … offset+m-1]}. Returns false if the result is the zero vector; the
+     * caller must then discard what was written.
      */
     abstract boolean write(double[] x, int offset, int m, Draw draw, Output out);
 
-    /** Writes C(x) for a whole vector that is worked out on the way, as {@link #write(double[], int, int, Draw, Output)} does. */
+    /** Writes C(x) for a whole vector that the formula computes into x. Returns false if the result is zero. */
     boolean write(Formula formula, double[] x, Draw draw, Output out) {
         formula.write(x);
         return write(x, 0, dimension, draw, out);
     }
 
-    /** The same for C(x − y). */
+    /** Writes C(x − y). Returns false if the result is zero. */
     boolean write(double[] x, double[] y, Draw draw, Output out) {
         if (difference == null) {
             difference = new double[dimension];

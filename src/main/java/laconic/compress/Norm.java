@@ -16,7 +16,7 @@ public enum Norm {
             return square > 1e-280 && square < 1e300 ? Math.sqrt(square) : scaled(x, offset, m);
         }
 
-        /** For squares that leave float64's range. */
+        /** Computes the norm with scaled entries, for squares that would leave float64's range. */
         private double scaled(double[] x, int offset, int m) {
             double most = LINF.of(x, offset, m);
             if (most == 0 || !Double.isFinite(most)) {
@@ -55,6 +55,6 @@ public enum Norm {
         return of(Formula.written(), x, offset, m);
     }
 
-    /** The same for entries that are worked out on the way. */
+    /** The norm of entries that the formula computes into x in the same pass. */
     abstract double of(Formula formula, double[] x, int offset, int m);
 }

@@ -8,7 +8,7 @@ final class Output {
 
     final Sink sink = new Sink();
     final Wire wire;
-    /** Of the payload that is being written. */
+    /** The cache of levels for the payload that is being written. */
     Levels levels = new Levels();
 
     private final int dimension;

@@ -8,7 +8,7 @@ final class Part {
     private final NodeEncoder inner;
     private final double[] values;
 
-    /** For up to k values; plain where {@code inner} is null. */
+    /** An encoder for up to k values, which stay uncompressed if {@code inner} is null. */
     Part(Compressor inner, int k, Wire wire) {
         this.inner = inner == null ? null : NodeEncoder.of(inner, k, wire);
         this.values = inner == null ? null : new double[k];

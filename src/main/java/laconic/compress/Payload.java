@@ -9,8 +9,8 @@ import laconic.math.Span;
  * A compressed vector: its validated bytes, with the random numbers that decoding needs. Both ends of a stream apply the decoded bytes, so
  * what is counted is what was sent and what is applied.
  *
- * <p>The bytes are canonical: one byte string per compressed vector. They start with a short header (format, dimension,
- * parameters). They are not copied: nobody writes to them.
+ * <p>The bytes are canonical: one byte string per compressed vector. They start with a short header (format, dimension, parameters). They
+ * are not copied, and must not be modified.
  */
 public final class Payload {
 
@@ -25,10 +25,10 @@ public final class Payload {
 
     private boolean entriesDecoded;
 
-    /** Null until it is needed, or where the vector has to be read whole. */
+    /** The random-access view. Null until it is needed, or if the vector can only be read whole. */
     private Ranged ranged;
 
-    /** What an encoder has written. */
+    /** A payload from an encoder, whose bytes need no validation. */
     Payload(byte[] bytes, int dimension, Draw draw, Levels levels) {
         this(bytes, dimension, draw, levels, Double.NaN);
     }
@@ -67,7 +67,7 @@ public final class Payload {
         return payload;
     }
 
-    /** What a worker sends that has written nothing: the zero vector, in no bytes. */
+    /** The payload of a worker that has written nothing: the zero vector, in no bytes. */
     public static Payload nothing(int dimension, Draw draw) {
         Payload payload = new Payload(new byte[0], dimension, draw, new Levels(), 0);
         payload.entries = Entries.NONE;
@@ -80,7 +80,7 @@ public final class Payload {
         return bytes;
     }
 
-    /** d. */
+    /** The number of coordinates, d. */
     public int dimension() {
         return dimension;
     }
@@ -118,17 +118,17 @@ public final class Payload {
     }
 
     /**
-     * The same for the coordinates {@code from} … {@code to} − 1 of a payload that {@link #hasParts}.
+     * Adds the coordinates {@code from} … {@code to} − 1 of a payload that {@link #hasParts} to v.
      *
-     * @param at where v has the first of them
+     * @param at the index in v of coordinate {@code from}
      */
     public void addTo(double[] v, int at, double rate, int from, int to) {
         ranged.addTo(v, at, rate, from, to);
     }
 
     /**
-     * v += rate · (sum / n) and sum := 0 where this payload's few entries from {@code from} to {@code to} − 1 are; {@code sum} has the
-     * first of them at 0.
+     * At this sparse payload's entries from {@code from} to {@code to} − 1: v += rate · (sum / n), and sum := 0. Index 0 of {@code sum} is
+     * coordinate {@code from}.
      */
     public void drain(double[] sum, int n, double rate, double[] v, int from, int to) {
         entries().drain(sum, n, rate, v, from, to);
@@ -139,7 +139,7 @@ public final class Payload {
         return entries() == null ? null : entries.position();
     }
 
-    /** What is sparse is mostly added to several vectors, and decoded once for all of them. */
+    /** The sparse entries. They are cached, because a sparse payload is usually added to several vectors. */
     private Entries entries() {
         if (!entriesDecoded) {
             entriesDecoded = true;
@@ -155,7 +155,7 @@ public final class Payload {
         ranged = null;
     }
 
-    /** The same for its decoded entries, too. They are decoded again if somebody needs them. */
+    /** Like {@link #rest}, and also frees the decoded entries. They are decoded again on demand. */
     public void shrink() {
         rest();
         if (bytes.length > 0) {

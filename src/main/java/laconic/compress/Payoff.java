@@ -8,7 +8,7 @@ package laconic.compress;
  * with less work. Latency and the gradient are the same on both sides and do not count.
  *
  * @param denseBits D, of the message without compression, &gt; 0
- * @param bits B, of the compressed message, &ge; 0; means over messages will do, as in both others
+ * @param bits B, of the compressed message, &ge; 0; like the other two, it may be a mean over messages
  * @param workSeconds w, of encoding and decoding one message beyond what the dense one takes; below 0 where it takes less
  */
 public record Payoff(double denseBits, double bits, double workSeconds) {
@@ -21,7 +21,7 @@ public record Payoff(double denseBits, double bits, double workSeconds) {
     }
 
     /**
-     * How many times as long the dense message takes; above 1 compression pays. Infinite where nothing is sent for nothing.
+     * The dense message's time divided by the compressed one's; above 1 compression pays. Infinite if the latter is 0.
      *
      * @deprecated {@link #breakEvenBitsPerSecond} gives the bandwidth at which compression begins to pay
      */
@@ -35,8 +35,8 @@ public record Payoff(double denseBits, double bits, double workSeconds) {
     }
 
     /**
-     * β*, below which compression pays, in bits per second, or above which where it {@link #paysAbove}: 0 where it never does,
-     * infinite where it always does.
+     * β* in bits per second. Compression pays below it, or above it if {@link #paysAbove}. It is 0 if compression never pays, and infinite
+     * if it always does.
      */
     public double breakEvenBitsPerSecond() {
         double saved = denseBits - bits;

@@ -16,7 +16,7 @@ public record PermK() implements Sparsifier, Compressor.Unbiased {
     /** The largest number of members where that exceeds d: the permutation is then of the members. */
     static final int MEMBERS_MAX = 1 << 16;
 
-    /** The largest ω of a member of any collection; {@code member(i, n)} knows its own. */
+    /** The largest ω of any member, for any n. {@code member(i, n)} gives the exact ω. */
     @Override
     public double omega(int dimension) {
         return 2.0 * dimension - 2;

@@ -92,7 +92,7 @@ public record Qsgd(int levels, Norm norm) implements Compressor.Unbiased {
             return out.levels.write(code, level, m, out);
         }
 
-        /** Whether few levels are to be expected that are not zero: by the 2-norm s √m at most. */
+        /** Whether few non-zero levels are expected: with the 2-norm there are at most s √m. */
         private boolean mostlyZero(int m) {
             return ParallelPasses.shares(m) && Qsgd.this.norm == Norm.L2 && 16 * levels * Math.sqrt(m) < m;
         }

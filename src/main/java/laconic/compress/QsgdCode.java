@@ -26,8 +26,8 @@ final class QsgdCode extends LevelCode {
     }
 
     /**
-     * @param scaleBits that the papers count for the scale
-     * @param levelBits and for a level
+     * @param scaleBits the bits that the papers count for the scale
+     * @param levelBits the bits that the papers count for a level
      */
     private record EvenScale(int levels, double scale, int scaleBits, double levelBits) implements Scale {
 

@@ -6,7 +6,7 @@ interface Ranged {
     /**
      * {@code v[at + j] += rate · value} of the entry {@code from + j}, up to the entry {@code to} − 1.
      *
-     * @param at where v has the first of them
+     * @param at the index in v of the entry {@code from}
      */
     void addTo(double[] v, int at, double rate, int from, int to);
 }

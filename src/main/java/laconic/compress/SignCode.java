@@ -10,7 +10,7 @@ import laconic.math.ParallelPasses;
 /** The wire format of {@link ScaledSign}: the scale, the set of zeros, and one sign bit for every other entry. */
 final class SignCode implements Code {
 
-    /** Shorter ones are read again in no time. */
+    /** Shorter vectors are not cached, because decoding them again is fast. */
     private static final int CACHED_FROM = 512;
 
     /** Writes signs; the words are those of {@link Signs}. */
@@ -38,7 +38,7 @@ final class SignCode implements Code {
         }
     }
 
-    /** How many words of signs are their own code: all whole ones, if no zero takes a bit out. */
+    /** The number of sign words that can be copied unchanged: all whole words if there are no zeros, else none. */
     private static int copied(int m, int zeros) {
         return zeros == 0 ? m / Integer.SIZE : 0;
     }
@@ -54,7 +54,7 @@ final class SignCode implements Code {
         return position;
     }
 
-    /** Takes bits out of a word, the highest first; those above move down. */
+    /** Removes the bits named by {@code holes} from a word, the highest first; the bits above move down. */
     private static int without(int holes, int word) {
         if (holes == -1) {
             return 0;
@@ -96,7 +96,7 @@ final class SignCode implements Code {
         return signs(in, m);
     }
 
-    /** The signs that come next, from memory or from their code. */
+    /** Reads the next part's signs, from the cache or from the bytes. */
     private static Signs signs(Input in, int m) throws DecodeException {
         int begin = in.source.position();
         Signs known = in.levels.signs(begin);

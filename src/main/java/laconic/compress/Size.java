@@ -3,8 +3,8 @@ package laconic.compress;
 /**
  * How many of d coordinates a sparsifier sends: a count, or a ratio of d.
  *
- * @param count k ≥ 1, or 0 where the ratio counts
- * @param ratio in (0, 1], or 0 where the count counts
+ * @param count k ≥ 1; 0 if the ratio is given
+ * @param ratio in (0, 1]; 0 if the count is given
  */
 public record Size(int count, double ratio) {
 

@@ -6,7 +6,7 @@ public interface Sparsifier extends Compressor {
     /** The largest number of coordinates that it picks of {@code dimension}. */
     int kept(int dimension);
 
-    /** An encoder that passes what was picked to {@code inner}; as plain values where that is null. */
+    /** An encoder that compresses the picked values with {@code inner}, or sends them uncompressed if that is null. */
     Encoder encoder(int dimension, Wire wire, Compressor inner);
 
     @Override

@@ -5,7 +5,7 @@ package laconic.compress;
  * with 1 + ω = (1 + ω_outer)(1 + ω_inner), the latter at the number of coordinates that outer picks.
  *
  * @param outer an unbiased sparsifier
- * @param inner what compresses the picked values
+ * @param inner the compressor of the picked values
  */
 public record UnbiasedComposition(Sparsifier outer, Compressor.Unbiased inner) implements Compressor.Unbiased {
 

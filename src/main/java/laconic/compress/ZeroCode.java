@@ -6,7 +6,7 @@ import laconic.math.Draw;
 enum ZeroCode implements Code {
     INSTANCE;
 
-    /** What the papers count for a zero vector, and for no other. */
+    /** The bits that the papers count for a zero vector. No other vector has this count. */
     static final double BITS = 1;
 
     /** Forgets what was written from {@code mark} on and writes the zero vector. */
