@@ -13,7 +13,7 @@ import java.util.Iterator;
 /** The base of CSV and TSV readers: splits a file into cells, line by line, and passes each trimmed cell to a subclass. */
 abstract class CellReader extends AbstractBaseCsvCallbackHandler<Boolean> {
 
-    /** Of a cell in one line, for whoever reads a message. */
+    /** A cell's line and text, for error messages. */
     record Place(long line, String text) {}
 
     private boolean blanks;
@@ -22,7 +22,7 @@ abstract class CellReader extends AbstractBaseCsvCallbackHandler<Boolean> {
     /** A cell; empty where {@code from} is {@code to}. */
     abstract void cell(int column, char[] text, int from, int to);
 
-    /** The end of a line that had so many cells. */
+    /** Called at the end of a line that had this many cells. */
     abstract void row(int cells, long line);
 
     /** Whether the rest of the file is not needed. */
@@ -75,7 +75,7 @@ abstract class CellReader extends AbstractBaseCsvCallbackHandler<Boolean> {
         }
     }
 
-    /** Spreadsheets have blanks that do not break a line, and files that were joined a byte order mark within. */
+    /** Whether a character is blank. Spreadsheets write no-break spaces, and joined files have byte order marks inside. */
     private static boolean blank(char c) {
         return c <= ' ' || c == '\u00a0' || c == '\u202f' || c == '\ufeff';
     }

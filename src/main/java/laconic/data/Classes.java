@@ -9,7 +9,7 @@ import laconic.objective.Samples;
  * Maps the distinct labels of a data set, in ascending order, to the class indices 0 … k − 1.
  *
  * @param labels k distinct finite numbers, ascending
- * @param words that the file has for the labels 0, 1, …; empty where it has numbers
+ * @param words the file's words for the labels 0, 1, …; empty if the labels are numbers
  */
 public record Classes(double[] labels, List<String> words) {
     private static final int MOST = 10_000;

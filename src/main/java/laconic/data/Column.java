@@ -16,7 +16,7 @@ final class Column {
     long numbers;
     long words;
     long gaps;
-    /** Cells that are gaps in a column of numbers, else words. */
+    /** The number of cells that are one of {@link #NUMBER_GAPS}. */
     long dashes;
 
     /** Whether one of the gaps is an empty cell. */
@@ -25,7 +25,7 @@ final class Column {
     Place word;
     Place dash;
     Place gap;
-    /** A word that the encoding does not have. */
+    /** The first cell with bytes that the encoding cannot decode. */
     Place unreadable;
 
     Place point;
@@ -35,7 +35,7 @@ final class Column {
     /** The first number of a column that counts the lines; NaN before it. */
     double start = Double.NaN;
 
-    /** Whether all numbers are as programs write them, but for the mark before their decimals. */
+    /** Whether all numbers are in plain notation, apart from their decimal separator. */
     boolean plain = true;
 
     private double last;
@@ -59,7 +59,7 @@ final class Column {
                 .orElse(null);
     }
 
-    /** Whether a line is the first that has something else than a number. */
+    /** Whether this line has the column's first word, first dash or first missing value. */
     boolean lacks(long line) {
         return Stream.of(word, dash, gap).anyMatch(each -> each != null && each.line() == line);
     }

@@ -11,7 +11,7 @@ import laconic.data.ReadOptions.Missing;
 
 /** Validates the feature and label columns of a CSV table, and reports the first invalid or ambiguous cell. */
 final class ColumnCheck {
-    /** So many lines below the first one may still be titles or units. */
+    /** This many lines below the first one may still be titles or units. */
     private static final int TOP = 3;
 
     private final TableSurvey table;
@@ -124,7 +124,7 @@ final class ColumnCheck {
         return column.text();
     }
 
-    /** The mark before the decimals, as all numbers together show it. */
+    /** The decimal separator that all the table's numbers together imply. */
     char decimal(char separator) {
         if (reading.decimal() != null) {
             boolean commas = reading.decimal() == Decimal.COMMA;

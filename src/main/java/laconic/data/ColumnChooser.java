@@ -129,7 +129,7 @@ final class ColumnChooser {
         return -1;
     }
 
-    /** The column that a person means by a name, or by a number from 1. */
+    /** The column that the user specifies by a name, or by a number from 1. */
     private int column(String specified) {
         if (names.contains(specified)) {
             return only(names.indexOf(specified));

@@ -21,7 +21,7 @@ import java.util.zip.ZipException;
 final class DataFile {
     static final int BUFFER = 1 << 16;
     private static final int GZIP_MAGIC = 0x1f8b;
-    /** A code that no text has. */
+    /** Replaces bytes that cannot be decoded. It is no character, so no valid text has it. */
     static final char UNREADABLE = '\uffff';
 
     private DataFile() {}

@@ -19,12 +19,12 @@ record Dialect(char separator, Charset encoding) {
     /** The first pair of LIBSVM's format, after a label. */
     private static final Pattern PAIR =
             Pattern.compile("\\s*[+-]?[.\\d]+([eE][+-]?\\d+)?\\s+(qid:\\S+\\s+)?[^\\s:,;]+:[^\\s:,;]*(\\s|$)");
-    /** A first line for Excel. */
+    /** The line that declares the separator for Excel, such as {@code sep=;}. */
     private static final Pattern DECLARED_SEPARATOR = Pattern.compile("\"?sep=(.)\"?[\r\n]");
     /** Numbers with decimal commas, and blanks between them. */
     private static final Pattern COMMAS = Pattern.compile("\\s*[+-]?\\d+(,\\d+)?( +[+-]?\\d+(,\\d+)?)+\\s*");
 
-    /** What separates the cells of a text that begins so; 0 where it is no table. */
+    /** The cell separator of a text with this beginning; 0 if the text is no table. */
     static char separator(String head) {
         List<String> lines = lines(head);
         if (lines.stream().anyMatch(line -> PAIR.matcher(line).lookingAt())) {

@@ -33,7 +33,7 @@ public record DirichletSplit(double alpha) {
      * @throws DataException if there are more workers than rows
      */
     public int[][] rows(Samples all, int workers, Randomness randomness) {
-        Split.bounds(all.size(), workers); // refuses as the other splits do
+        Split.bounds(all.size(), workers); // Throws the same error as the other splits.
         int[] order = Split.byLabel(all, Split.SHUFFLED.order(all, randomness, workers));
         int[] owner = new int[order.length];
         int[] rows = new int[workers];
@@ -105,7 +105,7 @@ public record DirichletSplit(double alpha) {
     private double logGamma(Draw draw) {
         double d = alpha + 1 - 1.0 / 3;
         double c = 1 / Math.sqrt(9 * d);
-        for (int attempt = 0; ; attempt++) { // of which more than 95 % succeed
+        for (int attempt = 0; ; attempt++) { // Each attempt succeeds with more than 95 %.
             double z = Normal.of(draw, 1 + 2 * attempt);
             double v = (1 + c * z) * (1 + c * z) * (1 + c * z);
             double u = 1 - draw.uniform(4 + 4 * attempt);

@@ -57,7 +57,7 @@ record Header(List<String> names, boolean skipped) {
         if (filled == columns - 1
                 && !Boolean.FALSE.equals(specified)
                 && first.stream().noneMatch(Header::isNumber)) {
-            // R names its rows, and has no name for their names.
+            // R writes row names, but no header for their column.
             List<String> names = new ArrayList<>(List.of(""));
             names.addAll(first.subList(0, filled));
             names.addAll(Collections.nCopies(width - columns, ""));
@@ -130,7 +130,7 @@ record Header(List<String> names, boolean skipped) {
         return cells.size() <= 5 ? cells : List.of(cells.get(0), cells.get(1), cells.get(2), "…");
     }
 
-    /** Whether numbers count the columns, as pandas' names or years do, and those below do not. */
+    /** Whether the first line's numbers form a series, as pandas' column names or years do, and the lines below do not. */
     private static boolean series(TableSurvey table, List<Integer> at) {
         double[] above = at.stream()
                 .mapToDouble(i -> NumberParser.value(

@@ -8,9 +8,9 @@ import java.util.Map;
  *
  * @param width of the table
  * @param names of all columns; empty where there are none
- * @param label its column
- * @param why it is that one
- * @param features their columns, in their order
+ * @param label the label's column
+ * @param why the reason for choosing that column
+ * @param features the features' columns, in their order
  * @param leftOut other columns, by name or number, and why
  */
 record Layout(
@@ -19,7 +19,7 @@ record Layout(
     /**
      * A column that is used.
      *
-     * @param name or its number
+     * @param name the column's name, or its number
      * @param words ascending, each of which is a feature, or a class; empty where they are not known yet, null for a column of numbers
      * @param declaredWords whether the user declared the column categorical, so that its cells are taken literally
      */

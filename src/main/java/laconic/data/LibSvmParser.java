@@ -19,10 +19,10 @@ import laconic.objective.SparseRows;
 final class LibSvmParser {
     private static final String NEEDED = "a LIBSVM text file, plain or gzip,";
 
-    /** As a first index: 0 where the text has one, else 1. */
+    /** A first index that the text decides: 0 if the text has an index 0, else 1. */
     static final int ANY = -1;
 
-    /** A model has a number for each feature, and each node several vectors of them. */
+    /** Limits the features, because every node holds several vectors with one number for each. */
     private static final int FEATURES_MAX = 100_000_000;
 
     private static final int SHOWN = 40;
@@ -30,7 +30,7 @@ final class LibSvmParser {
 
     private final String file;
     private final int features;
-    /** Whether these belong to training data, whose model has no use for further features. */
+    /** Whether this is a test set. The model has no use for features that the training data lack. */
     private final boolean test;
 
     private int firstIndex;
@@ -56,7 +56,7 @@ final class LibSvmParser {
 
     /**
      * @param features how many there are; 0: as many as the text has
-     * @param firstIndex of a feature in the training data, 0 or 1; {@link #ANY} where these are the training data
+     * @param firstIndex the first feature's index in the training data, 0 or 1; {@link #ANY} if these are the training data
      */
     private LibSvmParser(String file, int features, int firstIndex) {
         this.file = file;

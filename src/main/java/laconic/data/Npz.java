@@ -168,7 +168,7 @@ record Npz(Path file, List<Npy> all, List<String> parts) {
                 .orElse(""));
     }
 
-    /** By its name: 0 for one of the wanted, 1 for an unknown one, 2 for one of the others. */
+    /** Ranks an array by its name: 0 for a wanted name, 1 for an unknown one, 2 for one of the others. */
     private static int usual(Npy array, Set<String> wanted, Set<String> others) {
         String name = array.name().toLowerCase(Locale.ROOT);
         for (String each : TRAINING) {

@@ -16,7 +16,7 @@ final class NumberParser {
         WHOLE,
         POINT,
         COMMA,
-        /** Such as {@code 1.234}: a thousand or one, as the mark is a comma or a point. */
+        /** Ambiguous, such as {@code 1.234}: about a thousand with a decimal comma, and about one with a decimal point. */
         EITHER
     }
 
@@ -35,7 +35,7 @@ final class NumberParser {
         return plain == Form.NONE ? written(text, from, to) : plain;
     }
 
-    /** The form of a number as programs write it, with a point; NONE for all others, too. */
+    /** The form of a number in plain notation with a decimal point; NONE for any other text. */
     static Form plain(char[] text, int from, int to) {
         int i = from;
         if (i < to && (text[i] == '-' || text[i] == '+')) {
@@ -73,12 +73,12 @@ final class NumberParser {
         return to - from >= 1 && to - from <= 3 && text[from] != '0';
     }
 
-    /** The number in a cell that {@link #plain} takes for one. */
+    /** The value of a cell that {@link #plain} has accepted. */
     static double plainValue(char[] text, int from, int to) {
         return JavaDoubleParser.parseDouble(text, from, to - from);
     }
 
-    /** The form of what is not written as programs write numbers. */
+    /** The form of a cell that is not in plain notation. */
     static Form written(char[] text, int from, int to) {
         boolean digit = false;
         for (int i = from; i < to && !digit; i++) {
@@ -98,7 +98,7 @@ final class NumberParser {
                 : point ? Form.POINT : comma ? Form.COMMA : Form.NONE;
     }
 
-    /** With ASCII's digits, minus and blanks: spreadsheets have others, too. */
+    /** The text with ASCII digits, minus and blanks in place of the other characters that spreadsheets use. */
     private static String usual(String text) {
         return Normalizer.normalize(text, Normalizer.Form.NFKC)
                 .replace('\u2212', '-')
@@ -106,9 +106,9 @@ final class NumberParser {
     }
 
     /**
-     * The number in a cell that {@link #form} takes for one; infinite where it is too large.
+     * The value of a cell that {@link #form} has accepted; infinite if it is too large.
      *
-     * @param decimal the mark before the decimals
+     * @param decimal the decimal separator
      */
     static double value(char[] text, int from, int to, char decimal) {
         String usual = usual(new String(text, from, to - from));

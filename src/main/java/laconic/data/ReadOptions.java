@@ -8,13 +8,13 @@ import java.util.List;
  *
  * @param label the column of a table, or the array of an .npz file, that holds the labels; null for the usual one
  * @param encoding of a text without a byte order mark; null for UTF-8
- * @param header whether the first line of a table is one; null: as the table shows
+ * @param header whether a table's first line is a header; null to detect that
  * @param leaveOut columns of a table, by name or number; null for none, but those that number the rows are left out unless the
  *     list is empty
- * @param words columns of a table whose numbers are names, by name or number
+ * @param words the columns, by name or number, whose numbers are categories
  * @param missing what becomes of samples that lack a value
- * @param decimal the mark before the decimals of numbers in a table; null: as the table shows
- * @param features the array of an .npz file that holds them, or how many a file in LIBSVM's format has; null for the usual
+ * @param decimal the decimal separator in a table; null to detect it
+ * @param features the features' array in an .npz file, or their number in a LIBSVM file; null for the default
  */
 public record ReadOptions(
         String label,
@@ -36,7 +36,7 @@ public record ReadOptions(
         WORD
     }
 
-    /** The mark before the decimals. */
+    /** The decimal separator. */
     public enum Decimal {
         POINT,
         COMMA

@@ -21,7 +21,7 @@ import laconic.objective.Samples;
  * @param words the labels, ascending, where they are words: those of the samples are positions in this list; else empty
  * @param features the names of the columns, where the file has them; else empty
  * @param firstIndex of a feature, where the file numbers them: 0 or 1
- * @param understood what else was found or supposed, by short names such as {@code encoding}, for people to check
+ * @param understood what else was detected or assumed, by short keys such as {@code encoding}, for the user to check
  * @param layout of a table's columns; null for other formats
  */
 public record SampleFile(
@@ -34,17 +34,17 @@ public record SampleFile(
         Map<String, String> understood,
         Layout layout) {
 
-    /** What is understood of columns that are not used. */
+    /** The key in {@code understood} for the columns that are not used. */
     public static final String LEFT_OUT = "left out";
 
-    /** The key of what was skipped above the header. */
+    /** The key in {@code understood} for the lines skipped above the header. */
     public static final String TITLE = "title";
 
-    /** What is understood of words in a test file. */
+    /** The key in {@code understood} for a test file's words that the training data lack. */
     public static final String UNKNOWN = "unknown";
 
     static final String NEEDED = "a file of samples (LIBSVM, CSV, TSV, .npz or IDX), plain or gzip,";
-    /** Whole lines of wide tables. */
+    /** The length of the head from which the format is detected. It holds whole lines even of wide tables. */
     private static final int HEAD = 1 << 20;
 
     private static final int MAGIC = 2000;

@@ -16,7 +16,7 @@ import laconic.objective.Samples;
 final class SampleTable extends CellReader {
     private static final int CLASSES_MOST = 10_000;
     private static final int FEATURES_MOST = 1000;
-    /** More words than these are the features of a column only where each of them is seen ten times. */
+    /** A column with more distinct words than this becomes features only if there are ten samples for each word. */
     private static final int FEATURES_FEW = 20;
 
     private final TableSurvey table;
@@ -27,7 +27,7 @@ final class SampleTable extends CellReader {
 
     /** The features and then the label. */
     private final List<Field> fields;
-    /** Of each column among the fields; −1 for none. */
+    /** Each column's index among the fields; −1 for an unused column. */
     private final int[] places;
 
     private final Vocabulary[] words;

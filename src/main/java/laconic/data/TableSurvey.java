@@ -11,20 +11,20 @@ final class TableSurvey extends CellReader {
     static final String HEADER =
             "; the header must be right above the samples, and a title may have at most " + Title.LINES_MAX + " lines";
 
-    /** After so many lines nobody is still above the samples. */
+    /** Within this many lines, a line that is too wide may be the real header. */
     private static final int TOP = 5;
 
     final Path file;
-    /** All lines but the first one. */
+    /** The statistics of each column, over all lines but the first. */
     final List<Column> columns = new ArrayList<>();
     /** The last comment above the table, as NumPy writes a header; empty where there is none. */
     List<String> comment = List.of();
 
     List<String> first;
     long firstLine;
-    /** Below the first line. */
+    /** The number of lines below the first one. */
     int rows;
-    /** Whether a column has the word again that the first line has there. */
+    /** For each column, whether its word in the first line occurs again below. */
     boolean[] again = {};
 
     private final long skipped;
@@ -94,7 +94,7 @@ final class TableSurvey extends CellReader {
         blank = 0;
     }
 
-    /** The lines above the second one of the table. */
+    /** Handles a line at the top of the file: a comment, a skipped line, or the table's first line. */
     private void begin(long line) {
         if (isComment(begin)) {
             comment = List.copyOf(begin);
@@ -116,7 +116,7 @@ final class TableSurvey extends CellReader {
         return cells.stream().allMatch(String::isEmpty) || cells.get(0).startsWith("sep=");
     }
 
-    /** Takes the first line for a sample, too. */
+    /** Counts the first line as a sample, too. */
     void addFirst() {
         for (int i = 0; i < columns.size(); i++) {
             char[] text = i < first.size() ? first.get(i).toCharArray() : new char[0];

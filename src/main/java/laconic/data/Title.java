@@ -39,7 +39,7 @@ final class Title extends CellReader {
         return lines.get(lines.size() - 1).cells;
     }
 
-    /** It has a name for about every column, and the lines above it have not. */
+    /** Whether this line is a header: it has a name for nearly every column, and the lines above it do not. */
     private boolean isHeader(int at) {
         int names = lines.get(at).filled.size();
         return !lines.get(at).hasNumber()
@@ -79,7 +79,7 @@ final class Title extends CellReader {
         return count == 0 ? 0 : lines.get(count - 1).number;
     }
 
-    /** For people; empty without a title. */
+    /** The title's text for the user; empty without a title. */
     String text() {
         return count == 0
                 ? ""

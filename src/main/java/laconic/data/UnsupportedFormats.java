@@ -25,7 +25,7 @@ final class UnsupportedFormats {
     private UnsupportedFormats() {}
 
     /**
-     * What a file is that begins so, in words that go after "it is"; null for one that may be data.
+     * The kind of a file with this beginning, in words that follow "it is"; null for a file that may be data.
      *
      * @param begin its first bytes, each a character
      */

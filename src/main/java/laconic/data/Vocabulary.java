@@ -14,7 +14,7 @@ final class Vocabulary {
     private final boolean closed;
 
     /**
-     * @param known words, which have the first numbers; where there are some, no others are taken
+     * @param known the words that get the first numbers; if there are any, no other words are accepted
      * @param most the limit on distinct words
      */
     Vocabulary(List<String> known, int most) {
