@@ -15,7 +15,7 @@ final class AutomaticSettings {
     private static final String KEYS =
             "local { steps = auto, delay = auto }, evaluate.every = 500, durability.every = 20, participation.lost = leave\n";
 
-    /** A single worker exchanges nothing. */
+    /** The settings for a single worker, which exchanges nothing. */
     private static final String ALONE = "local.steps = 16, method.type = sgd";
 
     private AutomaticSettings() {}
@@ -42,7 +42,7 @@ final class AutomaticSettings {
         }
         Config file = root.toConfig().withoutPath("method");
         long workers = WorkerRange.number(root, ExperimentKeys.WORKERS, 1);
-        if (workers == 1) { // Or the key is invalid; parsing reports that later.
+        if (workers == 1) { // A count of 1 may also mean an invalid key; parsing reports that later.
             return parsed(ALONE)
                     .withFallback(file.withoutPath("fragments").withoutPath("precision.model"))
                     .root();
@@ -55,7 +55,7 @@ final class AutomaticSettings {
                                 "needs a method, such as method.type = sgd with local.steps = 16: the automatic settings wait for all workers");
             }
         }
-        // Release 024cb729 has begun a run whose layers are known, and which has no fragments.
+        // A run with known layers but without fragments was begun by release 024cb729.
         boolean earlier = value(root, "problem", "layers") != null && value(root, "fragments") == null;
         int least = (int) WorkerRange.number(root, ExperimentKeys.WORKERS_MIN, workers);
         boolean wide = "float64".equals(value(root, "precision", "wire"));

@@ -23,7 +23,7 @@ import laconic.process.Scripts;
 /** A parsed and validated experiment file; immutable. Data files are opened later, by {@link laconic.trial.Trial}. */
 public final class Experiment {
 
-    /** The mixing weights of n peers are an n × n matrix. */
+    /** Limits the peers, because the mixing weights of n peers are an n × n matrix. */
     private static final int PEERS_MAX = 5000;
 
     /** The minimum mean number of sampled workers per round. An empty sample is drawn again. */

@@ -15,7 +15,7 @@ import laconic.node.Odds;
  *
  * @param odds the fault probabilities of each message
  * @param queue messages that a link holds at most, further ones are lost; 0 for no limit
- * @param disk the server's
+ * @param disk the server's disk
  * @param untilNanos when all message faults except partitions end; {@link Long#MAX_VALUE} for never
  */
 public record FaultsConfig(

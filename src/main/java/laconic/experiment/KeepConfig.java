@@ -20,7 +20,7 @@ public final class KeepConfig {
                     + "parameters are at most ten million. Not on a cluster");
     static final List<Key<?>> KEYS = List.of(EVERY, BEST, STATE);
 
-    /** The default limit for retaining the final state, which has several float64 values for each of these numbers. */
+    /** By default the final state is retained up to this many coordinates of all nodes. Each costs several float64. */
     private static final long NUMBERS_MAX = 10_000_000;
 
     private KeepConfig() {}

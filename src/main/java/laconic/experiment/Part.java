@@ -66,7 +66,7 @@ public record Part<B>(Entry<B> entry, Settings settings) {
                     throw place.refuse("has no type; it must be " + allowed());
                 }
                 Place at = place.inside("type", type.origin());
-                String name = NAME.parse(type, at).toLowerCase(Locale.ROOT); // papers write EF21
+                String name = NAME.parse(type, at).toLowerCase(Locale.ROOT); // Papers write EF21, not ef21.
                 for (Entry<B> entry : parts.get()) {
                     if (entry.name().equals(name)) {
                         Part<B> part = new Part<>(

@@ -98,7 +98,7 @@ public final class ProcessProblem {
             "script = train.py",
             ProcessProblem::make);
 
-    /** An evaluation costs as much as many steps. */
+    /** The default rounds between evaluations. An evaluation costs as much as many steps. */
     private static final long EVALUATE_EVERY = 50;
 
     private ProcessProblem() {}

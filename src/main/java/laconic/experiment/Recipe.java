@@ -99,7 +99,7 @@ public final class Recipe {
         return problem.start();
     }
 
-    /** The same, not to be written to. A script's model starts at zero, and a copy for each range would take seconds. */
+    /** Like {@link #x0} without a copy; read only. A script's model starts at zero, and a copy for each range would take seconds. */
     double[] sharedX0() {
         return problem.type().equals(ProcessProblem.NAME)
                 ? zeros.computeIfAbsent(problem.dimension(), double[]::new)

@@ -60,7 +60,7 @@ final class SampleProblems {
 
     private static final String LABELS = "labels";
 
-    /** Fewer test samples than this may well be of one class. */
+    /** A test set with fewer samples than this may have only one class by chance. */
     private static final int TESTS_FEW = 10;
 
     private SampleProblems() {}
@@ -182,7 +182,7 @@ final class SampleProblems {
         return s.get(WEIGHTS) == SampleKeys.Weights.ROWS ? problem.weighedBy(rows) : problem;
     }
 
-    /** The samples of two classes, whose numbers 0 and 1 the loss takes for −1 and +1. */
+    /** Loads samples of two classes. The loss takes class 0 for −1, and class 1 for +1. */
     private static Sources signed(Settings s, Problems.Given given) {
         Sources read = Sources.read(
                 s, given, source -> Synthetic.classification(source.rows(), source.features(), given.randomness()));
@@ -211,7 +211,7 @@ final class SampleProblems {
         return sources.words.isEmpty() ? sources : sources.noted(String.join(", ", sources.words));
     }
 
-    /** The samples with their labels as numbers of the classes that a rule finds in the training data. */
+    /** The samples with class numbers as labels. A rule finds the classes in the training data. */
     private static Sources classified(Settings s, Sources read, BiFunction<Samples, List<String>, Classes> rule) {
         Classes classes = refusing(s, DATA, () -> rule.apply(read.train, read.words));
         Samples test = read.test == null ? null : refusing(s, TEST, () -> classes.number(read.test));
@@ -234,7 +234,7 @@ final class SampleProblems {
     }
 
     /**
-     * The training samples as workers have them.
+     * The training samples, split among the workers.
      *
      * @param rows of each worker, in its order
      */
@@ -279,7 +279,7 @@ final class SampleProblems {
         return file.toAbsolutePath().normalize().toString();
     }
 
-    /** The settings with a digest, which must be that which they state. */
+    /** Adds a digest to the settings, and refuses settings that state another one. */
     private static Settings digested(Key<String> key, long hash, String what, Settings s) {
         String digest = HexFormat.of().toHexDigits(hash);
         if (s.get(key) != null && !s.get(key).equals(digest)) {
@@ -304,14 +304,14 @@ final class SampleProblems {
     }
 
     /**
-     * Everybody's samples.
+     * The samples of all workers, before they are split.
      *
      * @param test null for none
      * @param classes the data's labels of the classes; empty where labels are not classes
      * @param names of the features, where the file has them; else empty
-     * @param where labels were found in the file, and what else was chosen there
-     * @param words that labels were, ascending, which are numbered from 0; else empty
-     * @param notes of the test file, for people to know
+     * @param where the place of the labels in the file, and the other choices made in reading it
+     * @param words the labels if they are words, ascending and numbered from 0; else empty
+     * @param notes remarks on the test file, for the user
      * @param settings with absolute files and the data's digest
      */
     private record Sources(
@@ -388,7 +388,7 @@ final class SampleProblems {
             return new Sources(cut.train(), cut.test(), List.of(), names, where, words, List.of(), found);
         }
 
-        /** The same with a note on the labels of a file. */
+        /** A copy with a note on the file's labels. */
         Sources noted(String note) {
             DataSource data = settings.get(DATA);
             Settings noted = settings.with(DATA, data, where + ": " + note);

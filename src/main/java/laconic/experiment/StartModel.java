@@ -24,7 +24,7 @@ record StartModel(List<String> features, List<String> classes, String scaledBy) 
 
     private static final int SHOWN = 5;
 
-    /** Null for a model that has left its run directory. */
+    /** The description of the model in this file; null if the file is no longer in its run directory. */
     static StartModel beside(Path file) {
         Path summary = file.resolveSibling("summary.json");
         Path experiment = file.resolveSibling("experiment.conf");
@@ -114,7 +114,7 @@ record StartModel(List<String> features, List<String> classes, String scaledBy) 
         return matched;
     }
 
-    /** Numbers without their zeros at the end. */
+    /** The labels, with trailing zeros removed from numbers. */
     private static List<String> plain(List<String> labels) {
         return labels.stream()
                 .map(label -> label.matches("-?[0-9]+(\\.[0-9]+)?(E[-+]?[0-9]+)?")

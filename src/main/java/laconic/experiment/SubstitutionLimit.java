@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 /** Refuses a HOCON file whose substitutions would expand too far, before the config library runs out of memory resolving them. */
 final class SubstitutionLimit {
 
-    /** In characters. */
+    /** The most characters that substitutions may add. */
     private static final int MAX = 1_000_000;
 
     private static final String QUOTED = "\"(?:[^\"\\\\]|\\\\.)*+\"";
@@ -24,7 +24,7 @@ final class SubstitutionLimit {
     private static final Pattern TOKEN = Pattern.compile(QUOTED + "|\\$\\{\\??((?:" + QUOTED + "|[^}\"])*+)}");
 
     private final ConfigObject root;
-    /** NaN while a value's own substitutions are followed. */
+    /** Each value's expanded size; NaN while its own substitutions are being followed. */
     private final Map<ConfigValue, Double> sizes = new IdentityHashMap<>();
 
     private double added;
@@ -88,7 +88,7 @@ final class SubstitutionLimit {
         return value;
     }
 
-    /** Null for any other value, and for a section that is merged with a substitution. */
+    /** The entries of a section; null for any other value, and for a section that is merged with a substitution. */
     private static Map<String, ConfigValue> section(ConfigValue value) {
         try {
             return value instanceof ConfigObject section && section.size() >= 0 ? section : null;

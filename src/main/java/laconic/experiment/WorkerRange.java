@@ -30,7 +30,7 @@ final class WorkerRange {
                 Map.of("participation.quorum", quorum, "participation.lost", "leave"), "the defaults of workers-min"));
     }
 
-    /** The product with {@code workers} must not be rounded above {@code least}. */
+    /** The quorum least / workers, lowered if its product with {@code workers} would be rounded above {@code least}. */
     private static double quorumMax(long least, long workers) {
         double quorum = (double) least / workers;
         return quorum * workers > least ? Math.nextDown(quorum) : quorum;
