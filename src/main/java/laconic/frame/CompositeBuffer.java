@@ -10,7 +10,7 @@ import laconic.coding.Chunks;
 /** The bytes of a frame as a list of parts, so that large arrays are not copied. The arrays behind the parts must not change. */
 public final class CompositeBuffer {
 
-    /** Bytes that need not be there before somebody wants them. */
+    /** A run of bytes, which may be produced only when they are read. */
     interface Part {
 
         int length();
@@ -18,13 +18,13 @@ public final class CompositeBuffer {
         /** Bytes {@code from} … {@code from + count − 1}, in an array; not to be written to. */
         ByteBuffer bytes(int from, int count);
 
-        /** Of what it is made: parts of one origin have the same bytes. Null where no other has them. */
+        /** The object from which the bytes are made. Parts with the same origin have the same bytes. Null if not shared. */
         default Object origin() {
             return null;
         }
     }
 
-    /** Bytes that are there, from the position to the limit. */
+    /** A part that is in memory: a buffer's bytes from its position to its limit. */
     record Bytes(ByteBuffer all) implements Part {
 
         @Override
@@ -58,7 +58,7 @@ public final class CompositeBuffer {
         }
     }
 
-    /** The checksum of a session's number and all parts before it, taken when it is wanted. */
+    /** The checksum of a session's number and all parts before this one, computed on demand. */
     static final class Seal implements Part {
 
         private final long session;
@@ -70,7 +70,7 @@ public final class CompositeBuffer {
             this.sealed = sealed;
         }
 
-        /** Saves taking it. */
+        /** Sets the checksum, so that it need not be computed. */
         void is(int taken) {
             value = taken;
         }
@@ -95,7 +95,7 @@ public final class CompositeBuffer {
         void put(int from, int count, ByteBuffer into);
     }
 
-    /** Numbers of {@code width} bytes each, from an array: a large model is never there twice. */
+    /** Numbers of {@code width} bytes each, encoded from an array on demand, so that a large model is never copied whole. */
     record Encoded(Object origin, int length, int width, Numbers numbers) implements Part {
 
         @Override
@@ -139,7 +139,7 @@ public final class CompositeBuffer {
         }
     }
 
-    /** Bytes that are made, moved and checked at a time: they stay in a processor's second cache. */
+    /** The bytes that are encoded, copied and checksummed at a time. They fit in the L2 cache. */
     static final int TOGETHER = 1 << 17;
 
     private final Part[] parts;
@@ -196,7 +196,7 @@ public final class CompositeBuffer {
         return bytes;
     }
 
-    /** The parts of which there is a byte. */
+    /** The parts that are not empty. */
     List<Part> parts() {
         return Arrays.stream(parts).filter(part -> part.length() > 0).toList();
     }
@@ -225,7 +225,7 @@ public final class CompositeBuffer {
         return read;
     }
 
-    /** CRC-32C of the session's number and the first {@code count} bytes: a frame of another session does not pass. */
+    /** CRC-32C of the session's number and the first {@code count} bytes, so that a frame of another session is refused. */
     int checksum(long session, int count) {
         CRC32C begun = begun(session);
         if (parts.length == 1) {

@@ -5,12 +5,12 @@ final class Crc {
 
     private static final int POLYNOMIAL = 0x82F63B78;
     private static final int ONE = 1 << 31;
-    /** x⁸, by which a byte more multiplies all before it. */
+    /** x⁸: appending a byte multiplies the checksum of the earlier bytes by this. */
     private static final int BYTE = ONE >>> 8;
 
     private Crc() {}
 
-    /** The value of some bytes followed by {@code length} others, from the values of both. */
+    /** The checksum of two concatenated byte strings, from the checksum of each and the {@code length} of the second. */
     static int joined(int before, int after, int length) {
         int shift = ONE;
         int power = BYTE;

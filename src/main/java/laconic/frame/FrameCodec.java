@@ -59,7 +59,7 @@ public final class FrameCodec {
         FETCH,
         FILE_CHUNK,
         SEGMENT,
-        /** The last one that the first byte has room for. */
+        /** The last kind that fits into a frame's first byte. */
         SLICES
     }
 
@@ -70,7 +70,7 @@ public final class FrameCodec {
     private final int hub;
     private final long[] keys;
     private final AtomicLong segmented = new AtomicLong();
-    /** What a frame's first byte names. */
+    /** The wire version in a frame's first byte. */
     private volatile int version = FrameVersions.KEYED;
     /** See {@link NodeKeys#pairs}; empty below version 3. */
     private volatile List<Long> pairs = List.of();
@@ -83,7 +83,7 @@ public final class FrameCodec {
         this(session, hub, node -> 0);
     }
 
-    /** @param keys of the nodes and the hub, as far as they are known here; 0 of others */
+    /** @param keys the keys of the nodes and the hub; 0 for a key that is not known here */
     public FrameCodec(long session, int hub, IntToLongFunction keys) {
         this.session = session;
         this.hub = hub;
@@ -93,18 +93,18 @@ public final class FrameCodec {
         }
     }
 
-    /** From now on this version is spoken and understood, and no other. */
+    /** Sets the only wire version that this codec writes and accepts. */
     public void speak(int agreed) {
         speak(agreed, List.of());
     }
 
-    /** The same for a member, with the keys of {@link NodeKeys#pairs}. */
+    /** Sets the wire version for a member, with the keys of {@link NodeKeys#pairs}. */
     public void speak(int agreed, List<Long> pairKeys) {
         version = Math.min(agreed, FrameVersions.KEYED);
         pairs = List.copyOf(pairKeys);
     }
 
-    /** What the checksum of a frame between a node here and another node covers besides the frame. */
+    /** The secret number that the checksum covers, besides the frame itself, between a node here and another node. */
     private long seal(int here, int other) {
         int node = Math.min(here, other);
         if (version < FrameVersions.KEYED || node < 0) {
@@ -132,7 +132,7 @@ public final class FrameCodec {
         return frames(from, to, content(from, message), frameBytesMax);
     }
 
-    /** The same for a report. */
+    /** Encodes a report of any length: one frame, or its {@link Segments}. */
     public List<CompositeBuffer> frames(int from, Report report, int frameBytesMax) {
         return frames(from, hub, content(from, report), frameBytesMax);
     }
@@ -254,20 +254,20 @@ public final class FrameCodec {
         return out.u8(version << KIND_BITS | kind.ordinal()).varint(hub - from);
     }
 
-    /** The content of a frame to the hub, or to the client; any bytes give a letter or the exception. */
+    /** Decodes a frame to the hub or to the client. Invalid bytes cause no other exception than {@link DecodeException}. */
     public Envelope decode(CompositeBuffer frame) throws DecodeException {
         return decode(hub, frame);
     }
 
-    /** The content of a frame to node {@code to}; any bytes give a letter or the exception. */
+    /** Decodes a frame to node {@code to}. Invalid bytes cause no other exception than {@link DecodeException}. */
     public Envelope decode(int to, CompositeBuffer frame) throws DecodeException {
         return decode(to, frame, null);
     }
 
     /**
-     * The same where the frame may be a segment.
+     * Decodes a frame that may be a segment.
      *
-     * @param segments that this receiver has got before
+     * @param segments the segments that this receiver has collected so far
      * @return null if more segments are due
      */
     public Envelope decode(int to, CompositeBuffer frame, Segments segments) throws DecodeException {

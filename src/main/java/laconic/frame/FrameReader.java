@@ -60,7 +60,7 @@ final class FrameReader {
         }
     }
 
-    /** A buffer whose next few bytes are the frame's, wherever a part ends. */
+    /** A buffer that has the frame's next {@code count} bytes, even if they span two parts. */
     private ByteBuffer next(int count) throws DecodeException {
         need(count);
         ByteBuffer bytes = some();
@@ -73,7 +73,7 @@ final class FrameReader {
         return bytes;
     }
 
-    /** The first part of which something is left. */
+    /** The first part that has unread bytes. */
     private ByteBuffer some() {
         while (!parts[part].hasRemaining()) {
             parts[part++] = null;
@@ -124,7 +124,7 @@ final class FrameReader {
         return (int) value;
     }
 
-    /** A count of things that take at least {@code bytesEach} bytes each, which are there. */
+    /** Reads a count of items of at least {@code bytesEach} bytes each, and checks that so many bytes remain. */
     int count(int bytesEach) throws DecodeException {
         int count = number();
         need((long) count * bytesEach);
@@ -154,7 +154,7 @@ final class FrameReader {
         return Double.longBitsToDouble(fixed64());
     }
 
-    /** Not to be written to. */
+    /** Reads a length and that many bytes. The result must not be modified. */
     byte[] blob() throws DecodeException {
         int length = count(1);
         if (length > 0 && isNextPart(length)) {
@@ -166,13 +166,13 @@ final class FrameReader {
         return blob;
     }
 
-    /** Whether the next bytes are a part of the frame that holds so many and nothing else. */
+    /** Whether the next {@code length} bytes are exactly one part of the frame. */
     private boolean isNextPart(int length) {
         ByteBuffer next = some();
         return next.position() == 0 && next.remaining() == length && next.array().length == length;
     }
 
-    /** Takes some numbers that lie together. */
+    /** Receives a run of consecutive numbers. */
     private interface Numbers {
         void take(ByteBuffer from, int at, int count);
     }

@@ -13,7 +13,7 @@ package laconic.frame;
  */
 public record FrameVersions(int oldest, int newest) {
 
-    /** What this program speaks. */
+    /** The versions that this program supports. */
     public static final FrameVersions OURS = new FrameVersions(1, 3);
 
     /** The first version with the nodes' keys. */

@@ -18,7 +18,7 @@ final class FrameWriter {
     /** Numbers in one part, whose length in bytes is an int. */
     private static final int PART_NUMBERS = 1 << 27;
 
-    /** What comes before {@link #bytes}. */
+    /** The finished parts, which precede {@link #bytes}. */
     private final List<CompositeBuffer.Part> parts = new ArrayList<>();
 
     private ByteBuffer bytes = buffer(FIRST_BYTES);
@@ -89,7 +89,7 @@ final class FrameWriter {
         return varint(value.length).doubles(value);
     }
 
-    /** The same for a vector in ranges. */
+    /** A count and that many numbers, from a vector in ranges. */
     FrameWriter vector(Ranges value) {
         varint(value.length());
         value.each(0, value.length(), (array, from, count, at) -> doubles(array));
@@ -101,7 +101,7 @@ final class FrameWriter {
                 .put(value, from, count));
     }
 
-    /** A count and that many numbers of half the width. */
+    /** A count and that many float32 numbers. */
     FrameWriter floats(float[] value) {
         return varint(value.length).numbers(value, value.length, 4, (from, count, into) -> into.asFloatBuffer()
                 .put(value, from, count));

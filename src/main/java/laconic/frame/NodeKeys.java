@@ -21,7 +21,7 @@ public final class NodeKeys implements IntToLongFunction {
 
     private final SecretKeySpec secret;
 
-    /** @param secret that nobody else knows, as long as the run lasts */
+    /** @param secret the run's secret, which no other member may learn while the run lasts */
     public NodeKeys(byte[] secret) {
         this.secret = new SecretKeySpec(secret, HMAC);
     }

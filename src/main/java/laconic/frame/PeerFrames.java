@@ -33,7 +33,7 @@ final class PeerFrames {
         out.zigzag(exchange.offer().version() - exchange.acknowledged()).fixed64(exchange.digest());
     }
 
-    /** What goes over an edge: increments' rounds follow from the version that they begin at. */
+    /** Writes an edge's offer. The increments' rounds are not sent: they follow from the first version. */
     private static void offer(CatchUp offer, FrameWriter out) {
         if (offer instanceof CatchUp.Replay replay) {
             out.varint((long) replay.increments().size() << 1).varint(replay.from());

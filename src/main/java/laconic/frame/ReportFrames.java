@@ -121,7 +121,7 @@ final class ReportFrames {
         return row;
     }
 
-    /** The numbers with names of their own, to the frame's end. */
+    /** Reads the custom metrics by name, up to the frame's end. */
     private static SortedMap<String, Double> further(FrameReader in) throws DecodeException {
         SortedMap<String, Double> measured = new TreeMap<>();
         while (in.hasMore()) {
@@ -134,7 +134,7 @@ final class ReportFrames {
         return measured;
     }
 
-    /** A count that a row can hold; it was written by one. */
+    /** Checks that a received count is at least {@code least}, and exact as a double, as every count of a row is. */
     private static long exact(long count, long least) throws DecodeException {
         if (count < least || (long) (double) count != count) {
             throw new DecodeException("a row counts " + count);

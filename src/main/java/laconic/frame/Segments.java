@@ -14,10 +14,10 @@ import laconic.coding.DecodeException;
  */
 public final class Segments {
 
-    /** Of a segment's frame besides its content, at most. */
+    /** The most bytes of a segment's frame besides its content. */
     private static final int OVERHEAD_BYTES = 32;
 
-    /** What one sender's message has so far. */
+    /** The segments of one sender's message that have arrived so far. */
     private static final class Begun {
         private final long number;
         private final List<ByteBuffer> content = new ArrayList<>();
@@ -32,7 +32,7 @@ public final class Segments {
     private final Map<Integer, Begun> begun = new HashMap<>();
     private final long messageBytesMax;
 
-    /** @param messageBytesMax what this receiver has room for */
+    /** @param messageBytesMax the longest message that this receiver has room for */
     public Segments(long messageBytesMax) {
         this.messageBytesMax = messageBytesMax;
     }
