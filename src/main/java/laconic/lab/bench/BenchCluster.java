@@ -29,7 +29,7 @@ final class BenchCluster implements AutoCloseable {
     private final int workers;
     private final String address;
 
-    /** @param program whose {@code node} is a member */
+    /** @param program the main class, whose command {@code node} starts a member */
     BenchCluster(Class<?> program, int workers) throws IOException {
         this.program = program;
         this.workers = workers;

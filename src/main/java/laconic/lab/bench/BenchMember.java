@@ -11,7 +11,7 @@ public final class BenchMember {
 
     static final int RECORD = 'r';
     static final int MARK = 'm';
-    /** Is answered by a line: {@link #ANSWER}, and the nanoseconds of all stages in their order. */
+    /** The command to report. The reply is a line with {@link #ANSWER}, and the nanoseconds of all stages in their order. */
     static final int REPORT = 't';
 
     static final String ANSWER = "stages ";

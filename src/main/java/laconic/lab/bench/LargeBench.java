@@ -20,7 +20,7 @@ import laconic.trial.Trial;
 public final class LargeBench {
 
     static final int WORKERS = 2;
-    /** So small that what is sent stays far from the numbers that processors are slow with. */
+    /** A step so small that the vectors sent never become subnormal numbers, which processors are slow with. */
     private static final double STEP = 0.01;
 
     private static final String TOP = "{ type = top-k, ratio = 0.01 }";
@@ -69,7 +69,7 @@ public final class LargeBench {
     /**
      * Measures at every dimension and prints two lines for each method.
      *
-     * @param program whose {@code node} is a member of a cluster
+     * @param program the main class, whose command {@code node} starts a member
      */
     public static void run(Class<?> program, int[] dimensions, boolean json, PrintStream out)
             throws IOException, InterruptedException, ClusterException {
@@ -171,7 +171,7 @@ public final class LargeBench {
         out.flush();
     }
 
-    /** Milliseconds of a copy of d numbers of float64, the least of some. */
+    /** The milliseconds to copy d float64 numbers; the minimum of several tries. */
     private static double copy(int d) {
         double[] from = new double[d];
         double[] into = new double[d];

@@ -57,7 +57,7 @@ public final class PeersBench {
     /**
      * Measures and prints a line for each case and method.
      *
-     * @param program whose {@code node} is a member of a cluster
+     * @param program the main class, whose command {@code node} starts a member
      * @param dimensions of vectors; where there are none, all cases
      */
     public static void run(Class<?> program, List<Integer> dimensions, boolean json, PrintStream out)

@@ -77,7 +77,7 @@ public final class ProcessBench {
         void run(int k);
     }
 
-    /** In milliseconds, of the second half: the first warms up. */
+    /** The median in milliseconds of the second half of the runs. The first half is warm-up. */
     private static double median(Work work) {
         double[] times = new double[REPEATS];
         for (int k = 0; k < REPEATS; k++) {

@@ -91,7 +91,7 @@ public final class RoundsBench {
     /**
      * Measures, prints and returns what one node's round takes with actors, in nanoseconds.
      *
-     * @param beside what it takes in the case to compare with; 0 for none
+     * @param beside the time of the case to compare with; 0 for none
      */
     private double measure(Case each, double beside, boolean json, PrintWriter out) throws InterruptedException {
         long warmUp = Math.max(10, WARM_UP_PEER_ROUNDS / each.peers);

@@ -19,7 +19,7 @@ final class Stopwatch implements Consumer<Report> {
     private Reading first;
     private Reading last;
 
-    /** For the time on the wall alone. */
+    /** A stopwatch for wall-clock time only. */
     Stopwatch(int rounds) {
         this(rounds, () -> Duration.ZERO, () -> {});
     }
@@ -54,7 +54,7 @@ final class Stopwatch implements Consumer<Report> {
         return last == null ? Double.NaN : (last.nanos - first.nanos) / 1e6 / (last.rounds - first.rounds);
     }
 
-    /** Milliseconds of processor time of a round, likewise. */
+    /** Milliseconds of processor time for a round; NaN if the run has ended early. */
     double processor() {
         return last == null
                 ? Double.NaN

@@ -140,7 +140,7 @@ public final class WireBench {
         return v;
     }
 
-    /** Where the theoretical bits are the bound. */
+    /** Measures a compressor whose bound is its theoretical bit count. */
     private void plain(String name, Compressor compressor) {
         plain(name, compressor, 0);
     }

@@ -49,7 +49,7 @@ public final class Claims {
             return e.getMessage();
         } catch (UncheckedIOException | BadInputException e) {
             throw e;
-        } catch (RuntimeException e) { // What a claim makes of runs that have only begun is of no interest.
+        } catch (RuntimeException e) { // The runs were cut short, so an error in evaluating them means nothing.
             if (!Files.isDirectory(laboratory.files())) {
                 throw e;
             }

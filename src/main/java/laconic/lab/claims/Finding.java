@@ -17,10 +17,10 @@ import laconic.report.page.Plot;
  */
 public record Finding(Verdict verdict, String expected, String measured, Plot plot) {
 
-    /** Where expected figures come from that no formula gives: the same experiment, written anew in NumPy, with other draws. */
+    /** The source of expected figures that no formula gives: the same experiment, rewritten in NumPy, with other random numbers. */
     static final String REFERENCE = "from an independent reference in float64";
 
-    /** Where bounds come from on numbers that the papers compare, but do not foretell. */
+    /** The source of bounds on numbers that the papers compare, but do not predict. */
     static final String BOUNDS = "bounds of this check";
 
     /** Whether a claim holds. */
@@ -78,9 +78,9 @@ public record Finding(Verdict verdict, String expected, String measured, Plot pl
     }
 
     /**
-     * What came of some numbers.
+     * The finding for these measured numbers.
      *
-     * @param what they are, and of what
+     * @param what a description of the numbers
      * @param source of the expected figures
      */
     static Finding of(String what, String source, List<Measured> measured, Plot plot) {

@@ -28,7 +28,7 @@ import laconic.trial.Trial;
  * Runs the experiments that test papers' claims, in parallel on all cores, and locates their data files.
  *
  * @param data the directory of data files
- * @param seeds over which a mean is where a run takes minutes
+ * @param seeds the seeds to average over in experiments that take minutes
  * @param files the directory where experiments are written instead of being run to their ends; null to run them
  */
 public record Laboratory(Path data, SeedRange seeds, Path files) {
@@ -127,7 +127,7 @@ public record Laboratory(Path data, SeedRange seeds, Path files) {
         }
     }
 
-    /** Where experiments are only written, a single round brings the claim to its next ones, which depend on no result. */
+    /** Runs an experiment. If experiments are only written to files, runs a single round, so that the claim goes on to its next ones. */
     private RunHistory runOrBegin(String text) {
         return run(files == null ? text : text + "\noptimum = none, stop = null, stop { rounds = 1 }\n");
     }
@@ -154,7 +154,7 @@ public record Laboratory(Path data, SeedRange seeds, Path files) {
         return Cores.map(texts, this::runOrBegin);
     }
 
-    /** Runs every experiment with the seeds 1, 2, … in its turn; the courses of one follow each other. */
+    /** Runs every experiment with the seeds 1, 2, …, and returns the histories grouped by experiment. */
     List<List<RunHistory>> run(List<String> texts, int seeds) throws InterruptedException {
         List<String> each = new ArrayList<>();
         for (String text : texts) {
@@ -184,7 +184,7 @@ public record Laboratory(Path data, SeedRange seeds, Path files) {
         return histories;
     }
 
-    /** The mean of a number of several courses; infinite where one diverges. */
+    /** The mean of a number over several runs; infinite if one run diverges. */
     static double mean(List<RunHistory> histories, ToDoubleFunction<RunHistory> number) {
         return histories.stream()
                 .mapToDouble(history -> history.diverged() ? Double.POSITIVE_INFINITY : number.applyAsDouble(history))
@@ -259,7 +259,7 @@ public record Laboratory(Path data, SeedRange seeds, Path files) {
                 .orElse(null);
     }
 
-    /** A curve for each of these names; the courses are in their order. */
+    /** A curve for each of these names. The histories are in the same order. */
     static List<Plot.Curve> curves(
             List<String> names, List<RunHistory> histories, ToDoubleFunction<Row> x, ToDoubleFunction<Row> y) {
         return IntStream.range(0, names.size())
@@ -267,12 +267,12 @@ public record Laboratory(Path data, SeedRange seeds, Path files) {
                 .toList();
     }
 
-    /** Curves with powers of ten upwards. */
+    /** A plot with a logarithmic y axis. */
     static Plot semilog(String title, String x, String y, List<Plot.Curve> curves) {
         return new Plot(title, new Plot.Axis(x, false), new Plot.Axis(y, true), curves);
     }
 
-    /** Curves with powers of ten in both directions. */
+    /** A plot with two logarithmic axes. */
     static Plot loglog(String title, String x, String y, List<Plot.Curve> curves) {
         return new Plot(title, new Plot.Axis(x, true), new Plot.Axis(y, true), curves);
     }

@@ -17,7 +17,7 @@ final class LocalTraining {
 
     private static final List<String> STEPS = List.of("1", "0.3", "0.1", "0.03", "0.01");
 
-    /** Each with a place for its step; the first takes one where the others take 16. */
+    /** Experiment texts with a placeholder for the step size. The first takes one step a round, and the others 16. */
     private static final Map<String, String> METHODS = new LinkedHashMap<>();
 
     static {

@@ -37,7 +37,7 @@ final class LostMessages {
     private static final String RAND = "{ type = rand-k, k = 6 }";
     private static final String TOP = "{ type = top-k, k = 6 }";
 
-    /** By name, in the order in which they are reported. */
+    /** The fault scenarios by name, in the order in which they are reported. */
     private static final Map<String, Faults> FAULTS = new LinkedHashMap<>();
 
     static {
@@ -52,12 +52,12 @@ final class LostMessages {
      *
      * @param name of the claim
      * @param text the experiment file, but for seed, rounds and faults
-     * @param floor what rounding leaves: errors up to it are as good as none
-     * @param damage the least error that each fault leaves where nothing protects
+     * @param floor the rounding error; errors up to this size count as none
+     * @param damage the least error that each fault must cause without the protocol
      */
     private record Case(String name, String text, long rounds, double floor, double damage) {
 
-        /** One that comes to the last digits. */
+        /** A case that converges to machine precision. */
         Case(String name, String text, long rounds) {
             this(name, text, rounds, 1e-27, 1e-9);
         }
@@ -66,7 +66,7 @@ final class LostMessages {
             return text.contains("topology");
         }
 
-        /** An average of values has no value to restart from. */
+        /** The faults of this case. Plain averaging has no restarts, because a lost value cannot be recomputed. */
         Map<String, Faults> faults() {
             Map<String, Faults> faults = new LinkedHashMap<>(FAULTS);
             if (name.equals("choco-gossip")) {
@@ -201,7 +201,7 @@ final class LostMessages {
         return naive;
     }
 
-    /** The errors of an unprotected run; squared gradients as shares of that at the start, which drifts already are. */
+    /** The errors of an unprotected run. Squared gradients are divided by the first one; drifts are relative already. */
     private static Outcome unprotected(List<Point> points) {
         double start = points.get(0).error() > 0 ? points.get(0).error() : 1;
         return new Outcome(

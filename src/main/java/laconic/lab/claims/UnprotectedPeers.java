@@ -35,7 +35,7 @@ final class UnprotectedPeers {
         for (long tick = 0; tick <= ticks; tick++) {
             if (tick % every == 0) {
                 double[] mean = mean();
-                // Averaging has no gradient: its error is how far the mean has moved, of how far the peers were apart.
+                // Averaging has no gradient. Its error is the mean's drift, relative to the peers' initial spread.
                 points.add(new Point(
                         tick, spread > 0 ? Vectors.squaredDistance(mean, start) / spread : run.gradient(mean)));
             }
