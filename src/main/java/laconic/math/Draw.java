@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
  */
 public interface Draw {
 
-    /** The round of the address; 0 where choices are given by formula. */
+    /** The round of this draw's address; 0 for a draw whose numbers are given by a formula. */
     default long round() {
         return 0;
     }

@@ -7,7 +7,7 @@ package laconic.math;
  */
 public record Float32Summary(long pieces) {
 
-    /** Whether one is not zero. */
+    /** Whether any value is not zero. */
     public boolean any() {
         return (int) pieces != 0;
     }

@@ -7,13 +7,13 @@ package laconic.math;
 @FunctionalInterface
 public interface Formula {
 
-    /** Entries that are worked out at a time, so that they stay there with what they are made of. */
+    /** The entries that are computed at a time, so that they and their operands stay in the cache. */
     int PART = 1024;
 
     /** Writes the entries {@code from} … {@code to} − 1 to their places in {@code into}. */
     void write(double[] into, int from, int to);
 
-    /** What is in the vector already that is written to. */
+    /** The formula that leaves the target vector as it is. */
     static Formula written() {
         return (into, from, to) -> {};
     }
@@ -45,8 +45,8 @@ public interface Formula {
     }
 
     /**
-     * The same, and adds the squares of these entries to four sums in turn, the first to the first; what is left at the end when they
-     * are no multiple of four goes to the first, too.
+     * Writes these entries, and adds their squares to four sums in turn, beginning with the first sum. If the count is no multiple of four,
+     * the last squares also go to the first sum.
      */
     default void write(double[] into, int from, int to, double[] squares) {
         write(into, from, to);

@@ -15,10 +15,10 @@ public interface Kernels {
 
     long NOT_FINITE = 1L << 32;
 
-    /** What no JVM needs to be asked for. */
+    /** The portable kernels, which need no option of the JVM. */
     Kernels PLAIN = new PlainKernels();
 
-    /** For long vectors: the processor's widest registers, where the JVM was started with the module for them. */
+    /** The kernels for long vectors: SIMD if the JVM was started with the vector module, else {@link #PLAIN}. */
     Kernels WIDE = wide();
 
     /** Writes factor · x_j for j = from … from + count − 1. */
@@ -30,7 +30,7 @@ public interface Kernels {
     /** Scans {@code count} float32 values, and returns their flags. */
     long scan(byte[] bytes, int at, int count);
 
-    /** Adds rate times so many values to those of v from {@code to} on. Returns 0. */
+    /** Adds rate times {@code count} float32 values to the entries of v from {@code to} on. Returns 0. */
     long add(byte[] bytes, int at, int count, double rate, double[] v, int to);
 
     /** into_j := start_j + z_j, rounded to float32, for j = from … to − 1. */
@@ -43,15 +43,15 @@ public interface Kernels {
     void drain(double[] part, int count, double inverse, double rate, double[] v, int to);
 
     /**
-     * Finds the entries {@code from} … {@code to} − 1 of x, counted from {@code offset} on, whose magnitude reaches a bound ≥ 1, as the
-     * bits of their doubles compare, and puts them behind the {@code found} that the arrays have. Returns how many these are then; -1
-     * where there is no room.
+     * Finds the entries {@code from} … {@code to} − 1 of x, counted from {@code offset}, whose magnitude's bits are at least {@code bound}
+     * ≥ 1. Appends them to the arrays, which have {@code found} entries already. Returns the new number of entries; -1 if the arrays are
+     * too short.
      */
     int collect(double[] x, int offset, int from, int to, long bound, int[] position, long[] magnitude, int found);
 
     /**
      * {@code level[to + j]} := sign(x) min(⌊|x| factor + u⌋, most) of {@code x[from + j]} and {@code uniform[j]} = 2^53 u for j &lt; n, all
-     * below 2^31; false, and nothing is done, where the caller's own loops are as good.
+     * below 2^31; returns false, and does nothing, if the caller's own loops are as fast.
      */
     boolean even(double[] x, int from, int n, double factor, int most, long[] uniform, int[] level, int to);
 
@@ -80,12 +80,12 @@ public interface Kernels {
         long over(Kernels kernels, int from, int count);
     }
 
-    /** What a part of a vector of some length is gone over with. */
+    /** The kernels to use for a vector of this length. */
     static Kernels of(int length) {
         return length >= ParallelPasses.LENGTH ? WIDE : PLAIN;
     }
 
-    /** Goes over all values, and adds up what it sees. */
+    /** Runs a pass over {@code count} values, in parallel if they are many, and returns the sum of its results. */
     static long over(int count, Pass pass) {
         return ParallelPasses.shares(count)
                 ? ParallelPasses.sum(count, (from, to) -> pass.over(WIDE, from, to - from))
@@ -93,8 +93,8 @@ public interface Kernels {
     }
 
     /**
-     * C2 turns these operations into instructions; where it lacks one they take a hundred times as long, so it is asked for only where
-     * that was measured. They are the fastest only when it has compiled them, which short vectors need not wait for.
+     * The SIMD kernels on amd64, the only platform where they were measured; else the plain ones. If the C2 compiler lacks an instruction,
+     * they take a hundred times as long. They are fast only once compiled, so short vectors do not use them.
      */
     private static Kernels wide() {
         boolean measured =
@@ -103,7 +103,7 @@ public interface Kernels {
             return PLAIN;
         }
         try {
-            // By its name: it is compiled apart from the others, which know no incubating module.
+            // Loaded by name, because the other classes are compiled without the incubating module.
             return (Kernels) Class.forName("laconic.math.WideKernels")
                     .getDeclaredMethod("orElse", Kernels.class)
                     .invoke(null, PLAIN);

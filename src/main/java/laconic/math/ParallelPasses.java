@@ -8,10 +8,10 @@ public final class ParallelPasses {
     /** Coordinates of a piece. */
     public static final int LENGTH = 1 << 16;
 
-    /** Coordinates of a piece where they lie far apart, and each takes as long as many neighbours do. */
+    /** The coordinates of a piece if they are scattered, so that each costs as much as many consecutive ones. */
     public static final int APART = 1 << 13;
 
-    /** From so many pieces on a pass takes longer than to share it. */
+    /** The fewest pieces for which a parallel pass is faster than a single thread. */
     private static final int SHARED_FROM = 4;
 
     /** What is done with the coordinates from {@code from} to {@code to} − 1. */
@@ -26,12 +26,12 @@ public final class ParallelPasses {
 
     private ParallelPasses() {}
 
-    /** Whether a pass over so many coordinates is shared. */
+    /** Whether a pass over this many coordinates runs in parallel. */
     public static boolean shares(int length) {
         return length >= SHARED_FROM * LENGTH;
     }
 
-    /** Goes over all coordinates, in one go where they are few. */
+    /** Runs a pass over all coordinates: in parallel pieces, or in one call if they are few. */
     public static void each(int length, Pass pass) {
         each(length, LENGTH, pass);
     }
@@ -44,7 +44,7 @@ public final class ParallelPasses {
         }
     }
 
-    /** Σ mod 2^64, which has no order. */
+    /** The sum of the pieces' results mod 2^64, which does not depend on their order. */
     public static long sum(int length, Sum sum) {
         return sum(length, LENGTH, sum);
     }

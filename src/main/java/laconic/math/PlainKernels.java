@@ -12,10 +12,10 @@ final class PlainKernels implements Kernels {
 
     private static final int BLOCK = 1024;
 
-    /** From so many floats on, a view of them pays. */
+    /** The fewest floats for which a buffer view is faster than single reads. */
     private static final int VIEWED_FROM = 64;
 
-    /** The bits of 1. */
+    /** The bits of the double 1.0. */
     private static final long ONE = 0x3FF0000000000000L;
 
     private static final long GAMMA = SeededRandomness.GAMMA;
@@ -159,7 +159,7 @@ final class PlainKernels implements Kernels {
         return Arrays.copyOf(found, count);
     }
 
-    /** The hash's last step leaves its first 31 bits as they are, and these rule out nearly all entries. */
+    /** Skips the hash's last step for most entries: that step leaves the top 31 bits as they are, and these rule out nearly all. */
     private static int reaching(
             double[] x, int offset, int from, int to, double factor, long key, int[] into, int found) {
         int count = found;

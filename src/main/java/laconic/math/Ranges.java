@@ -6,7 +6,7 @@ import java.util.List;
 /** A vector stored in several arrays, one for each range of its coordinates. The arrays are not copied. */
 public final class Ranges {
 
-    /** No vector. */
+    /** The empty vector. */
     public static final Ranges NONE = of(new double[0]);
 
     /** Gets the coordinates {@code at} … {@code at + count} − 1 of the vector, which {@code array} has from {@code from} on. */

@@ -15,7 +15,7 @@ public record SeededRandomness(long seed, int server) implements Randomness {
 
     static final long SECOND = 0x94D049BB133111EBL;
     private static final double UNIT = 0x1.0p-53;
-    /** 1γ, 2γ, … */
+    /** The multiples 1γ, 2γ, … of the counter's increment. */
     static final long[] STEP = new long[512];
 
     static {
@@ -53,9 +53,7 @@ public record SeededRandomness(long seed, int server) implements Randomness {
         return (hash >>> 11) * UNIT;
     }
 
-    /**
-     * {@link Draw#integers} of a counter's next values. These come from a table, without which no compiler makes vector code of the hash.
-     */
+    /** {@link Draw#integers} for a counter's next values. The counters come from a table, or the compiler would not vectorize the hash. */
     static void integers(long counter, int count, long[] into) {
         long[] step = STEP;
         int tabled = Math.min(count, step.length);

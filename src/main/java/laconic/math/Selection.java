@@ -13,9 +13,9 @@ public final class Selection {
     private static final long MAGNITUDE = Long.MAX_VALUE;
     private static final int SAMPLED_FROM = 2048;
     private static final int BUCKETS = 1 << 15;
-    /** More candidates than most pieces have. */
+    /** The initial room for a piece's candidates, which is enough for most pieces. */
     private static final int FEW = ParallelPasses.LENGTH / 16;
-    /** Of the candidates that the vector before suggests. */
+    /** The lower limit of {@link #surplus}. */
     private static final double SURPLUS_MIN = 0.25;
 
     private static final double SURPLUS_MAX = 2;
@@ -26,14 +26,14 @@ public final class Selection {
     private long[] ranked = new long[0];
     private int[] candidates = new int[0];
     private int[] histogram = new int[0];
-    /** Of what reaches a bound in the pieces of a long vector: with room for what there mostly is, and more where there was more. */
+    /** For each piece of a long vector, the positions of the entries that reach the bound. The arrays grow on demand. */
     private int[][] positions = new int[0][];
 
     private long[][] magnitudes = new long[0][];
-    /** A little below the k-th largest magnitude of the vector before, which the next one's is mostly near; 0 for none. */
+    /** A bound a little below the previous vector's k-th largest magnitude, which rarely changes much; 0 for none. */
     private long expected;
 
-    /** How many more than k are to reach that, as a share of k: few, but a second pass takes longer than many. */
+    /** The candidates beyond k that should reach {@link #expected}, as a share of k. Too few cost a second pass. */
     private double surplus = SURPLUS_MIN;
 
     /**
@@ -58,8 +58,8 @@ public final class Selection {
     }
 
     /**
-     * The same for a whole vector that is worked out on the way, to {@code x}: in one pass where its k-th largest magnitude is near
-     * that of the one before.
+     * Selects from a whole vector that the formula computes into {@code x}. One pass suffices if the k-th largest magnitude is near that of
+     * the previous vector.
      */
     public int largest(Formula formula, double[] x, int k, int[] into) {
         int m = x.length;
@@ -141,22 +141,22 @@ public final class Selection {
         return i * blockLength + (int) (share * blockLength >>> 32);
     }
 
-    /** More candidates than this take longer than to begin again. */
+    /** The most candidates that are worth ranking. With more, starting again is faster. */
     private static int most(int m, int k) {
         return 2 * k + m / 16 + 64;
     }
 
-    /** The k largest of the candidates, which are all that reach a bound. */
+    /** Selects the k largest of the candidates, which are all entries that reach the bound. */
     private int among(int count, long bound, int k, int[] into) {
         System.arraycopy(keys, 0, ranked, 0, count);
         long threshold = select(ranked, count, k);
-        // As densely as those between threshold and bound lie, so many more lie above it.
+        // The next bound assumes that entries lie as densely as they do here between bound and threshold.
         expected = Math.max(0, threshold - (long) ((threshold - bound) * (surplus * k / (count - k + 1))) - 1);
         int ties = k - above(keys, count, threshold);
         int found = 0;
         for (int i = 0; i < count && found < k; i++) {
             into[found] = candidates[i];
-            found += (int) (threshold - keys[i] >>> 63); // without a branch, which nothing would predict
+            found += (int) (threshold - keys[i] >>> 63); // Branch-free, because a branch would be mispredicted.
             if (keys[i] == threshold && ties-- > 0) {
                 found++;
             }
@@ -165,8 +165,8 @@ public final class Selection {
     }
 
     /**
-     * What reaches a bound, to {@link #candidates} and {@link #keys}; -1 where that is more than {@code most}. The vector is there
-     * afterwards in any case.
+     * Collects the entries that reach the bound into {@link #candidates} and {@link #keys}. Returns their number; -1 if it exceeds
+     * {@code most}. The formula's vector is complete afterwards in any case.
      */
     private int collect(Formula formula, double[] x, int offset, int m, long bound, int most) {
         if (!ParallelPasses.shares(m)) {
@@ -192,7 +192,7 @@ public final class Selection {
             counts[piece] = count;
         });
         int found = Arrays.stream(counts).sum();
-        if (found > most) { // an unusual vector: the room that only it needed is given back
+        if (found > most) { // Frees the room that only this unusual vector needed.
             positions = new int[0][];
             magnitudes = new long[0][];
             return -1;
@@ -207,7 +207,7 @@ public final class Selection {
         return count;
     }
 
-    /** The same for some entries, to the given arrays; -1 where these are too short. */
+    /** Collects from a range of entries into the given arrays; -1 if these are too short. */
     private static int collect(
             Kernels kernels,
             Formula formula,
@@ -324,7 +324,7 @@ public final class Selection {
         return select(a, kept, rank);
     }
 
-    /** Quickselect, then a sort where that does not shrink. */
+    /** Quickselect, with a sort as the fallback if the range does not shrink. */
     private static long quickselect(long[] a, int n, int k) {
         int low = 0;
         int high = n - 1;

@@ -9,13 +9,13 @@ public final class StartVector {
     /** Null for zeros. */
     private final double[] entries;
 
-    /** @param entries to be copied */
+    /** @param entries the vector's entries, which are copied */
     public StartVector(double[] entries) {
         length = entries.length;
         this.entries = isZero(entries) ? null : entries.clone();
     }
 
-    /** So many zeros. */
+    /** A vector of {@code length} zeros. */
     public StartVector(int length) {
         this.length = length;
         entries = null;

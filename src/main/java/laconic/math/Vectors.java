@@ -151,7 +151,7 @@ public final class Vectors {
         }
     }
 
-    /** The same for the entries {@code from} … {@code to} − 1. */
+    /** Divides the entries {@code from} … {@code to} − 1 by the divisor. */
     public static void divide(double[] x, double divisor, int from, int to) {
         for (int j = from; j < to; j++) {
             x[j] /= divisor;
@@ -179,9 +179,9 @@ public final class Vectors {
         });
     }
 
-    /** The same for the entries {@code from} … {@code to} − 1 of {@code into}; x has the first of them at 0. */
+    /** Drains into the entries {@code from} … {@code to} − 1 of {@code into}. Index 0 of x belongs to entry {@code from}. */
     public static void drain(double[] x, double rate, int divisor, double[] into, int from, int to) {
-        boolean exact = Integer.bitCount(divisor) == 1; // Then the product with the inverse is the quotient.
+        boolean exact = Integer.bitCount(divisor) == 1; // For a power of two, multiplying by the inverse is exact.
         if (!exact) {
             divide(x, divisor, 0, to - from);
         }

@@ -27,23 +27,23 @@ final class WideKernels implements Kernels {
     private static final int N = DOUBLES.length();
     /** Whether one instruction multiplies longs, as with AVX-512. Without it hashes are faster one by one. */
     private static final boolean MULTIPLIES = LongVector.SPECIES_PREFERRED.length() >= 8;
-    /** As many float32 values, and their bytes. */
+    /** The shape of a float32 vector with as many lanes as {@link #DOUBLES}. */
     private static final VectorShape HALF = VectorShape.forBitSize(DOUBLES.vectorBitSize() / 2);
 
     private static final VectorSpecies<Float> FLOATS = HALF.withLanes(float.class);
     private static final VectorSpecies<Byte> BYTES = HALF.withLanes(byte.class);
     private static final VectorSpecies<Integer> INTS = HALF.withLanes(int.class);
     private static final VectorSpecies<Long> LONGS = DOUBLES.vectorShape().withLanes(long.class);
-    /** 2^52, whose last bits as a double count ones. */
+    /** 2^52. Doubles of this size are spaced by 1, so their low bits hold an integer. */
     private static final double ONES = 0x1p52;
 
-    /** The bits of 1. */
+    /** The bits of the double 1.0. */
     private static final long ONE = 0x3FF0000000000000L;
 
     private static final long LAST_BITS = (1L << 52) - 1;
     private static final int EXPONENT_UNIT = 1 << 23;
     private static final long GAMMA = SeededRandomness.GAMMA;
-    /** 1γ, 2γ, … */
+    /** The multiples 1γ, 2γ, … of the counter's increment. */
     private static final LongVector COUNTER =
             LongVector.zero(LONGS).addIndex(1).add(1).mul(GAMMA);
 
@@ -58,7 +58,7 @@ final class WideKernels implements Kernels {
 
     private WideKernels() {}
 
-    /** These where the processor has AVX2; without it some of them were seen to take twenty times as long as plain loops. */
+    /** These kernels if the processor has AVX2, else {@code plain}. Without AVX2 some took twenty times as long as plain loops. */
     static Kernels orElse(Kernels plain) {
         return LongVector.SPECIES_PREFERRED.length() < 4 ? plain : new WideKernels();
     }
@@ -155,7 +155,7 @@ final class WideKernels implements Kernels {
         }
     }
 
-    /** Which of 64 entries reach the bound is found without a branch, because no processor guesses it. */
+    /** Tests 64 entries against the bound without a branch, because a branch would be mispredicted. */
     @Override
     public int collect(
             double[] x, int offset, int from, int to, long bound, int[] position, long[] magnitude, int found) {
@@ -185,7 +185,7 @@ final class WideKernels implements Kernels {
         return bits.lanewise(VectorOperators.LSHR, TO_LAST).reduceLanes(VectorOperators.OR);
     }
 
-    /** A conversion to integers would be a call for every entry on JDK 17: adding 2^52 rounds, and leaves them in the last bits. */
+    /** Adds 2^52 to round, which leaves the integers in the low bits. On JDK 17 a conversion would be a call for every entry. */
     @Override
     public boolean even(double[] x, int from, int n, double factor, int most, long[] uniform, int[] level, int to) {
         int whole = n - n % N;
@@ -219,8 +219,8 @@ final class WideKernels implements Kernels {
     }
 
     /**
-     * Whole groups of N: those where |x| factor + u is 1 but for the bits of u below the 31st, which the hash's last step makes. What
-     * is left at the end is one, too.
+     * Tests groups of N entries at once, and ignores the low bits of u that the hash's last step makes. It returns every group in which |x|
+     * factor + u may reach 1, and the incomplete last group.
      */
     @Override
     public int[] reaching(double[] x, int offset, int from, int to, double factor, long key) {
