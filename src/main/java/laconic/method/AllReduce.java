@@ -34,7 +34,7 @@ public record AllReduce(int n, double[] start, StepSize gamma, Stream stream) im
         return 2 * bits * neighbours / n;
     }
 
-    /** The mean is over everyone. */
+    /** The mean needs every peer's gradient, so no peer may be lost. */
     @Override
     public boolean survives() {
         return false;
@@ -74,7 +74,7 @@ public record AllReduce(int n, double[] start, StepSize gamma, Stream stream) im
                 addOwn();
             }
 
-            /** Adds this peer's gradient where it is its turn. */
+            /** Adds this peer's gradient to the sum if it is next in the order of peers. */
             private void addOwn() {
                 if (summed == peer) {
                     add(g.now());

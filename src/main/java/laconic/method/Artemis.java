@@ -22,7 +22,7 @@ import laconic.replica.Writer;
 public record Artemis(Correction correction, Stream x, Stream h)
         implements ServerMethod.Asynchronous, ServerMethod.Coordinatewise {
 
-    /** How the gradient is estimated where not everyone takes part. */
+    /** How the gradient is estimated if only some workers take part. */
     public enum Correction {
         PP1,
         PP2
@@ -57,7 +57,7 @@ public record Artemis(Correction correction, Stream x, Stream h)
         return List.of(x, h);
     }
 
-    /** PP1 leaves out the memories of those that are missing. */
+    /** PP1 does not use the memories of missing workers. */
     @Override
     public boolean remembers() {
         return correction == Correction.PP2;

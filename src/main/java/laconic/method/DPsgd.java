@@ -28,7 +28,7 @@ public record DPsgd(double[][] starts, StepSize gamma, Order order, boolean chan
     /**
      * @param starts x_i at tick 0, shape (n, d)
      * @param gamma step size
-     * @param changes whether neighbours meet at some ticks only
+     * @param changes whether the graph varies, so that an edge is active at some ticks only
      */
     public DPsgd(double[][] starts, StepSize gamma, Order order, boolean changes) {
         this(

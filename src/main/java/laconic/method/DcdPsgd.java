@@ -9,7 +9,7 @@ import laconic.replica.Writer;
 /**
  * DCD-PSGD: decentralized SGD that compresses the difference of successive models. Source: Tang et al. 1803.06443, algorithm 1.
  *
- * <p>X½ = XW − ηG; X⁺ = X + Q(X½ − X). What a peer shows is its model itself, so neighbours know it exactly; the error of Q
+ * <p>X½ = XW − ηG; X⁺ = X + Q(X½ − X). The vector that a peer shares is its model, so neighbours know the model exactly; the error of Q
  * stays in the model, and the method diverges where Q is coarse.
  *
  * <p>Symbols (paper → here): x_i → {@code x}; γ → {@code gamma}; C → {@code compressor}; Σ_j w_ij (x_j − x_i) → {@code mix}.

@@ -27,7 +27,7 @@ public record DeepSqueeze(double[][] starts, StepSize gamma, double consensusSte
         this(starts, gamma, consensusStep, Stream.edge("c", new double[starts[0].length], Fold.replace(), compressor));
     }
 
-    /** Neighbours hold compressed models, which no model can be made of. */
+    /** Neighbours hold only compressed messages, from which a lost model cannot be recovered. */
     @Override
     public boolean survives() {
         return false;

@@ -14,7 +14,6 @@ public final class Descent {
     private final double[] direction;
 
     /**
-     * @param ends of the server
      * @param x the model, shape (d), which steps change in place
      * @param optimiser γ_t and momentum
      */
@@ -29,7 +28,8 @@ public final class Descent {
     }
 
     /**
-     * The server of the EF21 line: every round opens with a step down g, the mean of the server's copies of the workers' g_i, and shows x.
+     * The server of EF21 and its variants. Each round opens with a step along −g, and then sends x. Here g is the mean of the server's
+     * copies of the workers' g_i.
      *
      * @param x the stream of the model
      * @param g the stream of the g_i
@@ -39,7 +39,7 @@ public final class Descent {
     }
 
     /**
-     * The same with an extra action when a round opens.
+     * Like the other {@code along}, with an extra action when a round opens.
      *
      * @param more receives the round; MARINA tosses its coin there
      */
@@ -61,12 +61,12 @@ public final class Descent {
                 (t, responders) -> memories.mean(responders));
     }
 
-    /** The {@link ServerMethod#modelStreams} of such a server: a worker that was not sampled gets the model only after the next step. */
+    /** The {@link ServerMethod#modelStreams} of {@link #along}. A worker that was not sampled gets the model only after the next step. */
     public static List<Stream> modelStreams(Stream x) {
         return x.copies() == 1 ? List.of(x) : List.of();
     }
 
-    /** The step of round t ≥ 0 down an estimate. */
+    /** Takes the step of round t ≥ 0 with the gradient estimate g. */
     public void step(long t, Estimate g) {
         if (memories.length == 0) {
             g.addTo(x, -optimiser.gamma().at(t));
@@ -76,7 +76,7 @@ public final class Descent {
         }
     }
 
-    /** The same for a vector, shape (d). */
+    /** Takes the step of round t ≥ 0 with a dense gradient, shape (d). */
     public void step(long t, double[] g) {
         double[] v = g;
         if (memories.length > 0) {

@@ -24,7 +24,7 @@ public record Diana(Optimiser optimiser, Stream x, Stream h)
      * @param upMemoryRate α in (0, 1]; theory: 1/(1 + ω)
      * @param up unbiased uplink compressor Q
      * @param gradientStart whether h_i starts at ∇f_i(x0), sent in a dense round -1, instead of zero
-     * @param copies x̂ that the server shows: 1 where every round asks everybody, n where not
+     * @param copies the number of copies of x̂: 1 if every round asks all workers, else n
      */
     public Diana(
             int n,

@@ -20,8 +20,8 @@ final class Differences {
     }
 
     /**
-     * The full gradient at a point where {@code full} or no point of an earlier step is known (the start, or a process that
-     * has returned), the compressed difference otherwise.
+     * Sends the full gradient at {@code at} if {@code full} is set, or if no earlier step is known, as at the start or in a new process.
+     * Otherwise sends the compressed difference.
      */
     void send(long t, double[] at, boolean full, Oracle oracle) {
         oracle.gradient(at, gradient);

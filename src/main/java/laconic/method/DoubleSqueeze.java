@@ -28,11 +28,11 @@ public record DoubleSqueeze(Optimiser.Sgd optimiser, Stream x, Stream c, Residua
 
     /** Where a worker stores its residual, the part that it has not sent. */
     public enum Residual {
-        /** In a vector of its own, as published. */
+        /** In a separate vector, as published. */
         BESIDE_MODEL,
-        /** In such a vector, which also moves the point at which it asks. */
+        /** In a separate vector e, and the worker takes its local steps from x − e. */
         IN_MODEL,
-        /** The same without a vector: a training loop's model has it, and its displacement from x includes it. */
+        /** Like {@link #IN_MODEL} without a vector: a training loop's model contains the residual. */
         IN_LOOP
     }
 
@@ -53,12 +53,12 @@ public record DoubleSqueeze(Optimiser.Sgd optimiser, Stream x, Stream c, Residua
                 Residual.BESIDE_MODEL);
     }
 
-    /** The same with the workers' residuals in another place. */
+    /** A copy with the workers' residuals in another place. */
     public DoubleSqueeze with(Residual place) {
         return new DoubleSqueeze(optimiser, x, c, place);
     }
 
-    /** The same with a model that is rounded to float32 after each increment. */
+    /** A copy whose model is rounded to float32 after each increment. */
     public DoubleSqueeze inFloat32() {
         return new DoubleSqueeze(optimiser, x.inFloat32(), c, residual);
     }

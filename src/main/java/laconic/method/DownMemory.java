@@ -19,7 +19,6 @@ public final class DownMemory {
     private int[] changed;
 
     /**
-     * @param ends of the worker
      * @param memory the stream of H, which must be {@link Stream#lookingBack}
      * @param start ŵ before the first increment, shape (d): x0
      */
@@ -42,7 +41,7 @@ public final class DownMemory {
         boolean follows = memory.version() == version + 1 && changed != null && touched != null;
         memory.before(held -> {
             if (follows) {
-                copy(held, changed); // H has moved there, and nowhere else.
+                copy(held, changed); // ŵ differs from H only at these two sets of coordinates.
                 copy(held, touched);
             } else {
                 Vectors.copy(held, xHat);

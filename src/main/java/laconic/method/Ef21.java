@@ -23,7 +23,7 @@ public record Ef21(Optimiser optimiser, Stream x, Stream g)
      * @param optimiser of x; the step by theory: 1/(L + L̃ √(1−α)/(1−√(1−α)))
      * @param up contractive uplink compressor C
      * @param gradientStart whether g_i starts at ∇f_i(x0), sent in a dense round -1, instead of zero
-     * @param copies x̂ that the server shows: 1 where every round asks everybody, n where not
+     * @param copies the number of copies of x̂: 1 if every round asks all workers, else n
      */
     public Ef21(int n, double[] x0, Optimiser optimiser, Compressor up, boolean gradientStart, int copies) {
         this(

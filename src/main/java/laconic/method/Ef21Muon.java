@@ -26,7 +26,7 @@ public record Ef21Muon(List<Layer> layers, StepSize radius, double momentumRate,
      * @param n workers
      * @param x0 the start, shape (d)
      * @param layers of x, without gaps
-     * @param radius r, how far a step goes; falls towards 0
+     * @param radius r, the length of a step; its schedule should fall towards 0
      * @param momentumRate β in (0, 1], the share of a new gradient in M_i
      * @param up contractive uplink compressor
      * @param down contractive downlink compressor

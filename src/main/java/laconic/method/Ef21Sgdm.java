@@ -27,7 +27,7 @@ public record Ef21Sgdm(Optimiser optimiser, double momentumRate, int startBatche
      * @param momentumRate η in (0, 1], the share of a new gradient in v_i
      * @param startBatches mini-batches over which the gradients of round -1 are taken, at least 1
      * @param up contractive uplink compressor C
-     * @param copies x̂ that the server shows: 1 where every round asks everybody, n where not
+     * @param copies the number of copies of x̂: 1 if every round asks all workers, else n
      */
     public Ef21Sgdm(
             int n, double[] x0, Optimiser optimiser, double momentumRate, int startBatches, Compressor up, int copies) {

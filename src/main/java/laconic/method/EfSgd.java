@@ -24,9 +24,9 @@ public record EfSgd(Optimiser.Sgd optimiser, double residualDecay, Stream x, Str
      * @param n workers
      * @param x0 the start, shape (d)
      * @param optimiser of x; the step by theory: 1/(28 δ L) with full gradients, δ = 1/α
-     * @param residualDecay β in (0, 1], of what is left of earlier rounds; 1 in algorithm 1
+     * @param residualDecay β in (0, 1], the factor on the residual of earlier rounds; 1 in algorithm 1
      * @param up contractive uplink compressor C
-     * @param copies x̂ that the server shows: 1 where every round asks everybody, n where not
+     * @param copies the number of copies of x̂: 1 if every round asks all workers, else n
      */
     public EfSgd(int n, double[] x0, Optimiser.Sgd optimiser, double residualDecay, Compressor up, int copies) {
         this(optimiser, residualDecay, Model.dense(x0, copies), Stream.messages("c", n, x0.length, up));

@@ -21,7 +21,7 @@ public record Gd(Optimiser optimiser, Stream x, Stream g) implements ServerMetho
      * @param x0 the start, shape (d)
      * @param optimiser of x; the step by theory: 1/L for GD
      * @param up uplink compressor; identity for GD and SGD
-     * @param copies x̂ that the server shows: 1 where every round asks everybody, n where not
+     * @param copies the number of copies of x̂: 1 if every round asks all workers, else n
      */
     public Gd(int n, double[] x0, Optimiser optimiser, Compressor up, int copies) {
         this(optimiser, Model.dense(x0, copies), Stream.messages("g", n, x0.length, up));

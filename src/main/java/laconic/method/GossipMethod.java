@@ -20,29 +20,28 @@ public non-sealed interface GossipMethod extends Method {
     /** The vector x̂_i that peer i sends to its neighbours. */
     Stream stream();
 
-    /** What a neighbour holds of it: a copy, or only the newest increment. */
+    /** The stream at a neighbour's end, which holds a copy of x̂_i or only the newest increment. */
     default Stream copy() {
         return stream();
     }
 
     /**
-     * Makes one peer. This call takes all vectors that the peer needs, always in the same order.
+     * Creates one peer's half. The method must request all its vectors in this call, always in the same order.
      *
      * @param peer its number, from 0 to n − 1
      */
     PeerHalf peer(int peer, PeerEnds ends);
 
     /**
-     * What the papers count for one tick of one peer: a copy of its increment for every neighbour, unless the method models another
-     * exchange.
+     * The bits that the papers count for one tick of one peer. By default every neighbour gets one increment.
      *
-     * @param bits of the increment, as the papers count
+     * @param bits the increment's size, as the papers count it
      */
     default double theoryBits(double bits, int neighbours) {
         return neighbours * bits;
     }
 
-    /** Why its peers must all be at the same tick, as a clause; null if edges may advance each on its own. */
+    /** A clause that says why all peers must be at the same tick; null if edges may advance independently. */
     default String needsTicks() {
         return null;
     }
@@ -53,16 +52,16 @@ public non-sealed interface GossipMethod extends Method {
     }
 
     /**
-     * What the consensus step is multiplied by where some nodes of the graph are left: above 0, at most 1.
+     * The factor in (0, 1] on the consensus step after peers were lost.
      *
      * @param whole the graph that the consensus step was chosen for
-     * @param now what is left of it
+     * @param now the graph of the remaining peers
      */
     default double consensusScale(Mixing whole, Mixing now, BitSet members) {
         return 1;
     }
 
-    /** The consensus step goes down as the theoretical one does, for the worst of the parts; it does not go up. */
+    /** The factor by which the theoretical consensus step falls in the worst connected part of the graph; at most 1. */
     static double consensusScale(Mixing whole, Mixing now, BitSet members, Compressor compressor, int dimension) {
         double alpha = compressor instanceof Compressor.Contractive contractive
                 ? contractive.alpha(dimension)
@@ -81,7 +80,7 @@ public non-sealed interface GossipMethod extends Method {
     interface PeerHalf {
 
         /**
-         * Takes the flow of one edge.
+         * Applies the flow of one edge: the weighted difference of its two ends' vectors.
          *
          * @param weight w_ij of the mixing matrix
          * @param mine the state x̂_i at the tick
@@ -92,36 +91,36 @@ public non-sealed interface GossipMethod extends Method {
         /** One step: writes the next increment of x̂_i. */
         void step(long tick, Oracle oracle);
 
-        /** The rest of a step, which the increment does not depend on: called when that is on its way, and before the flows of the tick. */
+        /** The part of a step that the increment does not depend on. Called after sending, and before the tick's flows. */
         default void finish(long tick, Oracle oracle) {
             // The increment is the whole step.
         }
 
         /**
-         * Takes the gradient of the next step, where it does not depend on the flows of this one, while the increment is on its
-         * way. Whether and when this is called changes no bit.
+         * Computes the next step's gradient while the increment travels, if that gradient does not depend on this tick's flows. Whether and
+         * when this is called changes no bit of the result.
          *
-         * @param tick the next step's
+         * @param tick the next step's tick
          */
         default void prepare(long tick, Oracle oracle) {
-            // The next gradient is at a model that the flows move.
+            // By default the flows move the model, so the next gradient must wait for them.
         }
 
         /** x_i, shape (d). */
         double[] model();
 
-        /** A new process takes what its neighbours held: x_i := x̂_i, and nothing else is known. */
+        /** Restores a lost peer from its neighbours' copy: x_i := x̂_i. The rest of the peer's state is lost. */
         default void restore(double[] xHat) {
             Vectors.copy(xHat, model());
         }
 
         /** Called when the set of participants changes, from the next step on. All participants are notified at the same tick. */
         default void renew() {
-            // Who takes part changes nothing in what one peer knows.
+            // By default a peer's state does not depend on who takes part.
         }
     }
 
-    /** One peer's end of its own stream, and what it alone holds. */
+    /** A peer's context: gives a method the writer of the peer's stream, and private vectors. */
     @FunctionalInterface
     interface PeerEnds {
 

@@ -26,7 +26,7 @@ public record Marina(Optimiser optimiser, double syncProbability, Stream x, Stre
      * @param optimiser of x; the step by theory: 1/(L + L̃ √((1−p)ω/(pn)))
      * @param syncProbability p in (0, 1]; k/d for Rand-k
      * @param up unbiased uplink compressor Q
-     * @param copies x̂ that the server shows: 1 where every round asks everybody, n where not
+     * @param copies the number of copies of x̂: 1 if every round asks all workers, else n
      */
     public Marina(int n, double[] x0, Optimiser optimiser, double syncProbability, Compressor up, int copies) {
         this(

@@ -30,7 +30,7 @@ public final class Mcm implements ServerMethod.Asynchronous, ServerMethod.Coordi
     /**
      * @param n workers
      * @param x0 the start, shape (d), known to all
-     * @param optimiser of x
+     * @param optimiser the optimiser of the server's model x
      * @param upMemoryRate α_up in (0, 1]; the authors' code: 1/(2(ω_up + 1))
      * @param downMemoryRate α_dwn in (0, 1]; the authors' code: 1/(2(ω_dwn + 1))
      * @param groups downlink memories of Rand-MCM; worker i belongs to group i mod groups; n for one each, 0 for MCM

@@ -17,9 +17,9 @@ public final class Memories {
 
     private final ServerMethod.ServerEnds ends;
     private final Stream h;
-    /** If increments have changed few entries of a long mean, only these are computed again. */
+    /** The mean of the memories. If increments have changed few entries of a long vector, only these are recomputed. */
     private final double[] mean;
-    /** Over whom the mean is, and the versions of their memories; empty where that is not known. */
+    /** The workers in the mean, and the versions of their memories; empty if unknown. */
     private int[] members = {};
 
     private long[] versions = {};
@@ -27,7 +27,6 @@ public final class Memories {
     private int[] estimated = {};
 
     /**
-     * @param ends of the server
      * @param h the memories' stream
      * @param mean the result of {@link #mean} and {@link #estimate}, shape (d); nothing else may write to it. If a later round needs it, it
      *     must be a {@link ServerMethod.ServerEnds#vector}
@@ -84,7 +83,7 @@ public final class Memories {
         divide(responders.members().length, entries);
     }
 
-    /** The entries that the newest increments have changed since the last call, if that is all that has happened; otherwise null. */
+    /** The entries that the newest increments have changed since the last call; null if anything else has changed. */
     private List<int[]> changes(int[] now) {
         if (!ParallelPasses.shares(mean.length) || !h.fold().adds()) {
             return null;

@@ -19,10 +19,7 @@ public final class Memory {
     private final boolean startsWhole;
     private final double[] delta;
 
-    /**
-     * @param ends of the worker
-     * @param h the memories' stream, as {@link #stream} makes it
-     */
+    /** @param h the memories' stream, as {@link #stream} makes it */
     public Memory(ServerMethod.WorkerEnds ends, Stream h) {
         this.h = ends.up(h);
         startsWhole = h.fold().startsWhole();
@@ -32,7 +29,7 @@ public final class Memory {
     /**
      * The stream of the memories: h_i += α · increment.
      *
-     * @param name the symbol, for messages to people
+     * @param name the vector's symbol, for error messages
      * @param n workers
      * @param dimension d
      * @param rate α in [0, 1], how fast memories follow the gradients; 1 for EF21

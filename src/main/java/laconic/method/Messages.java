@@ -17,13 +17,10 @@ public final class Messages {
 
     private final ServerMethod.ServerEnds ends;
     private final Stream up;
-    /** Zero between rounds; null until it is needed. */
+    /** The sum of a round's messages. Zero between rounds; null until it is needed. */
     private double[] sum;
 
-    /**
-     * @param ends of the server
-     * @param up the messages' stream
-     */
+    /** @param up the messages' stream */
     public Messages(ServerMethod.ServerEnds ends, Stream up) {
         this.ends = ends;
         this.up = up;
@@ -70,7 +67,7 @@ public final class Messages {
                 : (v, rate) -> addWhole(messages, weights, n, rate, v);
     }
 
-    /** Sums a few entries at a time, which stay in the processor's nearest cache. */
+    /** Sums the messages in blocks that fit the processor's first-level cache. */
     private static void addParts(List<Payload> messages, double[] weights, int n, double rate, double[] v) {
         boolean sparse = messages.stream().allMatch(message -> message.touched() != null);
         Span span = messages.stream().map(Payload::span).reduce(Span.EMPTY, Span::hull);
@@ -92,7 +89,7 @@ public final class Messages {
         });
     }
 
-    /** The same for short or sparse messages: the work grows with their entries, not with d. */
+    /** Like {@link #addParts} for short or sparse messages: the work grows with their entries, not with d. */
     private void addWhole(List<Payload> messages, double[] weights, int n, double rate, double[] v) {
         if (sum == null) {
             sum = ends.scratch("sum of messages", v.length);

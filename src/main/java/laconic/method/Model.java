@@ -22,7 +22,6 @@ public final class Model {
     }
 
     /**
-     * @param ends of the server
      * @param xHat the stream of x̂: {@link #dense}, or one with a downlink compressor
      * @param x0 the start of x, shape (d), if x̂ starts at another point, as MCM's H may do
      */
@@ -53,7 +52,7 @@ public final class Model {
      * {@code model::open} is a {@link ServerMethod.ServerHalf.Opening}.
      */
     public void open(long round, int[] workers) {
-        // In a checkpoint of the first format the last round has sent the model already.
+        // A run resumed from a checkpoint of the first format has already sent this round's model.
         copies(workers)
                 .filter(c -> ends.down(xHat, c).version() < round
                         && !ends.down(xHat, c).hasWritten(round))
@@ -63,7 +62,7 @@ public final class Model {
     /**
      * Sends the model to workers: C(x − x̂), once for every copy of x̂ that these workers read.
      *
-     * @param workers those of the round; for a broadcast 0 is enough
+     * @param workers the round's workers; for a broadcast, worker 0 is enough
      */
     public void show(long round, int... workers) {
         copies(workers).forEach(c -> show(c, round));

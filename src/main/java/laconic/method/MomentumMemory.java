@@ -17,7 +17,7 @@ final class MomentumMemory {
     private final double[] gradient;
 
     /**
-     * @param v a local of zeros
+     * @param v the momentum, which starts at zero
      * @param momentumRate η in (0, 1], the share of a new gradient; 1 without momentum
      * @param startBatches mini-batches over which the first gradient is taken, at least 1
      */
@@ -29,7 +29,7 @@ final class MomentumMemory {
         gradient = new double[g.now().length];
     }
 
-    /** The worker sends C(v_i − g_i) with the gradient at a point in v_i. Where its process was lost, v_i starts anew at g_i. */
+    /** Updates v_i with the gradient at {@code at}, and sends C(v_i − g_i). In a new process v_i restarts at g_i. */
     void send(long t, double[] at, Oracle oracle) {
         double[] next = v.next();
         if (g.version() == 0) {

@@ -19,8 +19,8 @@ import laconic.topology.Mixing;
  * C(x⁺ − x̂_i); exchange; x̂_i += q^x, v̂_i += q^v. In the first step m⁺ = v⁺ = g and q^v = 0. Both flows are those of the tick before,
  * so the exchange overlaps the next gradient.
  *
- * <p>The mean of all v_i is that of all m_i, which is what makes the limit exact. A peer that leaves takes v_i − m_i with it; so
- * every peer begins anew with v_i := m_i where others take part than before.
+ * <p>The mean of all v_i equals the mean of all m_i, which makes the limit exact. A peer that leaves takes v_i − m_i with it. So every peer
+ * restarts with v_i := m_i when the set of participants changes.
  *
  * <p>Symbols (paper → here): x_i, v_i, m_i → {@code x}, {@code v}, {@code m}; x̂_i and v̂_i are one vector, in this order; η →
  * {@code gamma}; γ → {@code consensusStep}; λ → {@code momentumRate}; w_ij → {@code weight}.

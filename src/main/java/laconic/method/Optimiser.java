@@ -9,7 +9,7 @@ public sealed interface Optimiser {
     /** The number of state vectors that it stores between steps; they start at zero. */
     int memories();
 
-    /** Writes v for the gradient g of step t ≥ 0, and moves the memories. Only {@code g} and {@code into} may be one array. */
+    /** Writes v for the gradient g of step t ≥ 0, and updates the memories. Only {@code g} and {@code into} may be the same array. */
     void direction(long t, double[][] memories, double[] g, double[] into);
 
     /** Steps without momentum. */

@@ -30,12 +30,12 @@ public interface Oracle {
      */
     void gradient(double[] x, int h, double[] into);
 
-    /** The same over the step's first mini-batch, 0 (MARINA and 2Direction ask it twice). */
+    /** The gradient over the step's first mini-batch. MARINA and 2Direction request that batch at two points. */
     default void gradient(double[] x, double[] into) {
         gradient(x, 0, into);
     }
 
-    /** The same at a point in ranges, which stays as it is until the step is settled. */
+    /** The gradient at a point in ranges. The point must stay unchanged until the step is settled. */
     default Gradient gradient(Ranges x) {
         double[] whole = new double[x.length()];
         gradient(x.whole(), whole);

@@ -63,7 +63,7 @@ record Orthogonaliser(List<Layer> layers) {
         }
     }
 
-    /** aX + (bS + cS²)X with S = XXᵀ. */
+    /** One Newton–Schulz iteration: aX + (bS + cS²)X with S = XXᵀ. */
     private static double[][] iterated(double[][] x) {
         double[][] square = gram(x);
         double[][] fourth = gram(square);
@@ -78,7 +78,7 @@ record Orthogonaliser(List<Layer> layers) {
         return next;
     }
 
-    /** XXᵀ; S² where X is a symmetric S. */
+    /** The Gram matrix XXᵀ, which is X² for a symmetric X. */
     private static double[][] gram(double[][] x) {
         double[][] gram = new double[x.length][x.length];
         for (int i = 0; i < x.length; i++) {

@@ -21,7 +21,7 @@ public final class RangedMethod implements ServerMethod {
     private final List<ServerMethod> ranges;
     private final List<Stream> streams;
 
-    /** @param ranges the method for each range, in their order */
+    /** @param ranges the method of each range, in the order of the ranges */
     public RangedMethod(List<ServerMethod> ranges) {
         this.ranges = List.copyOf(ranges);
         streams = ofAll(ServerMethod::streams);
@@ -34,7 +34,7 @@ public final class RangedMethod implements ServerMethod {
                 .toList();
     }
 
-    /** The method of the first range, which is a longest one. */
+    /** The method of the first range. No range is longer than the first. */
     public ServerMethod first() {
         return ranges.get(0);
     }

@@ -24,7 +24,7 @@ import laconic.replica.Writer;
  */
 final class RangedWorker implements ServerMethod.WorkerHalf {
 
-    /** Ends a range's step where it asks for the gradient. */
+    /** Aborts a range's step at its request for the gradient, to learn the point of that gradient. */
     private static final class Asked extends Error {
         private static final Asked SIGNAL = new Asked();
 
@@ -90,7 +90,7 @@ final class RangedWorker implements ServerMethod.WorkerHalf {
                     throw Asked.SIGNAL;
                 });
             } catch (Asked e) {
-                // The point is known.
+                // The step was aborted as intended: the range has named its point.
             }
         }
 
@@ -148,7 +148,7 @@ final class RangedWorker implements ServerMethod.WorkerHalf {
         }
     }
 
-    /** Gives a repeated step the increment that the step has written. */
+    /** A writer that returns the first run's increment when a step is repeated, and so compresses nothing twice. */
     private final class Uplink implements Writer {
 
         private final Proposal proposal;

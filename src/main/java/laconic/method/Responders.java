@@ -7,7 +7,7 @@ package laconic.method;
  * @param weights for methods with memory: 1 under full participation, where the memory replaces a missing uplink; otherwise 1/(p_i r_i)
  *     with the sampling probability p_i and the tracked response rate r_i
  * @param inverseProbabilities for methods without memory: 1/(p_i r_i) in every case
- * @param members the workers over whom the server's means are taken, ascending; the others are not there
+ * @param members the workers over which the server averages, ascending
  */
 public record Responders(int[] workers, double[] weights, double[] inverseProbabilities, int[] members) {
 

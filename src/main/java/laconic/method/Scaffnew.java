@@ -29,7 +29,7 @@ public record Scaffnew(double gamma, double syncProbability, Stream x, Stream a)
      * @param x0 the start, shape (d)
      * @param gamma step size of the local steps; theory: 1/L_max
      * @param syncProbability p in (0, 1], one over the mean number of local steps a round; theory: √(μ/L_max)
-     * @param copies x̂ that the server shows: 1 where every round asks everybody, n where not
+     * @param copies the number of copies of x̂: 1 if every round asks all workers, else n
      */
     public Scaffnew(int n, double[] x0, double gamma, double syncProbability, int copies) {
         this(

@@ -13,9 +13,9 @@ import laconic.replica.Writer;
  * SCAFFOLD: local training in which control variates correct the drift that a worker's own data cause. Source: Karimireddy et al. 2019,
  * 1910.06378, algorithm 1, option II.
  *
- * <p>Round t: the server sends x and c; worker i takes H local steps with ∇f_i(y) + c − c_i from x, which lead D_i = x − y_H far, and sends
- * Δ_i = D_i/(Hη) − c, c_i += Δ_i; the server has D_i from Δ_i, takes x ← x − γ mean_i D_i, and c = mean_i c_i. A missing uplink is made up
- * for by inverse probability, and its c_i stays unchanged.
+ * <p>Round t: the server sends x and c; worker i takes H local steps with ∇f_i(y) + c − c_i from x, with the displacement D_i = x − y_H,
+ * and sends Δ_i = D_i/(Hη) − c, c_i += Δ_i; the server has D_i from Δ_i, takes x ← x − γ mean_i D_i, and c = mean_i c_i. A missing uplink
+ * is made up for by inverse probability, and its c_i stays unchanged.
  *
  * <p>Symbols (paper → here): x → {@code x}; c → {@code c}; c_i → {@code ci}, a replica; Δc_i → {@code delta}; K → {@code steps}; η_l
  * → {@code step}; η_g → {@code optimiser}.
@@ -26,8 +26,8 @@ public record Scaffold(Optimiser optimiser, int steps, double step, Stream x, St
     /**
      * @param n workers
      * @param x0 the start, shape (d)
-     * @param optimiser of x, whose step 1 takes the mean of where the workers are
-     * @param steps H ≥ 1, local ones a round
+     * @param optimiser of x; a step size of 1 averages the workers' models
+     * @param steps H ≥ 1, the local steps in a round
      * @param step η &gt; 0, of the local steps
      * @param delay in steps, see {@link LocalDescent}; 0 for the method as published
      * @param copies x̂ and ĉ that the server shows: 1 where every round asks everybody, n where not

@@ -37,7 +37,7 @@ public non-sealed interface ServerMethod extends Method {
      */
     interface Coordinatewise extends ServerMethod {}
 
-    /** The first round: 0, or -1 where uplinks start whole, in a dense round of their own. */
+    /** The first round: 0, or -1 if the uplink streams start with a round of uncompressed vectors. */
     default int firstRound() {
         return streams().stream()
                         .anyMatch(each ->
@@ -51,7 +51,7 @@ public non-sealed interface ServerMethod extends Method {
         return this instanceof Asynchronous;
     }
 
-    /** Whether some of its rounds may close only with every worker's uplink, so that none can leave. */
+    /** Whether some rounds need every worker's uplink, so that no worker may leave. */
     default boolean needsEveryone() {
         return false;
     }
@@ -82,11 +82,11 @@ public non-sealed interface ServerMethod extends Method {
         return List.of();
     }
 
-    /** Makes the server's half. This call takes all ends and vectors that the half needs, always in the same order. */
+    /** Creates the server's half. The method must request all ends and vectors in this call, always in the same order. */
     ServerHalf server(ServerEnds ends);
 
     /**
-     * Makes one worker's half, in the same way.
+     * Creates one worker's half. As in {@link #server}, the order of requests for ends and vectors must not change.
      *
      * @param worker its number, from 0 to n − 1
      */
@@ -168,7 +168,7 @@ public non-sealed interface ServerMethod extends Method {
          */
         default void open(long round, int[] participants) {}
 
-        /** Writes to the {@link #modelStreams} now what {@link #open} would write; that then writes nothing. */
+        /** Writes the round's increments to the {@link #modelStreams} early. {@link #open} then does not write them again. */
         default void publish(long round, int[] participants) {}
 
         /** Whether this round may close only with every participant's uplink (PP-MARINA's full rounds). */
@@ -176,13 +176,13 @@ public non-sealed interface ServerMethod extends Method {
             return false;
         }
 
-        /** Applies the uplinks that count. The readers have them. */
+        /** Applies the uplinks that count. Their increments are available through {@link ServerEnds#up}. */
         void close(long round, Responders responders);
 
         /** The model at which loss, gap and digest are taken, shape (d). */
         double[] model();
 
-        /** The same without copying it together. */
+        /** The model in ranges, without copying it into one array. */
         default Ranges ranges() {
             return Ranges.of(model());
         }
@@ -191,13 +191,13 @@ public non-sealed interface ServerMethod extends Method {
     /** One worker's half of the algorithm. */
     interface WorkerHalf {
 
-        /** Takes part in a round: the readers are up to date; writes each of its uplink streams once. */
+        /** Takes a round's step. The downlink readers are up to date. The step writes each uplink stream once. */
         void step(long round, Oracle oracle);
     }
 
     /** Gives a half the arrays that it needs only while it computes. */
     interface Scratch {
-        /** The ranges of a model share the array of one purpose: a half finds in it what another one has left. */
+        /** A temporary array. All ranges of a model share one for each purpose, so it may hold another range's values. */
         default double[] scratch(String purpose, int length) {
             return new double[length];
         }
@@ -221,7 +221,7 @@ public non-sealed interface ServerMethod extends Method {
         double[] vector(double[] start);
 
         /**
-         * Such a vector that is the model. A server that replaces a lost one begins with a worker's replica in its place.
+         * A {@link #vector} that is the model. A server that replaces a lost one fills it from a worker's replica.
          *
          * @param shownBy the stream of that replica
          */
@@ -248,7 +248,7 @@ public non-sealed interface ServerMethod extends Method {
         /** The random choices that the server and all workers share in a round. */
         Draw common(Purpose purpose, long round);
 
-        /** How the server's coin of this round fell. */
+        /** The result of the server's coin toss in this round. */
         boolean coin(Purpose coin);
     }
 }

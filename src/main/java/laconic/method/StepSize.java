@@ -9,7 +9,7 @@ public interface StepSize {
     /** γ_t of this round. */
     double at(long round);
 
-    /** The same in every round. */
+    /** The same step size in every round. */
     static StepSize constant(double gamma) {
         return round -> gamma;
     }
@@ -19,7 +19,7 @@ public interface StepSize {
         return round -> a / (b + round);
     }
 
-    /** Half a cosine from {@code most} in round {@code from} to {@code least} in round {@code to}; the ends stay as they are. */
+    /** Half a cosine from {@code most} in round {@code from} to {@code least} in round {@code to}; constant outside. */
     static StepSize cosine(double most, double least, long from, long to) {
         return round -> {
             double way = Math.min(1, Math.max(0, (double) (round - from) / (to - from)));
@@ -27,7 +27,7 @@ public interface StepSize {
         };
     }
 
-    /** gamma, times {@code factor} from each of the rounds on. */
+    /** Starts at gamma, and is multiplied by {@code factor} at each of these rounds. */
     static StepSize steps(double gamma, double factor, List<Long> rounds) {
         return round -> {
             double step = gamma;
@@ -38,7 +38,7 @@ public interface StepSize {
         };
     }
 
-    /** The same with a beginning of so many rounds, in which it grows evenly: (t + 1)/rounds of what it would be. */
+    /** This schedule with a linear warm-up: in the first {@code rounds} rounds it is multiplied by (t + 1)/rounds. */
     default StepSize warmedUp(long rounds) {
         return round -> round + 1 >= rounds ? at(round) : at(round) * (round + 1) / rounds;
     }

@@ -12,7 +12,7 @@ public final class StreamRules {
     private StreamRules() {}
 
     /**
-     * What is wrong with a method's streams, and what is allowed, as the rest of a sentence; null for nothing.
+     * A clause that says what is wrong with a method's streams, and what is allowed; null if they are valid.
      *
      * @param n workers or peers
      */
@@ -68,7 +68,7 @@ public final class StreamRules {
         }
     }
 
-    /** Two compressors that draw at one address would round alike, and no longer be independent. */
+    /** Refuses streams that share their random numbers: their compressors would not be independent. */
     private static String together(List<Stream> streams) {
         return streams.stream()
                 .filter(each -> !(each.compressor() instanceof Identity))

@@ -11,7 +11,7 @@ import laconic.topology.Mixing;
  * i among the j (CHOCO-SGD's algorithm 3, 1902.00340, and the authors' code). It is the same method but for rounding. The sum does not
  * contain a single neighbour's vector, so nothing in it can be repaired or removed.
  *
- * @param method one whose vectors x̂_i change by adding increments
+ * @param method a method whose vectors x̂_i change only by adding increments
  */
 public record SummedGossip(GossipMethod method) implements GossipMethod {
 

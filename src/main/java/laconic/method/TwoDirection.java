@@ -135,7 +135,7 @@ public final class TwoDirection implements ServerMethod, Method.OfGradients {
 
         @Override
         public void close(long t, Responders responders) {
-            new Memories(ends, h, g).mean(responders); // What is added below must go again.
+            new Memories(ends, h, g).mean(responders); // Recomputed, because g is modified below.
             Vectors.zero(delta);
             if (t < 0) {
                 Vectors.copy(g, v);

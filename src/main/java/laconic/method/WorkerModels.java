@@ -23,7 +23,7 @@ final class WorkerModels {
         delta = new double[x.length];
     }
 
-    /** x⁺ is a step from x down g; w_i = x⁺ where {@code full}, otherwise w_i += Q_i(x⁺ − x). */
+    /** Moves x along −g to x⁺. Then w_i = x⁺ if {@code full}, and otherwise w_i += Q_i(x⁺ − x). */
     void move(double[] g, long t, boolean full) {
         Vectors.copy(x, step);
         descent.step(t, g);
