@@ -32,7 +32,7 @@ final class LiveLoops {
         return recent.max(Field.TIME_S) > before;
     }
 
-    /** For a writer of JSON; null for a run without training loops, and before their first report. */
+    /** The loops' state for a JSON writer; null for a run without training loops, and before their first report. */
     Map<String, Object> view(Row newest) {
         LoopProgress now = recent.merged();
         if (now.lines().isEmpty()) {

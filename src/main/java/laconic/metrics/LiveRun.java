@@ -26,7 +26,7 @@ public final class LiveRun implements Consumer<Report> {
     private static final int EVENTS_MAX = 40;
     private static final int EVENTS_MERGED = 5;
     private static final int DETAIL_MAX = 200;
-    /** Over how long the newest pace is taken, at least. */
+    /** The shortest interval over which the current pace is measured. */
     private static final double PACE_SECONDS = 5;
 
     private static final double NANOS = 1e9;
@@ -46,7 +46,7 @@ public final class LiveRun implements Consumer<Report> {
     private String name = "";
     /** The newest automatic settings, in words. */
     private String choice = "";
-    /** What the round that is open has of its answers; null while it does not wait for long. */
+    /** A text on the answers that the open round has; null unless the round has waited for long. */
     private String wanted;
     /** The latest note about the cluster since the newest round; null for none. */
     private String clusterNote;
@@ -81,7 +81,7 @@ public final class LiveRun implements Consumer<Report> {
         event(-1, "begins", -1, of.n() + (of.gossip() ? " peers" : " workers"));
     }
 
-    /** A run that may have to wait before it begins has this name. */
+    /** Sets the name of a run, which may have to wait before it begins. */
     public synchronized void named(String run) {
         name = run;
     }
@@ -90,7 +90,7 @@ public final class LiveRun implements Consumer<Report> {
         return name;
     }
 
-    /** What it is at, in a few words. */
+    /** The run's state, in a few words. */
     public synchronized String state() {
         if (!end.isEmpty()) {
             return end;
@@ -110,17 +110,17 @@ public final class LiveRun implements Consumer<Report> {
         event(newestRound, "ends", -1, reason);
     }
 
-    /** These nodes are on members that the cluster has not given up. */
+    /** Records the nodes whose members the cluster has not removed. */
     public synchronized void reachable(BitSet nodes) {
         reachable = (BitSet) nodes.clone();
     }
 
-    /** These members, as host:port, have nodes: the first and the last of each. */
+    /** Records the first and the last node of each member, by host:port. */
     public synchronized void hosted(Map<String, int[]> by) {
         hosts = by;
     }
 
-    /** Something happened in the cluster that a person may want to know. */
+    /** Records a cluster event for the user. */
     public synchronized void notice(String text) {
         waiting = text;
         clusterNote = text;
@@ -191,8 +191,8 @@ public final class LiveRun implements Consumer<Report> {
     }
 
     /**
-     * Adds to the count of its kind where that is among the newest, so that a storm of one kind hides nothing. Each of a few workers is
-     * lost by itself.
+     * Adds an event. It is merged with a recent event of the same kind, so that a burst of one kind hides no other. In a run with few
+     * workers, each worker's events stay separate.
      */
     private void event(long round, String kind, int node, String detail) {
         int count = 1;
@@ -220,7 +220,7 @@ public final class LiveRun implements Consumer<Report> {
         }
     }
 
-    /** All of it as maps, lists, texts, numbers and null, for a writer of JSON; empty before the first run. */
+    /** The whole state as maps, lists, texts, numbers and null, for a JSON writer; empty before the first run. */
     public synchronized Map<String, Object> view() {
         Map<String, Object> view = new LinkedHashMap<>();
         if (outline == null) {

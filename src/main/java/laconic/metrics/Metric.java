@@ -242,7 +242,7 @@ public enum Metric {
             Where.SERVER, Kind.GAUGE, "script.samples.per.second", "", "Samples that all loops together train on"),
     SCRIPT_TOKENS(Where.SERVER, Kind.GAUGE, "script.tokens.per.second", "", "Tokens that all loops together train on");
 
-    /** Who has the meter. */
+    /** Which processes export a meter. */
     public enum Where {
         /** Every member of the cluster. */
         MEMBER,
@@ -275,7 +275,7 @@ public enum Metric {
         this.tags = List.of(tags);
     }
 
-    /** Who has it. */
+    /** Which processes export this meter. */
     public Where where() {
         return where;
     }

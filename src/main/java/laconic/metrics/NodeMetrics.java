@@ -122,9 +122,9 @@ public final class NodeMetrics implements AutoCloseable {
     }
 
     /**
-     * Where to ask about TLS.
+     * Sets the sources of the TLS meters.
      *
-     * @param refused how many connections ended for want of trust
+     * @param refused the number of connections refused because of their certificates
      * @param until when the certificate expires; null for none
      */
     public void tls(LongSupplier refused, Supplier<Instant> until) {
@@ -191,12 +191,12 @@ public final class NodeMetrics implements AutoCloseable {
         vectorBits = bits;
     }
 
-    /** Where the depth of the fullest mailbox is to be had. */
+    /** Sets the source of the fullest mailbox's depth. */
     public void mailboxDepth(IntSupplier depth) {
         mailboxDepth = depth;
     }
 
-    /** Where the number of cluster members that this one can reach, and cannot, is to be had. */
+    /** Sets the sources of the numbers of reachable and unreachable cluster members. */
     public void members(IntSupplier reachable, IntSupplier unreachable) {
         membersReachable = reachable;
         membersUnreachable = unreachable;

@@ -83,7 +83,7 @@ public final class RunMetrics implements Consumer<Report> {
     private volatile RunOutline outline = RunOutline.unknown(0, false);
     private volatile Row row = NOTHING;
     private volatile LoopProgress recent = LoopProgress.NONE;
-    /** Of {@link #recent}. */
+    /** The loops' progress, computed from {@link #recent}. */
     private volatile LoopProgress loops = LoopProgress.NONE;
 
     private volatile long newestRound;
@@ -172,7 +172,7 @@ public final class RunMetrics implements Consumer<Report> {
         return report -> accept(number, over, report);
     }
 
-    /** Of those before the newest the ends are counted. A run that was cancelled may close a last round after its end. */
+    /** Takes a run's report. Of older runs only the ends are counted. Reports after a run's end, as after a cancel, are ignored. */
     private synchronized void accept(long number, boolean[] over, Report report) {
         if (over[0]) {
             return;

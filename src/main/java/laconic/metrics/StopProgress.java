@@ -15,12 +15,12 @@ public final class StopProgress implements Consumer<Report> {
      * A stop criterion.
      *
      * @param name of its key in an experiment file
-     * @param at where it ends the run, in rounds, bits, seconds, or a gap
-     * @param share of the way there that is done, from 0 to 1
+     * @param at the limit that ends the run, in rounds, bits or seconds, or as a gap
+     * @param share the progress towards that limit, from 0 to 1
      */
     public record Criterion(String name, double at, double share) {
 
-        /** Seconds until then at the pace so far; NaN where less than a thousandth is done. */
+        /** The seconds until the limit at the pace so far; NaN if less than a thousandth is done. */
         public double left(double seconds) {
             return share < LEAST_SHARE ? Double.NaN : seconds * (1 - share) / share;
         }
@@ -71,8 +71,7 @@ public final class StopProgress implements Consumer<Report> {
                     : Math.max(0, Math.log(firstGap / row.gap()) / Math.log(firstGap / stop.gap()));
             all.add(new Criterion("gap", stop.gap(), share));
         }
-        if (stop.rounds()
-                != Stop.DEFAULT_ROUND_LIMIT) { // That is only the limit of a run that something else is to end.
+        if (stop.rounds() != Stop.DEFAULT_ROUND_LIMIT) { // The default limit says nothing about progress.
             add(all, "rounds", stop.rounds(), round, 1);
         }
         add(all, "total-bits", stop.totalBits(), bits, 1);

@@ -32,7 +32,7 @@ public final class Traffic {
         QUEUE,
         /** It is larger than a frame may be. */
         OVERSIZED,
-        /** It is not what an encoder writes. */
+        /** Its bytes cannot be decoded. */
         UNDECODABLE,
         /** Akka dropped it. */
         TRANSPORT,
@@ -40,7 +40,7 @@ public final class Traffic {
         INJECTED
     }
 
-    /** What a member bounds so that nobody wears it out. */
+    /** The limits that protect a member from overload. */
     public enum Bound {
         /** Experiments submitted a second. */
         SUBMISSIONS,
