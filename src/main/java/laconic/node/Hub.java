@@ -29,13 +29,13 @@ public final class Hub {
 
     /** Whether the run was known to end when the evaluation was requested. */
     private boolean isFinal;
-    /** The network's byte count at that time. */
+    /** The network's byte count when the evaluation was requested. */
     private long wireBytes;
 
-    /** Of the last evaluation; NaN if unknown. */
+    /** The gap (loss − optimum) of the last evaluation; NaN if unknown. */
     private double gap = Double.NaN;
 
-    /** Null until the run is to end. */
+    /** Why the run must end; null while it continues. */
     private String endReason;
 
     private boolean finished;
@@ -253,7 +253,7 @@ public final class Hub {
         Row row = evaluation.counts();
         evaluation = null;
         if (schedule.remote().files() == RemoteEvaluation.Files.KEPT && row.count(Column.WIRE_BYTES) >= 0) {
-            row.add(Column.WIRE_BYTES, out.wireBytes() - wireBytes); // The last row has the last model's file, too.
+            row.add(Column.WIRE_BYTES, out.wireBytes() - wireBytes); // This counts the model file, too.
         }
         if (file.length() > 0) {
             out.report(new Report.ModelFile(row.round(), file));
@@ -326,7 +326,7 @@ public final class Hub {
         return counts.set(Column.GAP, at.loss() - schedule.optimum());
     }
 
-    /** @param x the model; null where its file has been reported */
+    /** @param x the model; null if its model file has been reported instead */
     private void report(Row row, double[] x, Outbox out) {
         evaluated = row.round();
         gap = row.gap();
@@ -337,7 +337,7 @@ public final class Hub {
         out.report(new Report.Evaluated(row));
     }
 
-    /** Ends the run, after which nobody writes to its model; always false, for use in a return. */
+    /** Ends the run; nobody may write to the model afterwards. Always returns false, so that callers can return it. */
     public boolean finish(Report.Outcome outcome, String reason, Outbox out) {
         if (!finished) {
             finished = true;

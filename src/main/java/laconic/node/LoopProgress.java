@@ -195,7 +195,7 @@ public record LoopProgress(List<Line> lines) {
         return lines.stream().mapToDouble(line -> line.get(field)).filter(value -> !Double.isNaN(value));
     }
 
-    /** The mean of the known values; NaN if there is none. The same holds for {@link #min}, {@link #max} and {@link #sum}. */
+    /** The mean of the known values; NaN if there is none. {@link #min}, {@link #max} and {@link #sum} also skip unknown values. */
     public double mean(Field field) {
         return known(field).average().orElse(Double.NaN);
     }

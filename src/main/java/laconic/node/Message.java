@@ -23,7 +23,7 @@ public sealed interface Message {
         return 0;
     }
 
-    /** The kinds are in {@link SliceMessage}. */
+    /** The messages of runs with slices; {@link SliceMessage} lists them. */
     non-sealed interface OfSlices extends Message {}
 
     /**
@@ -41,7 +41,7 @@ public sealed interface Message {
             int term, int incarnation, long round, int coins, long acknowledged, List<CatchUp> offers, long digest)
             implements Message {
 
-        /** No round. */
+        /** In place of a round number: there is no such round. */
         public static final long NONE = -2;
 
         /** Combines one more stream's digest with those so far. Start with 0. */
@@ -279,7 +279,7 @@ public sealed interface Message {
      *
      * @param x the slice's coordinates
      * @param counts the slice's traffic counters
-     * @param digest what x adds to the model's digest. If it is given, x does not cross the network
+     * @param digest the slice's contribution to the model's digest. If it is given, x does not cross the network
      */
     record Part(long round, Ranges x, Row counts, OptionalLong digest) implements Message {
         @Override

@@ -16,7 +16,7 @@ public interface NodeFactory extends AutoCloseable {
      */
     Node start(int number, long process, boolean returning, UnaryOperator<Gradients> watch);
 
-    /** Releases the resources that can be acquired again, because the nodes will get no events for a while. */
+    /** Frees the resources that can be acquired again. Called when the nodes will get no events for a while. */
     default void releaseResources() {}
 
     default ModelRetention retention() {

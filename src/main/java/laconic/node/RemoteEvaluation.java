@@ -23,11 +23,11 @@ public record RemoteEvaluation(
 
     /** Which evaluations bring a model file to the hub. */
     public enum Files {
-        /** Those whose {@link Message.EvaluationResult} has one. The hub fetches none. */
+        /** Only those whose {@link Message.EvaluationResult} carries the file. The hub fetches no file. */
         ATTACHED,
         /** The last one, and those that {@link ModelRetention} names. */
         KEPT,
-        /** All: no network is in between. */
+        /** Every evaluation, because no network is between the hub and the node. */
         ALL
     }
 

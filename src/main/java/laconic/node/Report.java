@@ -219,7 +219,8 @@ public sealed interface Report {
      *
      * @param ranges the method's final model, shape (d)
      * @param absent the nodes that were missing at the end, ascending
-     * @param knownDigest of a script's model. If it is given, the model does not cross the network: it has come as a {@link ModelFile}
+     * @param knownDigest the digest of a script's model. If it is given, the model does not cross the network again: it has come as a
+     *     {@link ModelFile}
      */
     record Finished(Outcome outcome, String reason, Ranges ranges, List<Absent> absent, OptionalLong knownDigest)
             implements Report {

@@ -28,7 +28,7 @@ public sealed interface SliceMessage extends Message.OfSlices {
      *
      * @param number grows with each assignment
      * @param round the first round of new servers
-     * @param reachable the workers that take part in rounds. A worker that gets an assignment without itself is returning or leaving
+     * @param reachable the workers that take part in rounds. A worker that is not in this set is returning or leaving
      * @param processes for each worker the newest process that has sent a {@link Message.Join}; -1 for none
      * @param hosts one for each slice
      * @param frozen the slices that are about to move. Their servers close no round
@@ -78,7 +78,7 @@ public sealed interface SliceMessage extends Message.OfSlices {
         }
     }
 
-    /** The reply: the server has added so many vectors. */
+    /** The reply to a {@link Residual}: the server has added {@code count} vectors so far. */
     record ResidualReply(int count) implements Transfer {}
 
     /** Worker to hub: the worker's state of each slice, after it has applied assignment {@code number}. */

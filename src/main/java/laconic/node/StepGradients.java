@@ -52,7 +52,7 @@ public final class StepGradients {
             return gradient;
         }
     };
-    /** The last gradient. It is checked only if a compressor finds a non-finite value, which costs the compressor nothing. */
+    /** The last gradient. It is checked only after a compressor has found a non-finite value, which saves a pass over it. */
     private double[] lastGradient;
 
     private long asking;
@@ -122,7 +122,7 @@ public final class StepGradients {
             source.begin(asking);
         }
         source.batch(h);
-        lastGradient = null; // If the source throws, its own message is the better one.
+        lastGradient = null; // If the source throws, its own message is better than a check's.
     }
 
     /** Whether an aborted step waits for a gradient. */

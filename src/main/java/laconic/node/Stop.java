@@ -6,8 +6,8 @@ package laconic.node;
  * @param rounds the most rounds; {@link Long#MAX_VALUE} for no limit, as in the other integer limits
  * @param gap the target for loss − optimum; negative for no limit
  * @param upBits the limit of payload bits from workers to the server
- * @param downBits the same from the server to workers
- * @param totalBits the same in all directions
+ * @param downBits the limit of payload bits from the server to workers
+ * @param totalBits the limit of payload bits in all directions
  * @param nanos the time limit, on the host's clock
  * @param measure the metric for early stopping; null for none
  * @param patience the number of evaluations without improvement that ends the run

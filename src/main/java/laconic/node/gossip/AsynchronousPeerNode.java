@@ -181,7 +181,7 @@ public final class AsynchronousPeerNode extends Peer<AsynchronousEdge> {
     private void gossip(AsynchronousEdge edge, Message.Gossip gossip, Outbox out) {
         if (gossip.epoch() < edge.epoch) {
             if (!(gossip instanceof Message.RecallReply)) {
-                sendEpoch(edge, out); // A reply gets no reply.
+                sendEpoch(edge, out); // A reply is not answered.
             }
             return;
         }

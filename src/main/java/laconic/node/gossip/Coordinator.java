@@ -54,7 +54,7 @@ abstract class Coordinator implements Node {
     private final Message.PeerStatus[] formerCounts;
 
     /**
-     * @param mixing of the whole graph
+     * @param mixing the mixing weights of the whole graph
      * @param starts x_i at the start, shape (n, d)
      */
     Coordinator(Plan plan, Schedule schedule, GossipMethod method, Mixing mixing, double[][] starts) {
@@ -126,7 +126,7 @@ abstract class Coordinator implements Node {
     final void load(StateReader in, long rounds) throws DecodeException {
         long[] known = new long[plan.n()];
         in.numbers(known);
-        if (!hub.checkpointer().losesRounds()) { // With a log only the coordinator was lost, not the peers.
+        if (!hub.checkpointer().losesRounds()) { // With a log, the peers have outlived the coordinator.
             System.arraycopy(known, 0, newest, 0, known.length);
         }
         for (int i = 0; i < formerCounts.length; i++) {

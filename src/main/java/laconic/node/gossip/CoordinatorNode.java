@@ -51,7 +51,7 @@ public final class CoordinatorNode extends Coordinator {
     private boolean restoredPaused;
 
     /**
-     * @param mixing of the whole graph
+     * @param mixing the mixing weights of the whole graph
      * @param starts x_i at tick 0, shape (n, d)
      */
     public CoordinatorNode(

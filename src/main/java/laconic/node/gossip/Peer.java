@@ -27,7 +27,7 @@ public abstract class Peer<E extends Edge> implements Node {
     final Plan plan;
     final int peer;
     final long process;
-    /** In the order of neighbours. */
+    /** This peer's ends of its edges, in the order of neighbours. */
     final E[] edges;
 
     final PeerSteps steps;

@@ -41,7 +41,7 @@ final class PeerCounts {
         }
     }
 
-    /** @param bits of one step, as the papers count */
+    /** @param bits one step's payload bits, as the papers count them */
     void stepped(double bits) {
         theoryBits += bits;
     }

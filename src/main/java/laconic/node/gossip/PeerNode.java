@@ -49,7 +49,7 @@ public final class PeerNode extends Peer<TickingEdge> {
     private long granted;
 
     /**
-     * @param mixing of the whole graph
+     * @param mixing the mixing weights of the whole graph
      * @param process {@link Epoch#FIRST}, or for a replacement, which must join, a number above those of all earlier processes
      */
     public PeerNode(GossipMethod method, Plan plan, Mixing mixing, int peer, Gradients data, long process) {

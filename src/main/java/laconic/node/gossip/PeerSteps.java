@@ -19,7 +19,7 @@ import laconic.replica.Writer;
  */
 final class PeerSteps implements GossipMethod.PeerEnds {
 
-    /** x̂_i. */
+    /** The writer of x̂_i, the vector that this peer sends to its neighbours. */
     final Outlet own;
 
     final GossipMethod.PeerHalf half;

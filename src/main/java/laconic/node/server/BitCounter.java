@@ -81,7 +81,7 @@ final class BitCounter {
         down += catchUp.bits();
         int missed = (int) (catchUp.version() - Math.max(have, sent));
         boolean again = sent > have;
-        resyncs += again && (missed == 0 || catchUp instanceof CatchUp.Replay) ? 1 : 0; // a newer state is no repeat
+        resyncs += again && (missed == 0 || catchUp instanceof CatchUp.Replay) ? 1 : 0; // new state: no resend
         if (missed == 0) {
             resync += catchUp.bits();
             return;

@@ -111,7 +111,7 @@ public final class ServerNode implements Node {
         round.restore(Math.max(round.number(), next - 1), new BitSet());
     }
 
-    /** The method's private vectors themselves, such as the residual. */
+    /** The method's private vectors, such as the residual. They are not copies. */
     public List<double[]> vectors() {
         return ends.vectors();
     }
@@ -393,7 +393,7 @@ public final class ServerNode implements Node {
         } else if (message instanceof Message.Join join) {
             join(from, join, out);
         } else if (message instanceof SliceMessage.RangesRequest request) {
-            if (!round.reachable().get(from)) { // Else the worker gets what it lacks with its downlinks.
+            if (!round.reachable().get(from)) { // A worker in the rounds gets the ranges by downlinks.
                 uplinks.sendRanges(from, nextRound(), request, out);
             }
         } else if (Hub.isAnswer(message)) {

@@ -45,7 +45,7 @@ final class SharedModel implements HubModel {
         // The next round carries the model. It is already open if workers left during it.
         int[] workers = round.isOpen() ? round.open().stream().toArray() : policy.next(round.next(), new int[0], half);
         if (last && Arrays.stream(workers).distinct().count() < round.workers()) {
-            return; // All scripts are to end with the same bits, so all get them from the server.
+            return; // The last evaluation sends the server's model, so that all scripts end with equal bits.
         }
         try {
             half.publish(round.next(), workers);

@@ -26,7 +26,7 @@ final class WorkerLink {
     private static final double MIN_RATE = 0.1;
     private static final int ALWAYS_LATE_MIN_ROUNDS = 16;
 
-    /** Other messages on the server's link wait behind a reply to a returning worker. */
+    /** Limits a reply to a returning worker, because other messages on the server's link wait behind that reply. */
     private static final long REPLY_BITS = 8 << 20;
 
     private final int worker;

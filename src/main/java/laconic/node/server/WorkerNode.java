@@ -260,7 +260,7 @@ public final class WorkerNode implements Node {
         endStep(false);
         feed.beforeReplacing();
         unverified = false;
-        // Bits that an earlier uplink has reported are counted already.
+        // The server has already counted the bits that an earlier uplink reported.
         lostBits -= lostBitsReported;
         repeatedBits -= repeatedBitsReported;
         lostBitsReported = 0;
@@ -395,7 +395,7 @@ public final class WorkerNode implements Node {
         }
     }
 
-    /** Settles local vectors first, because a range repeats its step to compute them. */
+    /** Commits or rolls back the step. Local vectors come first, because a range repeats its step to compute them. */
     private void settle(boolean counts) {
         for (Local local : streams.locals()) {
             local.settle(counts);
