@@ -9,7 +9,7 @@ public interface Accuracy {
     /** The share of test samples that the model {@code x} gets right, in [0, 1]; NaN where there is no right and wrong. */
     double of(double[] x);
 
-    /** What else is measured on them, by the names of columns; always the same names. */
+    /** Further metrics on the test samples, by column name. The names are the same at every call. */
     default SortedMap<String, Double> further(double[] x) {
         return Collections.emptySortedMap();
     }

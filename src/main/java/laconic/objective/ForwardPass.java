@@ -6,7 +6,7 @@ import laconic.math.Vectors;
 /** Computes a neural network's forward pass on a block of samples, and holds every layer's outputs in reused buffers. */
 final class ForwardPass {
 
-    /** The most samples that are seen at once: their outputs stay in a processor's second cache. */
+    /** The most samples of a block. Their outputs fit in the L2 cache. */
     private static final int BLOCK = 64;
 
     /** [layer][input, the bias last][output]. */
@@ -29,21 +29,21 @@ final class ForwardPass {
         return outputs;
     }
 
-    /** These samples in their order, in parts that can be seen at once. */
+    /** Splits these samples, in their order, into blocks. */
     static int[][] blocks(int[] samples) {
         int[][] blocks = new int[(samples.length + BLOCK - 1) / BLOCK][];
         Arrays.setAll(blocks, b -> Arrays.copyOfRange(samples, b * BLOCK, Math.min(samples.length, (b + 1) * BLOCK)));
         return blocks;
     }
 
-    /** The samples 0 … count − 1 in parts that can be seen at once. */
+    /** Splits the samples 0 … count − 1 into blocks. */
     static int[][] blocks(int count) {
         int[] samples = new int[count];
         Arrays.setAll(samples, j -> j);
         return blocks(samples);
     }
 
-    /** Takes the parameters x, which count until the next call. */
+    /** Loads the parameters x, which are used until the next call. */
     void load(double[] x) {
         NetworkShape.unpack(x, weights);
     }
@@ -71,7 +71,7 @@ final class ForwardPass {
         return outputs[last];
     }
 
-    /** What the block that was seen last has given layer l, from 1, as inputs. */
+    /** The inputs of layer l, counted from 1, for the last block of samples. */
     double[][] below(int l, int[] block) {
         return Arrays.copyOf(outputs[l - 1], block.length);
     }

@@ -89,7 +89,7 @@ public enum Loss {
         return sigmoid(t, StrictMath.exp(-Math.abs(t)));
     }
 
-    /** With exp(−|t|) known. */
+    /** The sigmoid of t, given {@code small} = exp(−|t|). */
     static double sigmoid(double t, double small) {
         return (t >= 0 ? 1 : small) / (1 + small);
     }

@@ -16,7 +16,7 @@ final class MeanEstimation implements TwiceDifferentiable {
     private static final long FIELD = (1L << BITS) - 1;
     private static final double UNIT = 0x1p-16;
     private static final double MIDDLE = 1.5 * FIELD;
-    /** 2^52, whose lowest bits as a double count ones. */
+    /** 2^52. Doubles of this size are spaced by 1, so their low bits hold an integer. */
     private static final double ONES = 0x1p52;
 
     private static final long ONES_BITS = Double.doubleToRawLongBits(ONES);
@@ -41,7 +41,7 @@ final class MeanEstimation implements TwiceDifferentiable {
         c = new double[drawn.length];
     }
 
-    /** Entries {@code from} … {@code from + n - 1} of c_i to {@link #c}; a cast of the sums would take longer than all else. */
+    /** Draws the entries {@code from} … {@code from + n - 1} of c_i into {@link #c}. It avoids a cast, which would be the slowest step. */
     private void center(int from, int n) {
         draw.integers(from, n, drawn);
         for (int j = 0; j < n; j++) {

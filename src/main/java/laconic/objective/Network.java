@@ -157,7 +157,7 @@ public sealed class Network implements Objective permits SoftmaxRegression {
         return losses;
     }
 
-    /** Adds the slopes of the samples that {@link #losses} has just seen. */
+    /** Adds the gradients of the block of samples for which {@link #losses} was just called. */
     private void backward(int[] block) {
         int last = deltas.length - 1;
         for (int k = 0; k < block.length; k++) {

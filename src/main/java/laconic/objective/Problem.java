@@ -19,7 +19,7 @@ import laconic.math.Vectors;
 public final class Problem {
     private final String type;
     private final List<Objective> locals;
-    /** Null where all nodes count alike. */
+    /** The nodes' weights; null if they are equal. */
     private final double[] weights;
 
     private final List<Objective> terms;
@@ -63,7 +63,7 @@ public final class Problem {
         return from(type, locals, new StartVector(start));
     }
 
-    /** The same with a start that need not be an array. */
+    /** Like {@link #of}, with a start that need not be an array. */
     public static Problem from(String type, List<? extends Objective> locals, StartVector start) {
         return new Problem(type, List.copyOf(locals), null, new StartVector[] {start}, null, Data.NONE);
     }
@@ -101,7 +101,7 @@ public final class Problem {
         return new Problem(type, locals, byRows, starts, accuracy, data);
     }
 
-    /** What node i counts in f, 1 on average. */
+    /** The weight of node i in f; 1 on average. */
     public double weight(int i) {
         return weights == null ? 1 : weights[i];
     }
@@ -127,7 +127,7 @@ public final class Problem {
      *
      * @param labels of the classes, in their order
      * @param features their names, in the order of the model's inputs; empty where they have none
-     * @param notes in sentences, what makes training slow or its result mean little
+     * @param notes warnings about the data, one sentence each: what makes training slow, or its result meaningless
      */
     public Problem ofData(List<String> labels, List<String> features, List<String> notes) {
         return new Problem(
@@ -244,7 +244,7 @@ public final class Problem {
                 terms.stream().map(f -> ((TwiceDifferentiable) f).hessian(x)).toList()));
     }
 
-    /** L, L_i, μ and their kin, computed when first asked for. */
+    /** The constants L, L_i, μ and others, computed at the first call. */
     public Constants constants() {
         return constants;
     }
@@ -264,7 +264,7 @@ public final class Problem {
         return data.features;
     }
 
-    /** What in the data makes training slow or its result mean little, in sentences. */
+    /** Warnings about the data, one sentence each: what makes training slow, or its result meaningless. */
     public List<String> cautions() {
         return data.cautions;
     }

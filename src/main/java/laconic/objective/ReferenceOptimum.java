@@ -102,9 +102,8 @@ public record ReferenceOptimum(double value, double[] x, double gradientNorm, St
     }
 
     /**
-     * Halves the step until f, or the gradient's norm, falls by its due share (the second test still speaks when
-     * changes of f drown in rounding); fills {@code at} and {@code gradient} and returns f there, NaN when no step will
-     * do.
+     * A line search: halves the step until f, or the gradient's norm, falls enough. The second test still works when changes of f are lost
+     * in rounding. Fills {@code at} and {@code gradient}, and returns f there; NaN if no step succeeds.
      */
     private static double search(
             Problem problem,

@@ -27,7 +27,7 @@ public sealed interface Rows permits DenseRows, SparseRows {
     /** The given rows, copied, in the given order. */
     Rows select(int[] rows);
 
-    /** @deprecated the same for many rows is faster */
+    /** @deprecated the overload for many rows is faster */
     @Deprecated
     default void addProduct(int row, double[][] matrix, double[] into) {
         addProduct(new int[] {row}, matrix, new double[][] {into});

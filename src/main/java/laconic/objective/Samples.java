@@ -5,7 +5,7 @@ import laconic.math.SeededRandomness;
 import laconic.math.Vectors;
 
 /**
- * An immutable data set of feature rows and labels, for one node or for all. Immutable.
+ * An immutable data set of feature rows and labels, for one node or for all.
  *
  * @param rows the features, m × d
  * @param labels m finite labels, as the source gives them

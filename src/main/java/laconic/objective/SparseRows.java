@@ -100,7 +100,7 @@ public record SparseRows(int dimension, int[] start, int[] column, double[] valu
         }
     }
 
-    /** Four rows from the k-th on: what they have in one column is added in one pass, and a zero where one has nothing. */
+    /** Adds four rows from the k-th on, column by column in one pass. A row without an entry in a column adds zero. */
     private void addTransposedProduct(int[] rows, int k, double[][] v, double[][] into) {
         int a = start[rows[k]];
         int b = start[rows[k + 1]];
@@ -128,7 +128,7 @@ public record SparseRows(int dimension, int[] start, int[] column, double[] valu
         }
     }
 
-    /** The column of entry p, beyond all others behind the row's end. */
+    /** The column of entry p; larger than every column if p is behind the row's end. */
     private int column(int p, int row) {
         return p < start[row + 1] ? column[p] : Integer.MAX_VALUE;
     }
