@@ -82,7 +82,7 @@ final class ChannelSession {
         begin.put("split", setup.split().name().toLowerCase(Locale.ROOT).replace('_', '-'));
         begin.put("steps", setup.steps());
         begin.put("vectors", file.toString());
-        if (setup.alpha() != null) { // An attached process with an older Python package does not know it.
+        if (setup.alpha() != null) { // An attached process with an older Python package does not know this field.
             begin.put("alpha", setup.alpha());
         }
         JsonNode begun = ask(begin, JsonChannel.NO_BYTES);

@@ -27,7 +27,7 @@ final class ChildProcesses implements ProcessSource {
     private static final int LINES = 10;
     private static final int LINES_BYTES = 1 << 13;
     private static final long EXIT_GRACE_SECONDS = 10;
-    /** Counts of polls, each of {@link #EXIT_GRACE_SECONDS}: an hour at most, and two minutes without activity. */
+    /** Limits in polls of {@link #EXIT_GRACE_SECONDS} each: an hour in all, and two minutes without activity. */
     private static final int EXIT_POLLS_MAX = 360;
 
     private static final int IDLE_POLLS_MAX = 12;

@@ -8,7 +8,7 @@ import java.util.Map;
 /** Thread-safe map of what training loops gather, by key. Of the keys that a single round uses, only the newest are retained. */
 final class KeyedValues<T> {
 
-    /** A worker is at most one gather ahead of those that wait for it. */
+    /** So few keys suffice, because a worker is at most one gather ahead of those that wait for it. */
     private static final int RETAINED = 8;
 
     private final Map<String, T> values = new HashMap<>();

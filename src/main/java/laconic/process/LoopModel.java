@@ -19,7 +19,7 @@ final class LoopModel extends WorkerModel<LoopModel.Result> {
 
     private static final float[] NONE = {};
 
-    /** The vector has the displacement until the next request. If that is of the same step, the displacement is copied here first. */
+    /** The location of a displacement. It stays in the vector, and is copied here before another request of the same step. */
     static final class Result {
         private Oracle.Gradient copy;
     }
@@ -27,7 +27,7 @@ final class LoopModel extends WorkerModel<LoopModel.Result> {
     private final LocalStepPlan plan;
     private final LoopVector vector;
     private boolean checkpointed;
-    /** Null unless the worker is returning in the background. */
+    /** The result of {@link TrainingLoop#prepareReturn}; null unless the worker is returning in the background. */
     private CompletableFuture<Void> prepared;
 
     LoopModel(ModelProcesses processes, ScriptEvaluator evaluator, int worker, LocalStepPlan plan) {

@@ -52,7 +52,7 @@ final class LoopVector {
     /**
      * A span for which x − c is held, until x′ is known.
      *
-     * @param detached has the values if the loop owned the vector when they were due; else null, and the vector has them
+     * @param detached the values, if the loop owned the vector when they had to be written; else null, and the vector has them
      */
     private record Held(Span span, Numbers detached) {}
 
@@ -63,7 +63,7 @@ final class LoopVector {
     private final Path besideProcess;
     private final Kernels kernels;
 
-    /** By their first coordinates. They do not overlap. */
+    /** The held spans by their first coordinates. They do not overlap. */
     private final TreeMap<Integer, Held> held = new TreeMap<>();
 
     private List<Span> reported = List.of();
@@ -85,7 +85,7 @@ final class LoopVector {
         kernels = Kernels.of(dimension);
     }
 
-    /** Makes the file at the first call. */
+    /** The mapped vector. The first call creates its file. */
     synchronized SharedMemory memory() {
         if (memory == null) {
             long bytes = (long) precision.bytes() * dimension;

@@ -12,7 +12,7 @@ import laconic.store.TemporaryFolder;
 /** The checks of {@code laconic doctor} that need no Python: Java, shared memory and free memory. */
 public final class MachineChecks {
 
-    /** About what this JVM and one process with PyTorch take for the smallest model. */
+    /** Roughly the memory that this JVM and one PyTorch process need for the smallest model. */
     private static final long MEMORY_MIN = 1L << 30;
 
     private static final Path MEMINFO = Path.of("/proc/meminfo");
@@ -49,8 +49,8 @@ public final class MachineChecks {
     }
 
     /**
-     * @param meminfo the lines of Linux's file, which counts caches as available; empty on another system
-     * @param total of this machine, or the limit of this container
+     * @param meminfo the lines of {@code /proc/meminfo}, which counts caches as available; empty on another system
+     * @param total the machine's memory, or the container's limit
      */
     static Check memory(List<String> meminfo, long total) {
         long free = meminfo.stream()

@@ -47,7 +47,7 @@ public final class ModelProcess implements AutoCloseable {
 
     private static final int RESTARTS = 3;
 
-    /** After so long a caller asks another worker for its moments. */
+    /** A caller waits this long for a piece of a worker's optimizer moments, and then asks another worker. */
     private static final long PIECE_SECONDS = 60;
 
     private static final Logger LOG = LoggerFactory.getLogger("laconic.process");
@@ -143,7 +143,7 @@ public final class ModelProcess implements AutoCloseable {
 
     /** Makes a training loop save its state beside the run's checkpoint. */
     CompletableFuture<Void> saveState() {
-        // The node waits for this, and a script that prepares its return waits for the node.
+        // Avoids a deadlock: the node waits for the save, and a script that prepares its return waits for the node.
         return published.isAway() ? CompletableFuture.completedFuture(null) : withSession(ChannelSession::saveState);
     }
 

@@ -234,7 +234,7 @@ public final class ModelProcesses implements AutoCloseable {
         last = x;
     }
 
-    /** The most processes that {@code here} workers use in this JVM. */
+    /** The most processes that {@code localWorkers} workers use in this JVM. */
     public int count(int localWorkers) {
         ModelDescription model = first.begun().join();
         return model.loop()

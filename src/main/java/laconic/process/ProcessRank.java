@@ -46,7 +46,7 @@ record ProcessRank(int number, int processes, int group) {
     /** The variable that shows each process of the group one accelerator; empty if the machine has none. */
     private Map<String, String> accelerators(Map<String, String> given, Path devices) {
         String name = given.containsKey(HIP) || given.containsKey(ROCR) && !given.containsKey(CUDA) ? HIP : CUDA;
-        // Both runtimes count the devices that they may use from 0, whatever their files or ROCm's own list call them.
+        // CUDA and ROCm number the usable devices from 0, whatever the device files or ROCm's own list call them.
         List<String> accelerators = given.containsKey(name)
                 ? names(given.get(name))
                 : numbers(name.equals(HIP) ? names(given.get(ROCR)).size() : nvidiaDevices(devices));
@@ -64,8 +64,8 @@ record ProcessRank(int number, int processes, int group) {
     /**
      * The environment of a training loop, which divides the cores anew once it knows all workers of its machine.
      *
-     * @param workers of the whole run. Several workers see one accelerator for each process, even if each is alone on its machine: a
-     *     trainer multiplies its batch size by the accelerators that it sees
+     * @param workers the number in the whole run. With several workers each process sees only one accelerator, even if it is alone on its
+     *     machine: a trainer multiplies its batch size by the accelerators that it sees
      */
     Map<String, String> loopEnvironment(int workers) {
         return loopEnvironment(workers, System.getenv(), Path.of("/dev"));

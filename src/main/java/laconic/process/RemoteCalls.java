@@ -202,7 +202,7 @@ public final class RemoteCalls {
         boolean repeated = known != null;
         if (!repeated) {
             String kind = call.topic().split(" ")[0];
-            // A caller has one call of a kind at a time, and an old result may be large.
+            // Drops earlier results, which may be large. A caller has only one call of a kind open at a time.
             incoming.entrySet()
                     .removeIf(each -> each.getKey().node == caller.node
                             && each.getKey().id - caller.id < 0

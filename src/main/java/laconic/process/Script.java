@@ -117,7 +117,7 @@ public record Script(
         List<String> command = new ArrayList<>(python);
         String rank = environment.get(RANK);
         if (rank != null) {
-            // A file, because the command need not be Python itself: it may be a profiler, or uv run.
+            // The launcher is a file, because the command need not be Python itself: it may be a profiler, or uv run.
             Path launcher = socket.resolveSibling(LAUNCHER);
             command.add(Files.writeString(launcher, "from laconic.launch import main\nmain()\n")
                     .toString());
@@ -137,7 +137,7 @@ public record Script(
         variables.remove("LACONIC_TOKEN"); // Libraries such as experiment trackers record a script's environment.
         variables.putAll(environment);
         variables.put("LACONIC_SOCKET", socket.toString());
-        variables.put("PYTHONUNBUFFERED", "1"); // or a killed process's last output would be lost
+        variables.put("PYTHONUNBUFFERED", "1"); // Otherwise a killed process's last output is lost.
         variables.merge("PYTHONPATH", packages(), (others, ours) -> ours + File.pathSeparator + others);
         return builder.start();
     }

@@ -32,7 +32,7 @@ public record Scripts(
         return new Scripts(python, directory, closed, output, numbers, replacement);
     }
 
-    /** A copy for a machine whose own command has a say in what runs. */
+    /** A copy that passes each script through {@code named}, so that this machine's own command can replace it. */
     public Scripts replacing(UnaryOperator<Script> named) {
         return new Scripts(python, directory, closed, output, workers, named);
     }

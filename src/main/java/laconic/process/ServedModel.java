@@ -77,7 +77,7 @@ public final class ServedModel extends WorkerModel<ServedModel.Result> {
     }
 
     private static boolean isFinite(float[] vector, int from, int to) {
-        int carry = 0; // The largest exponent overflows into the sign.
+        int carry = 0; // The exponent of an infinity or NaN carries into the sign bit.
         for (int j = from; j < to; j++) {
             carry |= (Float.floatToRawIntBits(vector[j]) & Integer.MAX_VALUE) + (1 << 23);
         }

@@ -34,7 +34,7 @@ final class ServingProcesses implements ModelProcesses.Backend {
         this.maxProcesses = maxProcesses;
         model = first.begun().join();
         serving.add(first);
-        if (maxProcesses > 1) { // From the first answer on, because sums depend on the number of threads.
+        if (maxProcesses > 1) { // Before the first request, because sums depend on the number of threads.
             first.limitThreads(new ProcessRank(0, maxProcesses).threads());
         }
     }

@@ -20,13 +20,13 @@ public record TimeSpent(long rounds, double train, double waiting, double exchan
 
     public static final TimeSpent NONE = new TimeSpent(0, 0, 0, 0, Map.of());
 
-    /** In the status at the hub: the seconds of {@link #waiting} for which the loop was held to a slower worker's pace. They are summed. */
+    /** The status key, at the hub, for the summed seconds of {@link #waiting} in which a loop waited for a slower worker. */
     public static final String HELD = "held";
 
-    /** Summed over the rounds. The mean loss is {@code loss_sum / loss_steps}. */
+    /** The status keys that are summed over the rounds. The mean loss is {@code loss_sum / loss_steps}. */
     private static final List<String> SUMS = List.of("steps", "samples", "tokens", "loss_sum", "loss_steps");
 
-    /** Only the latest value counts. */
+    /** The status keys of which only the latest value counts. */
     private static final List<String> NEWEST = List.of("step", "epoch", "done", "validation_loss");
 
     private static final List<String> KEYS =

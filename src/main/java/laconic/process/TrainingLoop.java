@@ -134,7 +134,7 @@ public final class TrainingLoop implements RoundSettings.Worker {
 
     /**
      * Does the slow part of a return while the others train: starts the script, fetches x⁰, reads the saved state, and copies another
-     * worker's optimizer moments if the own are missing or old. A live trainer that has missed more than a turn is started anew. Call it
+     * worker's optimizer moments if its own are missing or old. A live trainer that has missed more than a turn is started anew. Call it
      * after {@link #joinRun}, and again after each longer absence. No other worker waits for this loop until its next request for steps.
      *
      * @param round the run's present round
@@ -236,7 +236,7 @@ public final class TrainingLoop implements RoundSettings.Worker {
         published.addNotice(Report.Script.Kind.CHOICE, choice);
     }
 
-    /** Removes and returns what the loop has posted of its step with its last report; null for nothing. */
+    /** Removes and returns the step count that the loop has posted for the hub with its last report; null for none. */
     public byte[] takePost() {
         return published.takePost();
     }
@@ -276,7 +276,7 @@ public final class TrainingLoop implements RoundSettings.Worker {
      * The mean for a request, {@code look} or {@code export}. Loops do not publish large buffers in every round. If the request needs
      * these, they are fetched from the scripts, which answer at the end of their rounds.
      *
-     * @param mean of what the loops have published
+     * @param mean the mean of the buffers that the loops have published
      */
     CompletableFuture<byte[]> completed(byte[] mean, long round, String request) {
         return BufferMean.lacksTensorsFor(request, mean)

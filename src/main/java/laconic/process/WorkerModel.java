@@ -23,7 +23,7 @@ import laconic.process.vector.Parameters;
  * <p>The trained vector is z = x − x⁰. So every vector starts at zero, and a node without a process need not know the initial model x⁰.
  * With local steps, the gradient is their displacement.
  *
- * @param <R> where a request's result is
+ * @param <R> the type that holds a request's result
  */
 public abstract sealed class WorkerModel<R> implements Gradients, AsyncEvaluator permits ServedModel, LoopModel {
 
@@ -70,23 +70,23 @@ public abstract sealed class WorkerModel<R> implements Gradients, AsyncEvaluator
     abstract Answer<R> ask(long round, RequestParameters x, Ranges z, R spare, List<Answer<R>> earlier);
 
     /**
-     * Takes an answer that has arrived, and returns its gradient.
+     * Returns the gradient of an answer that has arrived.
      *
      * @param whole whether the gradient is read in one piece. Only reading then has to check that it is finite
      */
     abstract Oracle.Gradient accept(Answer<R> answer, boolean whole);
 
-    /** The step no longer wants an answer, which may still be pending. */
+    /** Called when the step no longer needs an answer, which may still be pending. */
     void drop(Answer<R> answer) {
         answer.future.cancel(false);
     }
 
-    /** What must be done before the next request can be made; null for nothing. */
+    /** The work that must finish before the next request; null for none. */
     CompletableFuture<?> obstacle() {
         return null;
     }
 
-    /** Whether the method asks at the worker's replica, which stays as it is during the step and needs no copy. */
+    /** Whether the gradient's point is the worker's replica, which stays unchanged during the step and needs no copy. */
     boolean asksAtReplica() {
         return false;
     }

@@ -26,10 +26,10 @@ public record AutomaticChoice(int steps, int fragments, int bits) {
     /** The share of its training time that a loop may spend on copying and merging. */
     static final double PAUSE_SHARE = 0.06;
 
-    /** A step of waiting for the answer harms training this many times as much as a step of waiting for the turn. */
+    /** A step spent waiting for the answer harms training this many times as much as a step spent waiting to be sent. */
     private static final double DELAY_WEIGHT = 3;
 
-    /** The entries of each slice in the smallest messages. The slowest link carries them at once. */
+    /** The entries of each slice in the smallest messages, whose transfer time is negligible even on the slowest link. */
     private static final int SMALLEST_ENTRIES = 1024;
 
     private static final int STEPS_MAX = 1_000_000;
@@ -79,7 +79,7 @@ public record AutomaticChoice(int steps, int fragments, int bits) {
         return (bits == DENSE ? bits : bits * BlockSigns.OVERHEAD) / fragments;
     }
 
-    /** The steps that an entry waits, weighted by their harm. What a few bits leave unsent waits for further turns. */
+    /** The steps that an update waits, weighted by their harm. With few bits, part of an update waits for later turns. */
     double lateness() {
         return steps * (fragments * (1 + 0.5 / (bits * bits)) + DELAY_WEIGHT);
     }

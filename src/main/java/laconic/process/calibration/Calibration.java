@@ -26,13 +26,13 @@ public final class Calibration implements RoundSettings {
     /** The fewest rounds of a measurement. */
     private static final int ROUNDS = 3;
 
-    /** New settings begin so many rounds after the newest one, so that all workers learn of them in time. */
+    /** New settings begin this many rounds after the newest round, so that all workers learn of them in time. */
     private static final int NOTICE_ROUNDS = 2;
 
     /** The time between two measurements once the run has chosen. */
     private static final long WATCH_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /** Worker k leads after k times so many rounds and nanoseconds without a call from a lower worker. */
+    /** Worker k leads after k times this many rounds and nanoseconds without a call from a lower-numbered worker. */
     private static final int SILENT_ROUNDS = 16;
 
     private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(20);
@@ -41,7 +41,7 @@ public final class Calibration implements RoundSettings {
     private static final int CALL_BYTES = 2 * Long.BYTES + 2 * Integer.BYTES + AutomaticChoice.BYTES;
 
     private final int workers;
-    /** The outer rate is that of so many workers. */
+    /** The number of workers for which the outer rate is computed. */
     private final int workersMin;
 
     private final int sliceLength;
@@ -53,7 +53,7 @@ public final class Calibration implements RoundSettings {
 
     private long newestRound = -1;
 
-    /** Null while this JVM follows. */
+    /** Null unless a worker of this JVM leads. */
     private Chooser chooser;
 
     /** The {@link Chooser#result} of the leader's last call. An empty call asks for it. */

@@ -5,11 +5,12 @@ import java.nio.ByteBuffer;
 /**
  * Decides from one {@link Measurement} after the other which settings a run takes next.
  *
- * <p>The smallest messages show the fixed costs. Larger ones follow, each no larger than the last one proves harmless, until the costs
- * suggest nothing better. That is the choice. If link or step then change for good, the search begins again.
+ * <p>A search starts with the smallest messages, which show the fixed costs. Each further trial has larger messages, but only as large as
+ * the last measurement shows to be safe. The search ends when the costs suggest nothing better. If the link or the step time then changes
+ * for good, a new search begins.
  *
- * <p>A meeting of the workers takes a whole turn, which begins anew when the fragments change. So no search begins during a meeting, and an
- * open search goes on only to get away from small messages.
+ * <p>A meeting of the workers, as in {@code run.average()}, takes a whole turn, and the turn restarts when the fragments change. So no
+ * search begins during a meeting, and an open search continues only to leave the small messages behind.
  */
 final class Chooser {
 
@@ -32,7 +33,7 @@ final class Chooser {
     /** During a meeting a trial must shorten the turn by this factor. */
     private static final double FEWER_FRAGMENTS = 1.5;
 
-    /** The seconds of a step until a worker has taken one. */
+    /** The assumed seconds of a step, until a worker has taken one. */
     private static final double ASSUMED_STEP = 1;
 
     /** A choice is worth a new search, and is announced, if its lateness differs by this factor. */
@@ -164,7 +165,7 @@ final class Chooser {
         return changed ? AutomaticChoice.smallest(now.choice().steps(), sliceLength) : proposal;
     }
 
-    /** The measurement of a choice that the user has yet to learn of; else null. A choice that is much like the last one is none. */
+    /** Takes the measurement of a choice that the user has not been told; null for none, or for one much like the last. */
     Measurement takeNews() {
         if (!hasChosen() || announced != null && isAlike(announced, chosen.choice())) {
             return null;

@@ -12,7 +12,7 @@ import laconic.compress.TopK;
 
 /**
  * Continues a run whose automatic settings release 024cb729 began. Such a run sends Top-k of the whole model, and its members may be of
- * that release. The choice comes from this worker's file, or from another worker. If the run had not chosen yet, a usual choice stands in.
+ * that release. The choice comes from this worker's file, or from another worker. If the run had not chosen yet, a default choice is used.
  */
 public final class EarlierChoice implements RoundSettings {
 
@@ -67,7 +67,7 @@ public final class EarlierChoice implements RoundSettings {
         try {
             adopt(Files.readAllBytes(file));
         } catch (IOException e) {
-            // The other workers are asked.
+            // Without the file, the choice comes from another worker.
         }
     }
 

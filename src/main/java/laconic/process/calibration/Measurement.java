@@ -5,9 +5,9 @@ import java.nio.ByteBuffer;
 /**
  * The seconds that some rounds with one choice took.
  *
- * @param step of the slowest worker; NaN if no worker took a step
+ * @param step the slowest worker's time for a step; NaN if no worker took a step
  * @param exchange from the last worker's report until its answer
- * @param pause for which a loop stopped in a round, to copy and merge
+ * @param pause the time for which a loop stopped in a round, to copy and merge
  * @param meeting whether no worker took a step in its last round, as in {@code run.average()} and at the end
  */
 record Measurement(AutomaticChoice choice, double step, double exchange, double pause, boolean meeting) {

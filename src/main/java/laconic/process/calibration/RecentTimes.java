@@ -81,7 +81,7 @@ final class RecentTimes {
                 .orElse(Double.NaN);
     }
 
-    /** Of the values that are known; the lower one of two. */
+    /** The median of the known values; the lower of two middle values. */
     private static double median(DoubleStream values) {
         double[] known = values.filter(value -> !Double.isNaN(value)).sorted().toArray();
         return known.length == 0 ? Double.NaN : known[(known.length - 1) / 2];

@@ -1,17 +1,17 @@
 package laconic.process.calibration;
 
 /**
- * The seconds that a round takes, as straight lines in the size of its messages.
+ * A linear model of a round's times, in seconds, as functions of the size of its messages.
  *
  * @param step one step of the script
  * @param exchange an exchange of empty messages: latency, headers and Laconic's own work
- * @param exchangePerLoad what an exchange takes more for each unit of {@link AutomaticChoice#load}
- * @param pause for which the loop stops in a round with empty messages
- * @param pausePerModel for which it stops longer to copy and merge the whole model
+ * @param exchangePerLoad the extra time of an exchange for each unit of {@link AutomaticChoice#load}
+ * @param pause the loop's pause in a round with empty messages
+ * @param pausePerModel the extra pause to copy and merge the whole model
  */
 public record RoundCosts(double step, double exchange, double exchangePerLoad, double pause, double pausePerModel) {
 
-    /** The lines through two measurements. The first has the smaller messages. */
+    /** Fits the model to two measurements. The first has the smaller messages. */
     static RoundCosts through(Measurement small, Measurement large, double step) {
         double perLoad = slope(
                 large.exchange() - small.exchange(),

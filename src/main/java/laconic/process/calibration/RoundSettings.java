@@ -16,13 +16,13 @@ public interface RoundSettings {
     /**
      * The seconds of one worker's round.
      *
-     * @param trained for all its steps
-     * @param pause for which the loop stopped to copy and merge
+     * @param trained the time of all the round's steps
+     * @param pause the time for which the loop stopped to copy and merge
      * @param exchange from the loop's report until the next model arrived
      */
     record Times(long round, int steps, double trained, double pause, double exchange) {}
 
-    /** What a worker offers its settings. */
+    /** The operations of a worker that the settings need. */
     interface Worker {
 
         int number();

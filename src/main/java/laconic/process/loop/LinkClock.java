@@ -15,7 +15,7 @@ import laconic.process.TimeSpent;
  */
 final class LinkClock {
 
-    /** Bounds the records, which nothing collects in virtual time. */
+    /** Bounds the number of recorded rounds, because nothing collects the records in virtual time. */
     private static final int ROUNDS_MAX = 2048;
 
     private static final int SUM_BYTES = 2 * Integer.BYTES + 2 * Long.BYTES;
@@ -84,7 +84,7 @@ final class LinkClock {
     /**
      * The result of {@link TimeMeter#SPENT}: the loop's time, {@link #newest}, {@link #takeBefore}, and the bits sent.
      *
-     * @param call the words of the call. A hub of an earlier release does not ask for the bits
+     * @param call the call's arguments. A hub of an earlier release does not ask for the bits
      */
     byte[] answer(TimeSpent spent, String... call) {
         Map<Integer, Sum> sums = takeBefore(Long.parseLong(call[1]));

@@ -78,7 +78,7 @@ public final class LoopNode extends NodeWrapper {
         return newestModel(after, rounds).thenApply(this::offer);
     }
 
-    /** The host waits for the reply itself. A wait for the script alone may end before the reply is ready to be sent. */
+    /** Ends the script. The host waits for the reply itself: a wait for the script alone may end before the reply is ready. */
     private CompletableFuture<byte[]> end(long rounds, boolean fromReplica) {
         CompletableFuture<Parameters> model = finalModel(rounds, fromReplica);
         CompletableFuture<byte[]> reply = model.thenCompose(x -> end(x, rounds));
@@ -195,7 +195,7 @@ public final class LoopNode extends NodeWrapper {
         calls.flush(out);
     }
 
-    /** One call at a time, so a slow link gets only the newest step. */
+    /** Posts the loop's step to the hub. Only one call is open at a time, so a slow link carries only the newest step. */
     private void postStep() {
         byte[] post = posting ? null : loop.takePost();
         if (post != null) {

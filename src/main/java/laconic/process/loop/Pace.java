@@ -14,8 +14,9 @@ import java.util.stream.IntStream;
 import laconic.node.Report;
 
 /**
- * Collects at the hub the steps that loops with {@code delay = auto} post, and tells each loop of the slowest other one. A loop that is
- * ahead then waits, as {@code _loop/level.py} decides. Says once of a worker that it sets the pace.
+ * Keeps loops with {@code delay = auto} at the slowest worker's pace. The hub collects the steps that the loops post, and tells each loop
+ * of the slowest other one. A loop that is ahead then waits, as {@code _loop/level.py} decides. A worker that sets the pace is announced
+ * once.
  */
 final class Pace {
 
@@ -26,10 +27,10 @@ final class Pace {
      */
     static final String POST = "level";
 
-    /** A worker whose post is so many rounds old is lost or misses rounds. */
+    /** A worker whose last post is this many rounds old is lost, or misses rounds. */
     private static final int AGE_ROUNDS = 6;
 
-    /** A worker sets the pace if the others wait for it for {@link #SHARE} of two such windows in a row. One may be a late start. */
+    /** A worker sets the pace if others wait for it for {@link #SHARE} of two such windows in a row. One window may be a late start. */
     private static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(4);
 
     private static final double SHARE = 0.1;
@@ -39,7 +40,7 @@ final class Pace {
         private final int number;
         private String host = "";
         private long round;
-        /** Negative if nobody waits for this worker. */
+        /** The worker's last posted step; negative if nobody waits for this worker. */
         private long step = -1;
 
         private long taken;
@@ -52,7 +53,7 @@ final class Pace {
         /** The seconds of this window for which the others have waited for this worker. */
         private double cost;
 
-        /** The cost's share of the last window. The larger share of two is announced, because a restart may stall a window. */
+        /** {@link #cost} as a share of the last window. The larger of two shares is announced: a restart may stall a window. */
         private double lastShare;
 
         private boolean isAnnounced;
@@ -101,7 +102,7 @@ final class Pace {
 
     private static void record(Worker worker, JsonNode post) {
         double held = post.path("held").asDouble();
-        double added = Math.max(0, held - worker.held); // A new process begins at 0.
+        double added = Math.max(0, held - worker.held); // A new process counts from 0 again.
         worker.held = held;
         worker.unmeteredHeld += added;
         if (worker.awaited != null) {

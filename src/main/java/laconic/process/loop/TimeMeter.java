@@ -60,7 +60,7 @@ final class TimeMeter {
     /** The poll interval is the run's age divided by this. Reports get rarer, because the server stores them. */
     private static final int POLLS = 200;
 
-    /** The round trip is the shortest of so many calls, because a call may queue behind the model's messages. */
+    /** The round trip is the shortest of this many calls, because a call may queue behind the model's messages. */
     private static final int ROUND_TRIPS = 12;
 
     private static final class Worker {
@@ -70,9 +70,9 @@ final class TimeMeter {
         private Map<Integer, LinkClock.Sum> links = Map.of();
         /** The time in transit of an uplink and a downlink. */
         private double linkSeconds = Double.NaN;
-        /** Sent since the last window; NaN if the worker runs an earlier release. */
+        /** The bits sent since the last window; NaN if the worker runs an earlier release. */
         private double bits;
-        /** Sent in the window of {@link #reported}. */
+        /** The bits sent in the window of {@link #reported}. */
         private double reportedBits;
         /** The nanoseconds of the latest calls. */
         private final Deque<Long> roundTrips = new ArrayDeque<>();

@@ -5,7 +5,7 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A vector of float32 or float64 numbers, on the heap or in a mapped file. The arrays of a copy must have the vector's type. */
+/** A vector of float32 or float64 numbers, on the heap or in a mapped file. Arrays copied to or from it must have the same type. */
 public sealed class Numbers permits SharedMemory {
 
     /** Numbers in one buffer. A buffer holds at most 2 GB. */
@@ -13,7 +13,7 @@ public sealed class Numbers permits SharedMemory {
 
     private final List<ByteBuffer> buffers = new ArrayList<>();
 
-    /** So many zeros on the heap. */
+    /** A vector of {@code count} zeros on the heap. */
     public static Numbers zeros(int count, Precision precision) {
         Numbers zeros = new Numbers();
         for (long at = 0; at < count; at += BUFFER) {

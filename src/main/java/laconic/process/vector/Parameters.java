@@ -10,7 +10,7 @@ public interface Parameters {
     /** Writes the coordinates {@code from} … {@code from + count} − 1 to {@code into}, from {@code at} on. */
     void read(int from, int count, float[] into, int at);
 
-    /** The same without rounding. */
+    /** Reads the coordinates as float64, without rounding. */
     default void read(int from, int count, double[] into, int at) {
         float[] narrow = new float[count];
         read(from, count, narrow, 0);

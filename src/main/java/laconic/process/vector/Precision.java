@@ -83,7 +83,7 @@ public enum Precision {
 
         @Override
         public void round(Kernels kernels, ScratchBlock block, int count) {
-            // The values are those of wide.
+            // The values are already in block.wide.
         }
 
         @Override

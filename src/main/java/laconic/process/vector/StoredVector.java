@@ -22,7 +22,7 @@ public final class StoredVector {
 
     private final Precision precision;
 
-    /** Null if the vector is in the file. */
+    /** The vector's bytes on the heap; null if the vector is in the file. */
     private final ByteBuffer small;
 
     private final OpenFile file;
@@ -75,7 +75,7 @@ public final class StoredVector {
         }
     }
 
-    /** Valid until this thread's next call. */
+    /** A buffer with these coordinates, which is valid until this thread's next call. */
     private ByteBuffer block(int from, int count) {
         int size = precision.bytes();
         if (small != null) {
