@@ -8,7 +8,7 @@ public sealed interface CatchUp {
     /** The version that the reader has afterwards. */
     long version();
 
-    /** Bits of its payloads and states, headers excluded. */
+    /** The bits of the payloads and states in this update, without headers. */
     long bits();
 
     /** The increments after version {@code from}, oldest first; empty where the reader lacks nothing. */
@@ -24,7 +24,7 @@ public sealed interface CatchUp {
             return bits(increments.size());
         }
 
-        /** Bits of the newest increments alone. */
+        /** The bits of the last {@code newest} increments. */
         public long bits(int newest) {
             long bits = 0;
             for (int k = increments.size() - newest; k < increments.size(); k++) {
@@ -39,7 +39,7 @@ public sealed interface CatchUp {
      * instead.
      *
      * @param state shape (d)
-     * @param newest the increment to fold into it; null where {@code state} is the state at {@code version} itself
+     * @param newest the increment to apply to {@code state}; null if {@code state} is already at {@code version}
      * @param float32 whether the state travels as float32, which holds all its digits
      */
     record Snapshot(long version, double[] state, Increment newest, boolean float32) implements CatchUp {

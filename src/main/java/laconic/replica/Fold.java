@@ -9,7 +9,7 @@ import laconic.math.Vectors;
 public interface Fold {
 
     /**
-     * Moves the state.
+     * Applies an increment to the state.
      *
      * @param state the shared vector, shape (d), changed in place
      * @param payload the increment
@@ -17,12 +17,12 @@ public interface Fold {
      */
     void move(double[] state, Payload payload, long version);
 
-    /** Whether this only adds: coordinates that {@link Payload#touched} does not name stay as they are. */
+    /** Whether the fold only adds, so that coordinates outside {@link Payload#touched} stay as they are. */
     default boolean adds() {
         return false;
     }
 
-    /** Whether an increment is the new state, whatever the one before was. */
+    /** Whether each increment replaces the whole state. */
     default boolean replaces() {
         return false;
     }
@@ -40,7 +40,7 @@ public interface Fold {
         return add(version -> rate);
     }
 
-    /** state += rate · payload with the rate of the version. */
+    /** state += rate · payload, where the rate depends on the state's version. */
     static Fold add(LongToDoubleFunction rate) {
         return new Add(rate, false);
     }
@@ -50,7 +50,7 @@ public interface Fold {
         return new Add(version -> version == 0 ? 1 : rate, true);
     }
 
-    /** state += rate · payload with the rate of the version. */
+    /** state += rate · payload, where the rate depends on the state's version. */
     record Add(LongToDoubleFunction rate, boolean startsWhole) implements Fold {
 
         @Override

@@ -7,8 +7,8 @@ import laconic.coding.StateWriter;
 /**
  * One compressed update of a replicated vector, as it is sent: its round and its bytes.
  *
- * @param round the round of the paper's box in which it was written, which addresses its random choices
- * @param bytes the encoded payload; nobody writes to them
+ * @param round the algorithm's round in which the increment was written; it selects the random numbers
+ * @param bytes the encoded payload, which must not be modified
  */
 public record Increment(long round, byte[] bytes) {
 

@@ -10,7 +10,7 @@ import laconic.coding.StateWriter;
  */
 public final class Local {
 
-    /** An array in which the ranges of a model take turns. */
+    /** A scratch array that the locals of all ranges of a model use, one after the other. */
     public static final class Shared {
         private double[] array;
 
@@ -20,7 +20,7 @@ public final class Local {
     }
 
     private double[] now;
-    /** Null until it is needed, and while it is {@link #shared}. */
+    /** The value after this step. Null until it is needed, and while {@link #shared} takes its place. */
     private double[] next;
 
     private boolean written;
@@ -28,27 +28,27 @@ public final class Local {
     private Shared shared;
     private Runnable redo;
 
-    /** @param start to be copied, shape (d) */
+    /** @param start the initial value, shape (d); it is copied */
     public Local(double[] start) {
         now = start.clone();
     }
 
     /**
-     * Saves the second vector: steps write their value to an array that others overwrite.
+     * Saves memory: steps write the next value to a shared array, which other ranges then overwrite.
      *
-     * @param again makes the last step write it again, with the same bits
+     * @param again repeats the last step, so that it writes the same next value again
      */
     public void share(Shared array, Runnable again) {
         shared = array;
         redo = again;
     }
 
-    /** The value that counts, shape (d); not to be written to. */
+    /** The committed value, shape (d); read only. */
     public double[] now() {
         return now;
     }
 
-    /** Whether a step that counted has given the value: not at the start, nor after its process was lost. */
+    /** Whether a committed step has set the value. False at the start, and after the worker's process was lost. */
     public boolean known() {
         return known;
     }
@@ -80,7 +80,7 @@ public final class Local {
         }
     }
 
-    /** Takes over what {@link #save} wrote. */
+    /** Restores what {@link #save} wrote. */
     public void load(StateReader in) throws DecodeException {
         known = in.flag();
         in.vector(now);
@@ -91,7 +91,7 @@ public final class Local {
         }
     }
 
-    /** Ends the transaction: the step counted, or it never happened. */
+    /** Commits the step's value if the step counts, and else discards it. */
     public void settle(boolean counts) {
         if (counts && written) {
             double[] value = value();

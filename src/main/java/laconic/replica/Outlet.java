@@ -17,10 +17,10 @@ import laconic.math.Randomness;
 public final class Outlet extends WritingReplica {
 
     /**
-     * An increment that can be had again.
+     * An increment that is retained for resending.
      *
-     * @param bits of the increment, at hand when it has long left the processor's caches
-     * @param theoryBits that the papers count for it
+     * @param bits the increment's size, stored here because reading it from the increment would miss the cache
+     * @param theoryBits the increment's size as the papers count it
      */
     private record Retained(Increment increment, long bits, double theoryBits) {}
 
@@ -32,8 +32,8 @@ public final class Outlet extends WritingReplica {
     private CatchUp.Replay replayed;
 
     /**
-     * @param copy which of the stream's copies, or which peer
-     * @param n workers or peers
+     * @param copy the index of the stream's copy, or the peer's number
+     * @param n the number of workers or peers
      * @param minRetained the least number of increments to retain for resending, ≥ 1
      */
     public Outlet(Stream stream, int copy, int n, Randomness randomness, Wire wire, int minRetained) {
@@ -89,7 +89,7 @@ public final class Outlet extends WritingReplica {
         return version() - log.size();
     }
 
-    /** Nobody asks for increments up to a version any more. */
+    /** Drops the retained increments up to a version, which no reader will request any more. */
     public void forget(long version) {
         while (log.size() > version() - version) {
             logBits -= log.removeFirst().bits();
@@ -98,7 +98,7 @@ public final class Outlet extends WritingReplica {
         }
     }
 
-    /** The state has another version from now on; the increments before it cannot be had any more. */
+    /** Gives the state another version, and drops all retained increments. */
     @Override
     public void renumber(long version) {
         super.renumber(version);

@@ -27,7 +27,7 @@ public final class Proposal extends WritingReplica {
         return payload;
     }
 
-    /** The step of a round is over. If it has written nothing, that is its increment. */
+    /** Ends a round's step. If the step has written nothing, an empty increment becomes pending. */
     public void endStep(long round) {
         if (pending == null) {
             append(round, Payload.nothing(stream().width(), draw(round)));
@@ -39,12 +39,12 @@ public final class Proposal extends WritingReplica {
         return pending;
     }
 
-    /** The same, decoded. */
+    /** The decoded form of {@link #pending}. */
     public Payload pendingPayload() {
         return pendingPayload;
     }
 
-    /** Also what waits for its acknowledgement. */
+    /** Also saves the pending increment. */
     @Override
     public void save(StateWriter out) {
         super.save(out);
@@ -61,7 +61,7 @@ public final class Proposal extends WritingReplica {
         pendingPayload = pending == null ? null : decode(pending);
     }
 
-    /** Ends the transaction: the proposal counted, or it never happened. */
+    /** Applies the pending increment if the uplink counted, and else discards it. */
     public void settle(boolean counts) {
         if (counts && pending != null && stream().mode() == Stream.Mode.COMMIT) {
             fold(pending, pendingPayload);

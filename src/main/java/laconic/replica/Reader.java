@@ -15,7 +15,7 @@ public interface Reader {
      */
     void before(Consumer<double[]> consumer);
 
-    /** How many increments count so far. */
+    /** The number of increments that have been applied. */
     long version();
 
     /** The newest increment; null at version 0. */

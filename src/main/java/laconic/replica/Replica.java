@@ -34,9 +34,9 @@ public class Replica implements Reader {
     private final boolean retainsBefore;
 
     private final boolean rounds;
-    /** The coordinates in which that state may differ from the present one; null for all. */
+    /** The coordinates that the newest increment may have changed; null for all. */
     private int[] changed = {};
-    /** The earlier values of these coordinates. */
+    /** The values of {@link #changed} before the newest increment. */
     private double[] before = {};
 
     private Payload newest;
@@ -45,11 +45,11 @@ public class Replica implements Reader {
     private long digest;
     private boolean digestKnown;
 
-    /** For all readers that lack the state. */
+    /** The last result of {@link #sharedSnapshot}, which all readers that lack the state share. */
     private WeakReference<CatchUp.Snapshot> shared = new WeakReference<>(null);
 
     /**
-     * A copy at version 0.
+     * Creates a replica at version 0.
      *
      * @param address the writer's address for random choices, {@link Stream#address}
      */
@@ -88,7 +88,7 @@ public class Replica implements Reader {
         }
     }
 
-    /** Swaps the present and the earlier values. */
+    /** Swaps the present values of the changed coordinates with their earlier values. */
     private void exchange() {
         ParallelPasses.each(changed.length, ParallelPasses.APART, (from, to) -> {
             for (int i = from; i < to; i++) {
@@ -147,7 +147,7 @@ public class Replica implements Reader {
             if (retainsBefore) {
                 saveBefore(touched);
             }
-            if (payload.bits() > 0) { // Else nothing was sent, which is not the same as a state of zeros.
+            if (payload.bits() > 0) { // An empty payload leaves the state as it is, even if the fold replaces.
                 move(payload, touched);
             }
             version++;
@@ -160,8 +160,8 @@ public class Replica implements Reader {
     }
 
     /**
-     * The method has taken the newest increment. A range drops it, unless it belongs to the state. A fragment's few bytes stay, for
-     * {@link Outlet#takeOver}.
+     * Frees a range's newest increment after the method has read it, unless the increment belongs to the state. A fragment's few bytes
+     * stay, for {@link Outlet#takeOver}.
      */
     public final void release() {
         if (stream.isRange()
@@ -177,7 +177,7 @@ public class Replica implements Reader {
         return stream.compressor() instanceof FragmentCompressor ? newestIncrement : null;
     }
 
-    /** Saves the values that are about to change; null for all. */
+    /** Saves the values that are about to change. {@code touched} is null if all may change. */
     private void saveBefore(int[] touched) {
         int length = touched == null ? now.length : touched.length;
         changed = touched;
@@ -217,7 +217,7 @@ public class Replica implements Reader {
         digestKnown = false;
     }
 
-    /** Adds a payload and updates the digest in one pass over the payload's span. A flipped bit shows when its fragment has its turn. */
+    /** Adds a payload and updates the digest in one pass over the span. A flipped bit is detected when its fragment is next sent. */
     private void moveSpan(Payload payload, double rate) {
         Span span = payload.span();
         boolean whole = span.length() == now.length;
@@ -247,12 +247,12 @@ public class Replica implements Reader {
         return new CatchUp.Snapshot(version, state, newestIncrement);
     }
 
-    /** False while a coordinate still has the digits of a wider start. */
+    /** Whether float32 holds every coordinate exactly. Coordinates of a float64 start may not fit until they change. */
     private boolean fitsFloat32() {
         return Arrays.stream(now).allMatch(value -> value == (float) value);
     }
 
-    /** The same for messages: while one of them has it, no further copy is made. */
+    /** Like {@link #snapshot}, but reuses the copy of this version while a message still refers to it. */
     public final CatchUp.Snapshot sharedSnapshot() {
         CatchUp.Snapshot snapshot = shared.get();
         if (snapshot == null || snapshot.version() != version) {

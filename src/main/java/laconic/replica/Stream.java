@@ -7,18 +7,14 @@ import laconic.math.StartVector;
 /**
  * Declares one replicated vector: its writer, its readers, its compressor, and how an increment updates it.
  *
- * @param name the symbol, for messages to people
- * @param way from whom to whom
+ * @param name the vector's symbol, for error messages
  * @param copies how many independent states the writing side has: for {@link Way#DOWN} worker i reads copy {@code i mod copies}, so 1 is a
  *     broadcast and n is a vector per worker; for {@link Way#UP} the number of workers; 1 for EDGE
- * @param mode when an increment counts
  * @param origin the state at version 0, known to both ends without a message; shape (d), or empty in message mode
  * @param width coordinates of an increment: d, but for streams whose fold rebuilds a vector from fewer numbers (CORE)
- * @param fold how an increment moves the state
- * @param compressor what makes increments
- * @param purpose the address of its random choices; streams of one method differ in it
+ * @param purpose selects the compressor's random numbers; the streams of one method must differ in it
  * @param retainsBefore whether a reader may read the state before the newest increment
- * @param range which range of a model it is for; {@link #WHOLE} for a whole model
+ * @param range the index of the model's range that the stream carries; {@link #WHOLE} for a whole model
  */
 public record Stream(
         String name,
@@ -33,7 +29,7 @@ public record Stream(
         boolean retainsBefore,
         int range) {
 
-    /** In place of a range. */
+    /** The {@code range} of a stream that carries a whole model. */
     public static final int WHOLE = -1;
 
     /** From whom to whom increments go. */
@@ -46,7 +42,7 @@ public record Stream(
         EDGE
     }
 
-    /** When an increment counts. */
+    /** When an increment changes the shared state. */
     public enum Mode {
         /** The writer advances at once; a reader that is behind gets a replay or a snapshot. */
         LOG,
@@ -86,7 +82,7 @@ public record Stream(
         return of(name, Way.DOWN, n, start, fold, compressor, Purpose.DOWN);
     }
 
-    /** A vector that a peer shows to its neighbours. */
+    /** A vector that a peer sends to its neighbours. */
     public static Stream edge(String name, double[] start, Fold fold, Compressor compressor) {
         return of(name, Way.EDGE, 1, start, fold, compressor, Purpose.GOSSIP);
     }
@@ -102,7 +98,7 @@ public record Stream(
         return new Stream(name, way, copies, mode, origin, width, rounded, compressor, purpose, retainsBefore, range);
     }
 
-    /** The same stream with its random choices at another address. */
+    /** The same stream, with other random numbers for its compressor. */
     public Stream drawing(Purpose other) {
         return new Stream(name, way, copies, mode, origin, width, fold, compressor, other, retainsBefore, range);
     }

@@ -12,30 +12,30 @@ public interface Writer {
     /** The shared state, shape (d); not to be written to. */
     double[] now();
 
-    /** Whether the newest increment is of this round. Only a server's writers know that. */
+    /** Whether the newest increment was written in this round. Always false except at a server. */
     default boolean hasWritten(long round) {
         return false;
     }
 
-    /** How many increments count so far. */
+    /** The number of increments that have been applied. */
     long version();
 
     /**
      * Compresses delta with the stream's compressor and writes it as the next increment. In commit mode it counts once the
      * server has acknowledged it; a second write before that replaces the first.
      *
-     * @param round the round of the paper's box, which addresses the random choices
+     * @param round the algorithm's round, which selects the random numbers
      * @return the increment as the reader will see it
-     * @throws laconic.compress.NonFiniteException if delta must not travel
+     * @throws laconic.compress.NonFiniteException if a value is infinite, NaN, or too large for the wire type
      */
     Payload write(long round, double[] delta);
 
-    /** The same for a delta that is worked out on the way, to {@code into}. */
+    /** Like {@link #write(long, double[])}, but computes delta while compressing it, and stores it in {@code into}. */
     Payload write(long round, Formula delta, double[] into);
 
     /** Sends the compressed difference x − {@link #now}, as {@link #write} does. The readers' copies move towards x. */
     Payload approach(long round, double[] x);
 
-    /** The same as {@link #write} without compression: dense starts and coin rounds. */
+    /** Like {@link #write} without compression, for dense starts and for rounds in which a coin asks for whole vectors. */
     Payload writeDense(long round, double[] delta);
 }

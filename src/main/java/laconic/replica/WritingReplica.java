@@ -15,8 +15,8 @@ abstract class WritingReplica extends Replica implements Writer {
     private final Supplier<Compressor.Encoder> dense;
 
     /**
-     * @param copy which of the stream's copies, or which worker or peer
-     * @param n workers or peers
+     * @param copy the index of the stream's copy, or the worker's or peer's number
+     * @param n the number of workers or peers
      */
     WritingReplica(Stream stream, int copy, int n, Randomness randomness, Wire wire, boolean retainsBefore) {
         super(stream, stream.address(copy, n), randomness, retainsBefore);
@@ -33,7 +33,7 @@ abstract class WritingReplica extends Replica implements Writer {
         return () -> reused;
     }
 
-    /** Takes the increment of a round; returns it. */
+    /** Applies or holds a round's increment, and returns its payload. */
     abstract Payload append(long round, Payload payload);
 
     @Override
