@@ -105,7 +105,7 @@ public final class Recorder implements Consumer<Report> {
         for (String note : trial.notes()) {
             log(note);
         }
-        if (Double.isNaN(trial.optimum()) && !experiment.hasScript()) { // never known for a script's model
+        if (Double.isNaN(trial.optimum()) && !experiment.hasScript()) { // A script's optimum is never known.
             warnings.add(new Warning("The optimum is not known: " + trial.optimumNote() + "."));
         }
     }
@@ -375,12 +375,12 @@ public final class Recorder implements Consumer<Report> {
                 RunDirectory.read(directory), RunDirectory.progress(directory), directory.resolve("report.html"));
     }
 
-    /** Whether a run that ended as planned is degraded: a node was absent, it has suffered, or the loss rose. Valid once closed. */
+    /** Whether a run that ended as planned is degraded: a node was absent, failures cost work, or the loss rose. Valid once closed. */
     public synchronized boolean isDegraded() {
         return worse || !absent.isEmpty() || !setbacks.suffered().isEmpty();
     }
 
-    /** Valid once closed. */
+    /** What failures have cost the run. Valid once this recorder is closed. */
     public synchronized Setbacks setbacks() {
         return setbacks;
     }

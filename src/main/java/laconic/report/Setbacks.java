@@ -91,7 +91,7 @@ public record Setbacks(List<String> suffered, OptionalDouble rowsTrained) {
                 : OptionalDouble.empty();
     }
 
-    /** Null if the share is not stated. */
+    /** The sentence on the share of rows trained; null if the share is not stated. */
     public String rowsSentence() {
         return rowsTrained.isEmpty()
                 ? null

@@ -87,7 +87,7 @@ public final class Comparison {
     /**
      * Writes a comparison page with a custom head.
      *
-     * @param head as HTML, up to what goes first within {@code main}
+     * @param head the page's HTML up to and including the first content of {@code main}
      * @param plots of the figures in it
      */
     static void write(String title, String head, List<Plot> plots, List<Run> runs, Path file) throws IOException {

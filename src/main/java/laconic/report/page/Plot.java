@@ -32,7 +32,7 @@ public record Plot(String title, Axis x, Axis y, List<Curve> curves) {
     /**
      * Points (x_k, y_k) in the order in which they are joined, and a band around them.
      *
-     * @param low the band's lower end at each point; empty for no band, as {@code high}
+     * @param low the band's lower end at each point; empty for no band, and then {@code high} is empty too
      * @param style null for the default of its index
      */
     public record Curve(String label, double[] x, double[] y, double[] low, double[] high, CurveStyle style) {

@@ -10,7 +10,7 @@ import laconic.node.Column;
  * <p>Metrics that fall by powers of ten ({@link #isGeometric}) use the geometric mean and the interval of the logarithms. So no interval
  * goes below zero, and one seed that lags does not decide alone. All else has the arithmetic mean.
  *
- * @param low NaN for a single number, as {@code high}
+ * @param low the interval's lower end; for a single number, both {@code low} and {@code high} are NaN
  */
 public record SeedMean(double value, double low, double high) {
 

@@ -21,10 +21,10 @@ import laconic.report.page.SeedGroup;
  * Exports a figure for a paper, one metric of several runs against another, as SVG, PDF, CSV or LaTeX.
  *
  * @param y the key of a column, with dashes or underscores
- * @param x likewise
+ * @param x the key of the x axis's column, written like {@code y}
  * @param spread how several seeds are drawn
  * @param legend names and colours of the curves
- * @param width in points of 1/72 inch, as {@code height} and {@code letters}
+ * @param width in points of 1/72 inch, the unit of {@code height} and {@code letters} too
  */
 public record FigureFile(
         String y, String x, SeedSpread spread, Legend legend, double width, double height, double letters) {
