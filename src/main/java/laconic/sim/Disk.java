@@ -33,7 +33,7 @@ final class Disk {
         this.disk = disk;
     }
 
-    /** When everything that was written is durable. */
+    /** The time at which all writes so far are durable. */
     long free() {
         return free;
     }
@@ -47,7 +47,7 @@ final class Disk {
         parts.add(new Part(part.isCheckpoint(), saved, checksum(saved), free));
     }
 
-    /** The power goes. */
+    /** Simulates a power failure, which loses pending writes. */
     void lose(long now, Draw draw) {
         int durable = (int) parts.stream().filter(each -> each.durable <= now).count();
         int surviving = durable + (int) (draw.uniform(LUCK) * (parts.size() - durable + 1));
@@ -83,7 +83,7 @@ final class Disk {
         return k;
     }
 
-    /** Gives a new process what there is; a last record that was not written to its end is cut off. */
+    /** Restores a new process from the durable records. An incomplete last record is cut off. */
     void restore(Node hub) {
         int last = parts.size() - 1;
         if (last >= 0 && checksum(parts.get(last).saved) != parts.get(last).checksum) {

@@ -18,16 +18,16 @@ final class Links {
 
     static final double HEADER_BITS = 8 * 28;
 
-    /** A message that others overtake is late by up to ten latencies, or this. */
+    /** A reordered message is late by up to ten latencies, or by up to this time if that is longer. */
     private static final long LEAST_LATENESS = 10_000_000L;
 
     /** The longest that a transport waits before it sends a packet again (RFC 6298, 2.5). */
     private static final long TIMEOUT_MAX = 60_000_000_000L;
 
-    /** Of a message's draw, beside what {@link Odds} takes. */
+    /** The first index for packet losses in a message's draw, beyond the indices that {@link Odds} uses. */
     private static final int PACKETS = 100;
 
-    /** What goes from one node to another. */
+    /** The state of the link from one node to another. */
     static final class Link {
         private final long number;
         private long sent;
@@ -56,7 +56,7 @@ final class Links {
     private final SeededRandomness randomness;
     private final Map<Long, Link> links = new HashMap<>();
     private final long[] slow;
-    /** When each node has sent, and got, what is under way; the hub's are those of its own link. */
+    /** For each node, when its link is free to send and to receive. The hub's entries are those of its own link. */
     private final long[] upFree;
 
     private final long[] downFree;
@@ -77,14 +77,14 @@ final class Links {
         return faults;
     }
 
-    /** Whether a cut has parted a node from the hub for so long. */
+    /** Whether a partition has separated a node from the hub for at least {@code timeout}. */
     boolean parted(int i, long now, long timeout) {
         return config.partitions().stream()
                 .anyMatch(each ->
                         each.workers().contains(i) && now - timeout >= each.atNanos() && now < each.backNanos());
     }
 
-    /** A new process has nothing under way. */
+    /** Resets a node's link, because a new process has no messages in flight. */
     void renew(int node) {
         upFree[node] = 0;
         downFree[node] = 0;
@@ -100,8 +100,8 @@ final class Links {
     }
 
     /**
-     * Lets a message begin on the hub's own link. All that begin at one moment do so before the first of them is {@linkplain
-     * #carry carried}: they share the link, and are through together.
+     * Registers a message on the hub's own link. Register all that begin at one moment before the first is {@linkplain #carry carried}:
+     * they share the link, and finish together.
      */
     void share(int from, int to, long bits, long now) {
         long[] free = from == n ? upFree : downFree;

@@ -22,8 +22,8 @@ public final class Simulation {
     private static final double NANOS = 1e9;
 
     /**
-     * A peer that meets m others a tick on average meets nobody for 14/m ticks once in a million times, for e^-14 is about that. So far
-     * may it be ahead of the next that it meets.
+     * A peer that meets m others a tick on average is alone for 14/m ticks once in a million times (e^-14). So it may be that many ticks
+     * ahead of the next peer that it meets.
      */
     private static final double ALONE = 14;
 
@@ -101,7 +101,7 @@ public final class Simulation {
                 int neighbours = mixing.neighbours(i).length;
                 receivers = Math.max(receivers, neighbours);
                 if (mixing.period() == Mixing.ENDLESS
-                        && neighbours > 0) { // A message has what was missed since the last.
+                        && neighbours > 0) { // A message carries all increments since the last meeting.
                     receivers = Math.max(receivers, neighbours * neighbours / mixing.neighboursPerTick(i));
                     ticks = Math.max(ticks, ALONE / mixing.neighboursPerTick(i));
                 }

@@ -146,7 +146,7 @@ public final class Simulator {
         }
     }
 
-    /** The hub believes its side of a cut the only one after a second. */
+    /** Schedules a partition. The hub notices it after a second, and then takes the other side for unreachable. */
     private void schedule(FaultsConfig.Partition cut) {
         at(cut.atNanos() + DETECTION_NANOS, WORLD, (hub, out) -> believe());
         if (cut.backNanos() < Long.MAX_VALUE) {
@@ -381,7 +381,7 @@ public final class Simulator {
             });
         }
 
-        /** What is not there at once is computed elsewhere: the node is not busy meanwhile. */
+        /** A pending gradient is computed elsewhere, so the node is not busy meanwhile. */
         @Override
         public void wakeWhenDone(NodeFuture of, Timer timer) {
             Host asker = this;
@@ -403,7 +403,7 @@ public final class Simulator {
             if (hubDies && report instanceof Report.Evaluated evaluated) {
                 while (!rows.isEmpty()
                         && rows.getLast().round() >= evaluated.row().round()) {
-                    rows.removeLast(); // of rounds that were lost
+                    rows.removeLast(); // These rows are of rounds that were lost.
                 }
                 rows.add(evaluated.row());
             }
