@@ -56,7 +56,7 @@ public final class Checkpoint implements Closeable {
     private boolean untilEnd;
     private boolean broken;
     private volatile CompletableFuture<Void> committed = CompletableFuture.completedFuture(null);
-    /** By {@link System#nanoTime}. */
+    /** No snapshot begins before this time, by {@link System#nanoTime}. */
     private long notBefore = System.nanoTime();
 
     private Checkpoint(OwnedDirectory directory, String contract, int nodes) {

@@ -47,7 +47,7 @@ final class RecordFile implements Closeable {
     private final ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
     private long records;
     private long repaired;
-    /** For the parts that stay in the file; null until there is one. */
+    /** The handle that reads the parts which stay in the file; null until there is such a part. */
     private OpenFile lazyFile;
 
     private RecordFile(Path path, FileChannel channel) {
@@ -72,7 +72,7 @@ final class RecordFile implements Closeable {
         return file;
     }
 
-    /** @throws CheckpointException if it is of a later format, or of none */
+    /** @throws CheckpointException if the file has a later format, or an unknown one */
     static RecordFile read(Path path) throws IOException {
         return open(path, StandardOpenOption.READ);
     }
@@ -80,7 +80,7 @@ final class RecordFile implements Closeable {
     /**
      * Opens an existing file, to be read to its end with {@link #nextOrRepair} and then appended to.
      *
-     * @throws CheckpointException if it is of a later format, or of none
+     * @throws CheckpointException if the file has a later format, or an unknown one
      */
     static RecordFile extend(Path path) throws IOException {
         return open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
@@ -290,7 +290,7 @@ final class RecordFile implements Closeable {
         return byCrash ? new Unfinished(message) : new CheckpointException(message);
     }
 
-    /** A file may have grown on the disk before its bytes were there. */
+    /** Whether the rest of the file is zeros. After a crash a file may have its new length, but not its new bytes. */
     private boolean onlyZerosFollow() throws IOException {
         while (!atEnd()) {
             int count = (int) Math.min(CHUNK_BYTES, channel.size() - channel.position());

@@ -39,8 +39,8 @@ public final class RunLog implements Closeable {
      *
      * @param entries after the state, oldest first
      * @param round how many rounds or ticks were done
-     * @param nanos of the run's clock
-     * @param wireBytes that had crossed the hub's network
+     * @param nanos the run's clock
+     * @param wireBytes the bytes that had crossed the hub's network
      */
     public record Recovered(SavedState state, List<SavedState> entries, long round, long nanos, long wireBytes) {}
 
@@ -62,7 +62,7 @@ public final class RunLog implements Closeable {
 
     static final List<String> FILES = List.of(RunHead.RUN, RunHead.TERM, RunRecords.LOG, RunRecords.REPORTS);
 
-    /** Below this size a state is appended: a new file costs more. */
+    /** Below this file size a state is appended, because a new file would cost more. */
     private static final int REWRITE_BYTES = 1 << 20;
 
     private final OwnedDirectory directory;

@@ -76,7 +76,7 @@ final class RunRecords {
         }
     }
 
-    /** A report that was being moved may be in both files. */
+    /** Reads one report. A report that was being moved may be in both files. */
     private void takeReport(StateReader in) throws DecodeException {
         logged.put(in.count(), new RunLog.LogRecord(in.number(), in.blob()));
         in.end();

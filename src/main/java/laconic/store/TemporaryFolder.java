@@ -30,7 +30,7 @@ public final class TemporaryFolder {
     private static final String LOCK = "lock";
     private static final Duration MAKING = Duration.ofSeconds(10);
 
-    /** A container often has 64 MB in {@link #MEMORY}, which a model fills. */
+    /** The free space that {@link #MEMORY} must have. A container often has only 64 MB there, which a model fills. */
     public static final long ROOM = 1L << 30;
 
     private static final Map<Path, Path> FOLDERS = new HashMap<>();
@@ -43,7 +43,7 @@ public final class TemporaryFolder {
         return in(Path.of(System.getProperty("java.io.tmpdir")));
     }
 
-    /** In memory where there is room. */
+    /** This JVM's private folder: in shared memory if that has room, else on the disk. */
     public static Path inMemory() throws IOException {
         Path disk = onDisk();
         if (!Files.isWritable(MEMORY)) {

@@ -23,19 +23,19 @@ public record WorkerFolders(Path root) {
 
     public static final WorkerFolders NONE = new WorkerFolders(null);
 
-    /** A member that was away at a run's end leaves its folder behind. */
+    /** Older folders are removed: a member that was away at a run's end leaves its folder behind. */
     private static final Duration ABANDONED = Duration.ofDays(30);
 
     private static final Logger LOG = LoggerFactory.getLogger("laconic.store");
 
-    /** In the user's folder for state, as the XDG Base Directory Specification names it. */
+    /** The folders in the user's state directory, as the XDG Base Directory Specification names it. */
     public static WorkerFolders ofUser() {
         String state = System.getenv().getOrDefault("XDG_STATE_HOME", "");
         String home = System.getenv().getOrDefault("HOME", System.getProperty("user.home"));
         return in((state.isEmpty() ? Path.of(home, ".local", "state") : Path.of(state)).resolve("laconic"));
     }
 
-    /** In a directory that a server may use, too. */
+    /** The folders in a directory that a server may use, too. */
     public static WorkerFolders in(Path directory) {
         return new WorkerFolders(directory.toAbsolutePath().resolve("workers"));
     }
