@@ -7,7 +7,7 @@ import laconic.math.Randomness;
 
 /**
  * Gossip mixing weights that are drawn at random for every tick; every node draws the same ones. Whether two nodes meet at a tick does not
- * depend on who else takes part. What a missing edge weighs stays with its two ends, so that every W is symmetric and doubly stochastic.
+ * depend on who else takes part. The weight of a missing edge stays with its two ends, so that every W is symmetric and doubly stochastic.
  */
 abstract class DrawnMixing implements Mixing {
 

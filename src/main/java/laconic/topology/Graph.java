@@ -141,7 +141,7 @@ public record Graph(int n, List<Edge> edges) {
         return new Graph(n, edges);
     }
 
-    /** The same nodes with the edges that join two of some of them. */
+    /** The graph with all its nodes, but only the edges whose two ends are among {@code nodes}. */
     public Graph among(BitSet nodes) {
         return new Graph(
                 n,

@@ -7,12 +7,12 @@ import java.util.List;
 
 /**
  * A gossip topology over time: which peers average their models at each tick, and with what weights. It is one {@link MixingMatrix}, a
- * repeating sequence of them, or one drawn for every tick. Two nodes are neighbours when they may meet at some tick; what one shows in
- * between reaches the other when they meet.
+ * repeating sequence of them, or one drawn for every tick. Two nodes are neighbours when they may meet at some tick; the increments written
+ * in between are delivered when they meet.
  */
 public interface Mixing {
 
-    /** The period of what is drawn anew at every tick. */
+    /** The period of a mixing that is drawn anew at every tick. */
     int ENDLESS = Integer.MAX_VALUE;
 
     int n();

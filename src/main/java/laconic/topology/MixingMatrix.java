@@ -74,7 +74,7 @@ public final class MixingMatrix implements Mixing {
         return new MixingMatrix(w, nodes -> suspended(w, nodes));
     }
 
-    /** The same weights between these nodes; what an edge to another had stays with its end. */
+    /** The weights among these nodes only. The weight of an edge to any other node moves to the diagonal. */
     private static MixingMatrix suspended(double[][] w, BitSet nodes) {
         double[][] rest = new double[w.length][w.length];
         for (int i = 0; i < w.length; i++) {
@@ -158,7 +158,7 @@ public final class MixingMatrix implements Mixing {
         return rule.apply(nodes);
     }
 
-    /** The least value of a function over the parts of these nodes with an edge, each as a matrix of its own; 1 without. */
+    /** The least value of a function over the connected parts of these nodes that have an edge; 1 if there is no such part. */
     public double leastOfParts(BitSet nodes, ToDoubleFunction<MixingMatrix> value) {
         double least = Double.POSITIVE_INFINITY;
         for (BitSet part : parts(nodes)) {

@@ -11,7 +11,7 @@ import laconic.math.Randomness;
  */
 public sealed interface RandomGraph {
 
-    /** After so many draws without a connected graph the parameters are at fault. */
+    /** After this many draws without a connected graph, the parameters are refused. */
     int ATTEMPTS_MAX = 1000;
 
     /**

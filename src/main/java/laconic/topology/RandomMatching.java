@@ -10,7 +10,7 @@ import laconic.math.Randomness;
  */
 public final class RandomMatching extends DrawnMixing {
 
-    /** So many ticks' matchings are at hand: nodes are at nearly the same tick. */
+    /** The number of ticks whose matchings are cached. That suffices, because nodes are at nearly the same tick. */
     private static final int RECENT = 64;
 
     private record Matching(long tick, int[] partners) {}
@@ -64,7 +64,7 @@ public final class RandomMatching extends DrawnMixing {
         return partners;
     }
 
-    /** Whose partner is not among these nodes is alone at that tick. */
+    /** The matching among these nodes. A node whose partner is not among them is alone at that tick. */
     @Override
     public RandomMatching among(BitSet some) {
         BitSet left = (BitSet) nodes.clone();
