@@ -62,7 +62,7 @@ final class ExtensionHash {
                 case 1 -> texts.add(in.readUTF());
                 case 7, 8, 16, 19, 20 -> in.skipNBytes(2);
                 case 15 -> in.skipNBytes(3);
-                case 5, 6 -> { // A long or a double counts as two.
+                case 5, 6 -> { // A long or a double takes two entries.
                     in.skipNBytes(8);
                     left--;
                 }

@@ -22,7 +22,7 @@ public final class LocalData implements Gradients {
     private int taken = NONE;
     private final double[] uniforms;
 
-    /** @param batch samples, or 0 for all */
+    /** @param batch the samples in a mini-batch; 0 for all */
     public LocalData(Objective objective, int batch, Randomness randomness, int node) {
         this.objective = objective;
         this.randomness = randomness;

@@ -19,7 +19,7 @@ public final class LocalSteps implements Gradients {
     private final Oracle oracle;
     private final int delay;
 
-    /** Where the last round ended; null without a delay. */
+    /** The point at which the last round's steps ended; null without a delay. */
     private final Local end;
 
     private int first;

@@ -33,7 +33,7 @@ import laconic.topology.Mixing;
 record MemoryPlan(int dimension, double slices, int n, boolean ranged, Need server, Need worker, int shared) {
 
     /**
-     * Bytes for each parameter.
+     * A node's memory need, in bytes for each parameter.
      *
      * @param least the node cannot run with less
      * @param inOneJvm with its messages and scratch arrays
@@ -46,7 +46,7 @@ record MemoryPlan(int dimension, double slices, int n, boolean ranged, Need serv
         }
     }
 
-    /** Processes of a script, and the bytes that each has taken before it trains. */
+    /** The number of a script's processes, and the bytes that each uses before it trains. */
     record Scripts(int count, long bytes) {
         static final Scripts NONE = new Scripts(0, 0);
     }
@@ -65,7 +65,7 @@ record MemoryPlan(int dimension, double slices, int n, boolean ranged, Need serv
     private static final int SAMPLE = 4096;
     private static final int STATE = Double.BYTES;
 
-    /** A position and a value, of a sparse message that is decoded. */
+    /** The bytes of one entry of a decoded sparse message: a position and a value. */
     private static final int ENTRY = Integer.BYTES + Double.BYTES;
 
     static MemoryPlan of(Experiment experiment, Recipe recipe, Problem problem, Method method, Mixing mixing) {
@@ -146,9 +146,9 @@ record MemoryPlan(int dimension, double slices, int n, boolean ranged, Need serv
     }
 
     /**
-     * For a method that works on whole vectors, and so cannot be tried on a sample.
+     * Estimates the need of a method that works on whole vectors, and so cannot be measured on a small sample.
      *
-     * @param vectors of float64 that every such node has besides its replicas
+     * @param vectors the number of float64 vectors that the node has besides its replicas
      */
     private static Need roughly(int replicas, int vectors, int messages) {
         double planned = 2 * STATE * (replicas + 3) + Float.BYTES * messages;

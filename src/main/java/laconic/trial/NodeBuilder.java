@@ -213,13 +213,13 @@ final class NodeBuilder {
                         trial.isAlone() ? RemoteEvaluation.Files.ALL : RemoteEvaluation.Files.KEPT,
                         experiment.gossips()
                                 && trial.dimension()
-                                        <= RangeRules.LARGE, // The report compares it with the peers' distance.
+                                        <= RangeRules.LARGE, // The report compares the model with the peers' distance.
                         OpenFile::temporary,
                         trial.cancelled()::get,
                         false);
     }
 
-    /** Null for a script, whose nodes evaluate. */
+    /** The hub's evaluator; null for a script's model, which workers or peers evaluate. */
     private Evaluator evaluator() {
         if (problem.type().equals(ProcessProblem.NAME)) {
             return null;

@@ -25,7 +25,7 @@ final class RangeRules {
 
     private RangeRules() {}
 
-    /** Adds a range if the model needs one. An experiment with layers is from a run directory: without the key, that run had none. */
+    /** Sets {@code range} if the model needs ranges. A stored run's experiment (one with layers) that lacks the key gets no ranges. */
     static Experiment withDefaultRange(Experiment experiment, int dimension) {
         Settings settings = experiment.settings();
         boolean wanted =
@@ -48,7 +48,7 @@ final class RangeRules {
         }
     }
 
-    /** Why a large model of a script has no ranges, as a sentence; null if it has, or needs none. */
+    /** A sentence on why a script's large model has no ranges; null if the model has ranges, or needs none. */
     static String note(Experiment experiment, int dimension) {
         BadInputException why = experiment.hasScript() && dimension > LARGE ? whyNot(experiment.settings()) : null;
         return why == null
@@ -103,7 +103,7 @@ final class RangeRules {
         return new RangedMethod(ranges);
     }
 
-    /** The same as one range. */
+    /** The method for these coordinates as a single range. */
     static ServerMethod whole(Experiment experiment, Recipe recipe, Problem problem, int from, int to) {
         return (ServerMethod)
                 experiment.method().entry().builder().maker().apply(recipe.of(problem.part(from, to), from));

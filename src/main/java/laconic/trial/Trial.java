@@ -106,7 +106,7 @@ public record Trial(
         return with(retry, experiment.durability(Durable.Mode.RELAXED), storage);
     }
 
-    /** The same for one JVM, where a checkpoint has all nodes. {@code strict} then means a checkpoint as often as the disk allows. */
+    /** Like {@link #withCheckpoints} in one JVM: a checkpoint has all nodes, and {@code strict} means as often as the disk allows. */
     public Trial withSnapshots() {
         return withSnapshots(() -> false);
     }
@@ -123,8 +123,8 @@ public record Trial(
     }
 
     /**
-     * The same for a cluster's server, where {@code strict} is the default. The hub of peers or slices is always strict: its state is small,
-     * and they cannot return to an earlier one.
+     * Like {@link #withCheckpoints} for a cluster's server, where {@code strict} is the default. The hub of peers or slices is always
+     * strict: its state is small, and the nodes cannot return to an earlier state.
      */
     public Trial withLog() {
         Durable.Policy configured = experiment.durability(Durable.Mode.STRICT);
@@ -176,7 +176,7 @@ public record Trial(
         return Extensions.all().has(entry) ? ExtensionHash.hash(entry) : "";
     }
 
-    /** The same for all classes of all extensions that the experiment uses. */
+    /** A hash of all classes of all extensions that the experiment uses. */
     public String extensionCode() {
         return Extensions.all()
                 .usedBy(experiment.text())
@@ -194,7 +194,7 @@ public record Trial(
         return sharedProblem.n();
     }
 
-    /** d. */
+    /** The number of the model's coordinates, d. */
     public int dimension() {
         return sharedProblem.dimension();
     }
@@ -342,7 +342,7 @@ public record Trial(
         return script != null;
     }
 
-    /** A file of the newest model that a training loop on this machine has; null where none is of a round after this one. */
+    /** The file of the newest model of this machine's training loops; null unless its round is later than {@code after}. */
     public CompletableFuture<Report.ModelFile> newestModel(long after) {
         return script == null
                 ? CompletableFuture.completedFuture(null)
@@ -363,7 +363,7 @@ public record Trial(
         }
     }
 
-    /** Ends the process that has the model, where there is one. */
+    /** Ends the script's processes, if there are any. */
     @Override
     public void close() {
         if (script != null) {

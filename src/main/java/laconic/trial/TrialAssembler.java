@@ -119,7 +119,7 @@ final class TrialAssembler {
         Recipe recipe = new Recipe(
                 how.name(),
                 how.settings(),
-                // A script's model has no constants, and may be too large for one more vector.
+                // A script's model has no theoretical constants, and may be too large for one more vector.
                 ranged && experiment.hasScript() ? problem.part(0, experiment.range()) : problem,
                 mixing,
                 experiment.participation().fraction(),

@@ -12,7 +12,7 @@ import laconic.store.WorkerFolders;
 /**
  * Provides the disks and the folder in which a run's workers store state for recovery after a restart.
  *
- * @param disks of each worker, for its checkpoints in a run in slices
+ * @param disks each worker's disk, for its checkpoints in a run with slices
  * @param folder creates the folder for the states of training loops; returns null if there is none
  */
 public record WorkerStorage(IntFunction<WorkerDisk> disks, Supplier<Path> folder) {
