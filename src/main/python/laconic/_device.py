@@ -14,7 +14,7 @@ from typing import Any, Callable
 import torch
 
 PINNED_BYTES = 256 << 20
-"""The most pinned memory that a report or a merge holds. A larger report takes further waits, and a larger merge is not pinned."""
+"""The most pinned memory that a report or a merge holds. A larger report waits several times, and a larger merge is not pinned."""
 
 
 def is_on_host(tensor: torch.Tensor) -> bool:
@@ -54,7 +54,7 @@ class Downloads:
     """Copies many tensors to the host, and waits for their devices once."""
 
     def __init__(self, devices: Iterable[torch.device] = (), waiting: AbstractContextManager[None] | None = None) -> None:
-        """devices: to wait for even if no tensor comes from them. waiting: encloses the first wait, as for a timer."""
+        """devices: those to wait for even if no tensor comes from them. waiting: a context around the first wait, such as a timer."""
         self._devices, self._waiting = set(devices), waiting
         self._pending: list[tuple[torch.Tensor, Callable[[torch.Tensor], object]]] = []
         self._bytes = 0
@@ -109,7 +109,7 @@ def describe(device: torch.device) -> dict[str, str]:
 
 
 def accelerators() -> list[str]:
-    """The names of all that torch can use here."""
+    """The names of all accelerators that torch can use here."""
     gpus = [f"cuda:{index}" for index in range(torch.cuda.device_count() if torch.cuda.is_available() else 0)]
     return [*gpus, *(["mps"] if torch.backends.mps.is_available() else [])]
 

@@ -49,7 +49,7 @@ def main() -> None:
     if script:
         sys.path[0] = os.path.dirname(os.path.realpath(script))
     for check in checks(folder, script):
-        print(f"\n{PREFIX}{json.dumps(check._asdict())}", flush=True)  # A library may have begun a line.
+        print(f"\n{PREFIX}{json.dumps(check._asdict())}", flush=True)  # A library may have left a line unfinished.
 
 
 def checks(folder: str, script: str | None) -> Iterator[Check]:

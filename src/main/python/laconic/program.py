@@ -37,7 +37,7 @@ def _installed() -> list[str]:
         raise FileNotFoundError("Laconic runs on Linux and macOS; on Windows use WSL")
     _warn_of_name_clash()
     command = ["env"]
-    if "LACONIC_PYTHON" not in os.environ and " " not in sys.executable:  # A space would end the program's name.
+    if "LACONIC_PYTHON" not in os.environ and " " not in sys.executable:  # The command is split at spaces.
         command.append(f"LACONIC_PYTHON={sys.executable}")  # This Python has the scripts' packages.
     # The `java` on the PATH may be too old, and on a Mac it may be a stub.
     if not os.environ.get("JAVA_HOME") and not _has_full_jdk():

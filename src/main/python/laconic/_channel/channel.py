@@ -42,14 +42,14 @@ if "LACONIC_SOCKET" in os.environ:
 
 def open_channel(attach: str | None = None) -> Channel | None:
     """Connects to the JVM that started this process, or waits for one at the socket `attach`. None if neither applies."""
-    address = os.environ.pop("LACONIC_SOCKET", None)  # Child processes must not inherit it.
+    address = os.environ.pop("LACONIC_SOCKET", None)  # Child processes must not inherit the variable.
     attach = attach or os.environ.get("LACONIC_ATTACH")
     if not address:
         return Channel(_accept_connection(attach), False) if attach else None
     connection = socket.socket(socket.AF_UNIX)
     connection.connect(address)
     if threading.current_thread() is threading.main_thread():
-        signal.signal(signal.SIGINT, signal.SIG_IGN)  # A terminal sends it to all processes. The JVM then closes the channel.
+        signal.signal(signal.SIGINT, signal.SIG_IGN)  # A terminal signals all processes. The JVM closes the channel.
     channel = Channel(connection, True)
     threading.Thread(target=channel.exit_on_disconnect, daemon=True).start()
     return channel
@@ -90,14 +90,14 @@ class Channel:
         return None
 
     def has_line(self, within: float = 0) -> bool:
-        """Whether a message arrives within so many seconds. The JVM sends one line at a time, so none waits in the read buffer."""
+        """Whether a message arrives in `within` seconds. The JVM sends one line at a time, so none waits in the read buffer."""
         readable = select.poll()
         readable.register(self._connection, select.POLLIN)
         return bool(readable.poll(1000 * within))
 
     def send(self, reply: dict[str, Any], data: bytes = b"") -> None:
         self._handling = "progress" in reply
-        with suppress(ConnectionError):  # `receive` will notice.
+        with suppress(ConnectionError):  # `receive` will notice the closed channel.
             self._connection.sendall(json.dumps({**reply, "bytes": len(data)} if data else reply).encode() + b"\n")
             if data:
                 self._connection.sendall(data)

@@ -30,7 +30,7 @@ T = TypeVar("T")
 Method = TypeVar("Method", bound=Callable[..., Any])
 
 NOTICE_SECONDS = 5
-"""The leader's time to notice and report a follower's error. Afterwards it exits without a report."""
+"""The time that the leader gets to notice and report a follower's error. Afterwards the leader exits without a report."""
 
 FOLLOWER = "import sys; sys.path[0] = sys.path[1]; from laconic.launch import main; main()"
 """The script's folder is not on the path until the script begins, because a file there may shadow a standard module."""
@@ -119,7 +119,7 @@ class Leader(Group):
             values.put(Failure(f"process {process} of the worker has ended with exit code {code}", False))
             time.sleep(NOTICE_SECONDS)
         if code and not self._released and not self._aborted:
-            if code < 0:  # Else its own last line says why.
+            if code < 0:  # Otherwise the follower's own output says why it ended.
                 print(f"laconic: process {process} of this worker was killed by signal {-code}", file=sys.stderr)
             self.end(waits=False)
             os._exit(_exit_code(code))
@@ -134,7 +134,7 @@ class Leader(Group):
     def from_leader(self, compute: Callable[[], T]) -> T:
         result = self.on_leader(compute)
         for _, connection, _ in self._followers if self._is_followed() else ():
-            with suppress(ConnectionError):  # `_watch` deals with that.
+            with suppress(ConnectionError):  # `_watch` handles a follower that has died.
                 connection.send((compute.__name__, result))
         return result
 
@@ -182,7 +182,7 @@ class Follower(Group):
         self.process, self.size = int(os.environ["RANK"]), int(os.environ["WORLD_SIZE"])
         os.set_inheritable(descriptor, False)
         self._leader = Connection(descriptor)
-        signal.signal(signal.SIGINT, signal.SIG_IGN)  # A terminal sends it to all processes.
+        signal.signal(signal.SIGINT, signal.SIG_IGN)  # A terminal sends SIGINT to all processes.
         threading.Thread(target=_end_with, args=[os.getppid()], daemon=True).start()
 
     def on_leader(self, compute: Callable[[], T]) -> None:
@@ -236,7 +236,7 @@ def _gathering() -> None:
 
 
 _last_broadcast: list[Any] = []
-"""Retained so that gloo's threads do not free its tensors. That needs the GIL, and aborts a process that is exiting."""
+"""Retained so that gloo's threads do not free these tensors. Freeing needs the GIL, which aborts a process that is exiting."""
 
 
 def _broadcast(tensors: Iterable[torch.Tensor]) -> None:

@@ -21,13 +21,13 @@ from laconic.errors import UsageError
 ROWS = 16
 FIELDS = 8
 LOADERS = 8
-"""At most so many loaders of different lengths are compared. A script may make a new one for each epoch."""
+"""At most this many loaders of different lengths are compared. A script may make a new one for each epoch."""
 
 RUNS, BATCHES, BYTES = 16, 4096, 2**28
-"""The search for repeated batches ends after so many runs of equal batches, batches, or bytes."""
+"""Limits of the search for repeated batches: the runs of equal batches, the batches, and the bytes that it reads."""
 
 TOLERANCE = 1e-4
-"""Relative. Other CPUs may round differently."""
+"""The relative tolerance for sums of floats, because other CPUs may round differently."""
 
 OWN = "set problem.split = own if each worker has data of its own"
 
@@ -166,7 +166,7 @@ def _sample(shard: Shard) -> dict[str, Any]:
 
 
 def _sampler_opening(shard: Shard) -> Opening:
-    """Of the sampler under a common seed. The summary is None if there is nothing to compare."""
+    """The sampler's first batches under a common seed. The summary is None if there is nothing to compare."""
     if not isinstance(shard, Sampled) or isinstance(shard, FixedRows) or isinstance(shard.sampler(), Iterator):
         return None, 1
     batches = shard.common(shard.sampler(), ("order",))
@@ -214,7 +214,7 @@ def _fields(value: Any) -> Iterator[Any]:
 def _summary(field: Any) -> Any:
     """A hash for integers and strings, two sums for floats, and None for other types."""
     if isinstance(field, str):
-        return None if os.path.isabs(field) else _digest(field.encode(errors="replace"))  # Machines have their own paths.
+        return None if os.path.isabs(field) else _digest(field.encode(errors="replace"))  # Paths differ by machine.
     if isinstance(field, torch.Tensor):
         if field.layout != torch.strided or field.is_nested or field.is_quantized:
             return None

@@ -99,7 +99,7 @@ class RandomStream:
     """A separate sequence of random numbers. Each `with` block continues it, and leaves the script's generators as they were."""
 
     def __init__(self, address: tuple[object, ...], generators: Sequence[Any] = (), accelerators: bool = True) -> None:
-        """generators: further ones that belong to the sequence, besides the global ones. accelerators: whether theirs do."""
+        """generators: further ones of the sequence, besides the global ones. accelerators: whether to include the GPUs' generators."""
         self._generators, self._accelerators = generators, accelerators
         self._inactive = self._states()
         if accelerators:

@@ -113,7 +113,7 @@ class Shard:
         owners = [inner, inner.batch_sampler, _row_sampler(inner)] if inner is not None else []
         self._generators = generators_of(*owners)
         self.repeats: int | None = 1
-        """How often in a row the loader gives each batch. These batches go to one worker.
+        """How often in a row the loader gives each batch. All repeats of a batch go to one worker.
 
         None in a run that an earlier release began or takes part in. Such a release takes single batches, and always pads.
         """
@@ -126,7 +126,7 @@ class Shard:
         return None if total is None else -(-total // self.sharing.workers)
 
     def _drops(self) -> bool:
-        """Whether the last batches are left out where they do not suffice for all workers. A pass keeps its first turn."""
+        """Whether to drop the last batches if they do not suffice for all workers. Each worker still gets its first batch."""
         return (self.repeats or 1) > 1
 
     def batch_size(self) -> int | None:
@@ -211,7 +211,7 @@ class Stream(Shard):
     """Reads the first batches, sets `repeats`, and returns whether each worker has a stream of its own."""
 
     def _drops(self) -> bool:
-        """A stream with a length keeps its count, which the script may have read before the repeats were known."""
+        """A stream with a length drops nothing: the script may have read its count before the repeats were known."""
         return super()._drops() and length(self.loader) is None
 
     def _batches(self, address: Address, unloaded: int) -> Iterator[Any]:
@@ -245,7 +245,7 @@ class Sampled(Shard):
 
     def _order(self, address: Address, sampler: Any) -> Iterator[Any]:
         rows = _row_sampler(self.inner)
-        if self.repeats and _is_seedable(rows):  # Its own count of the epochs starts again in a restarted worker.
+        if self.repeats and _is_seedable(rows):  # The sampler's epoch count restarts in a new process.
             rows.initial_seed = seed_of(*address) - rows.epoch
         return self._turns(self.common(sampler, address))
 
@@ -322,7 +322,7 @@ class _SamplerProxy:
         name = _sampler_name(loader)
         self._orders, self._size = orders, size
         vars(loader)[name] = self  # A DataLoader refuses the assignment.
-        if getattr(loader, "_iterator", None) is not None:  # of persistent workers, which has its own reference
+        if getattr(loader, "_iterator", None) is not None:  # the iterator of persistent workers has its own reference
             vars(loader._iterator)["_index_sampler"] = self
         try:
             yield
@@ -347,7 +347,7 @@ class _SamplerProxy:
 
 _proxies: WeakKeyDictionary[DataLoader[Any], _SamplerProxy] = WeakKeyDictionary()
 _shares: dict[int, tuple[Any, list[np.ndarray]]] = {}
-"""By the data set's id. Reading all labels may take long, and a script may make a new loader for each epoch."""
+"""The labels by the data set's id. Reading them may take long, and a script may make a new loader for each epoch."""
 
 
 def _sampler_name(loader: DataLoader[Any]) -> str:

@@ -26,7 +26,7 @@ from laconic.errors import UsageError
 STATISTICS = "running_mean", "running_var"
 
 COUNTER = "num_batches_tracked"
-"""Batch norm's. It advances alike in all workers, so it needs no copy during the training."""
+"""The name of batch norm's counter. It advances alike in all workers, so it needs no copy during the training."""
 
 
 class Buffers:
@@ -40,8 +40,8 @@ class Buffers:
         self.following: set[int] = set()  # the ids of parameters that require a gradient, and that no optimizer moves
         self.stepped: set[int] = set()  # the ids of parameters whose optimizer has taken a step
         self.changed: list[str] = []
-        """With each parameter that an optimizer may move: the batches of another worker may reach it."""
-        self.moved: set[str] = set()  # those that this process has changed
+        """The changed tensors, plus each parameter that an optimizer may move: another worker's batches may change it."""
+        self.moved: set[str] = set()  # the tensors that this process has changed
         self._model, self._exchanged = model, list(exchanged)
         self._shapes = {p.shape for p in self._exchanged}
         self._places: dict[str, tuple[Any, Any]] = {}  # a dict or list, and a key: a module may replace a buffer
@@ -89,7 +89,7 @@ class Buffers:
         return [name for name in names if name in self and self._mirror_of.get(name) not in mirrors]
 
     def forget(self, mirrors: Iterable[str]) -> None:
-        """These mirrors stay this worker's own."""
+        """Stops combining these mirrors: each worker keeps its own."""
         for name in mirrors:
             del self.mirrors[name]
         self._find()
@@ -114,16 +114,16 @@ class Buffers:
         return tensor.is_floating_point() and (self._is_trained(tensor) or follows or name.endswith(STATISTICS))
 
     def size(self, names: Iterable[str]) -> int:
-        """In bytes."""
+        """The size of these tensors in bytes."""
         return sum(self[name].numel() * self[name].element_size() for name in names)
 
     def packed_size(self, names: list[str]) -> int:
-        """In bytes, without the names. See `packing`."""
+        """The packed size of these tensors in bytes, without their names. See `packing`."""
         narrow = {name for name in names if self._is_averaged(name) and self[name].dtype != torch.float64}
         return sum(4 * self[name].numel() if name in narrow else 2 * self.size([name]) for name in names)
 
     def look(self, downloads: _device.Downloads) -> Callable[[], list[str]]:
-        """After `downloads.wait`, the result updates `changed`, and gives the names that have changed since the last look."""
+        """Returns a function to call after `downloads.wait`. It updates `changed`, and returns the names changed since the last look."""
         self._find()
         changes = group.current.on_leader(lambda: self._changes.look(self.values(self.names, False), set(self.changed), downloads))
 
@@ -194,7 +194,7 @@ class Buffers:
 
     @torch.no_grad()
     def _put(self, name: str, values: torch.Tensor) -> None:
-        """values: on the host."""
+        """Overwrites a tensor with values that are on the host."""
         tensor, (container, key) = self._get(name), self._places[name]
         if tensor is None:
             container[key] = tensor = _device.upload(values.clone(), self._exchanged[0].device)

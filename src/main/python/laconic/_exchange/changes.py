@@ -24,13 +24,13 @@ class _Seen(NamedTuple):
 
 
 class Changes:
-    """What each named tensor was like at the last look."""
+    """Remembers the state of each named tensor at the last call of `look`."""
 
     def __init__(self) -> None:
         self._seen: dict[str, _Seen] = {}
 
     def look(self, tensors: Mapping[str, torch.Tensor], changing: Container[str], downloads: _device.Downloads) -> Callable[[], list[str]]:
-        """After `downloads.wait`, the result gives the names of the tensors that are new or have changed since the last look.
+        """Returns a function to call after `downloads.wait`. It names the tensors that are new or changed since the last look.
 
         changing: tensors for which a new version is a change. Of others the values must differ too, because
         DistributedDataParallel overwrites constant tensors with the same values.
@@ -56,7 +56,7 @@ class Changes:
         return changed
 
     def accept(self, name: str, tensor: torch.Tensor, values: torch.Tensor) -> None:
-        """Laconic has put these values of the host into a tensor. That is no change by the script."""
+        """Records that Laconic has written these host values to a tensor, so that this does not count as the script's change."""
         values = values.to(tensor.dtype)
         self._seen[name] = _Seen(_version(tensor), tensor.shape, int(_checksum(_sample(values))), int(_checksum(values)))
 

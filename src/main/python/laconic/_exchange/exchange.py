@@ -64,7 +64,7 @@ class Exchange:
     def report(self, spans: Spans, downloads: _device.Downloads | None = None) -> None:
         """Writes these spans of the model to the vector. If answers replace the model, it writes how far the steps have moved them.
 
-        downloads: what else comes from a GPU now. The call waits once for all.
+        downloads: other pending copies from a GPU. The call waits once for all of them.
         """
         self.restore_residual()
         self.copies.take_masters()

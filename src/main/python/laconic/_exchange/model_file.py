@@ -17,7 +17,7 @@ UNKNOWN_TO_NUMPY = {"bfloat16": "BF16", "float8_e4m3fn": "F8_E4M3", "float8_e5m2
 """The safetensors names of the types that NumPy lacks."""
 
 METADATA = {"format": "pt"}
-"""Without it, `from_pretrained` of older versions of transformers refuses the file."""
+"""The file's metadata. Without it, `from_pretrained` of older versions of transformers refuses the file."""
 
 
 class LazyArray:

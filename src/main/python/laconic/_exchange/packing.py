@@ -14,25 +14,25 @@ import numpy as np
 import torch
 
 WIDE = "=~"
-"""Float64, averaged."""
+"""The name prefix of float64 values, which the JVM averages."""
 
 COPY = "=:"
-"""A line of JSON with worker, type and shape, and then the tensor's bytes. The JVM takes the first worker's."""
+"""The name prefix of a copy: a line of JSON with worker, type and shape, then the tensor's bytes. The JVM takes the first worker's."""
 
 INTEGERS = "="
-"""Int64 of the first worker, as release 024cb729 sends them."""
+"""The name prefix of the first worker's int64 values, as release 024cb729 sends them."""
 
 MARK = "?"
-"""An entry without numbers. It says which request needs tensors that are not in the message."""
+"""The name prefix of an entry without numbers. The entry says which request needs tensors that are not in the message."""
 
 
 class Entry(NamedTuple):
     values: torch.Tensor
-    worker: int | None = None  # of a copy, which also has its own shape
+    worker: int | None = None  # the sender of a copy, which also has its own shape
 
 
 def mean(name: str, values: torch.Tensor) -> bytes:
-    """Empty for values that are not finite, so that they spoil no other worker's."""
+    """An entry to average. Empty if a value is not finite, so that it cannot spoil the other workers' values."""
     if not values.isfinite().all():
         return b""
     if values.dtype == torch.float64:
@@ -41,7 +41,7 @@ def mean(name: str, values: torch.Tensor) -> bytes:
 
 
 def copy(name: str, values: torch.Tensor, worker: int) -> bytes:
-    """Empty for values with a NaN, so that the next worker's are taken. An observer's range begins at infinity."""
+    """An entry to copy. Empty if a value is NaN, so that the next worker's is taken. Infinity is valid in an observer's range."""
     if values.is_floating_point() and values.element_size() > 1 and values.isnan().any():
         return b""
     head = json.dumps([worker, str(values.dtype).partition(".")[2], list(values.shape)]).encode()
@@ -87,7 +87,7 @@ def _bytes(values: torch.Tensor) -> bytes:
 
 
 def _pieces(name: str, data: bytes) -> bytes:
-    """Pads to whole int64, as which release 024cb729 reads every name that begins with `=`."""
+    """Pads to a whole number of int64, because release 024cb729 reads every entry whose name begins with `=` as int64."""
     return _entry(name, np.frombuffer(data + bytes(-len(data) % 8), "<u2"))
 
 

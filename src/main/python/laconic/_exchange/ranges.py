@@ -45,7 +45,7 @@ class Ranges:
         self._pending += 1
 
     def _wait(self, pending: int = 0) -> None:
-        """Waits until at most so many of the JVM's copies are pending."""
+        """Waits until at most `pending` of the JVM's copies are unfinished."""
         while self._pending > pending:
             self._receive()
             self._pending -= 1

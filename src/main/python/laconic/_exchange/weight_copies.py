@@ -83,7 +83,7 @@ class WeightCopies:
 
     @contextmanager
     def following(self, spans: Spans) -> Iterator[None]:
-        """The copies make the same move as these spans of the weights make in the `with` block."""
+        """Whatever the `with` block adds to these spans of the weights is also added to the copies."""
         copies: dict[int, list[torch.Tensor]] = {index: [master] for index, master in self.masters.items()}
         for index, state, key in self._places():
             copies.setdefault(index, []).append(state[key])
@@ -162,6 +162,6 @@ def _wide(tensor: torch.Tensor) -> torch.Tensor:
 
 
 def _moved(copy: torch.Tensor, before: torch.Tensor, after: torch.Tensor) -> torch.Tensor:
-    """A copy keeps its bits where the weight has not moved."""
+    """The copy, moved as the weight has moved from `before` to `after`. It keeps its bits where the weight has not moved."""
     before, after = before.to(copy.device), after.to(copy.device)
     return torch.where(before == after, copy, (_wide(copy) - before + after).to(copy.dtype))

@@ -28,7 +28,7 @@ MESSAGE_BYTES = 1 << 31
 """The JVM holds a worker's buffers in one array."""
 
 COPIED_BYTES = 16 << 10
-"""For each step, so many bytes of the first worker's buffers are copied during the training. Larger buffers wait for more steps."""
+"""The bytes of the first worker's buffers that may be copied for each training step. Larger buffers are copied less often."""
 
 DELAYED_STEPS = 16
 """The fewest steps between two such copies in a loop with a delay, because the loop waits for each copy."""
@@ -63,7 +63,7 @@ class BufferRounds:
         return names if round % -(-steps // self._rounds.steps) == 0 else []
 
     def collect(self, occasion: Occasion, downloads: _device.Downloads) -> Callable[[], None]:
-        """Begins to find the changed tensors, and to copy them for the report. The result publishes them."""
+        """Starts finding the changed tensors and copying them for the report. The returned function publishes them."""
         buffers, round = self._buffers, self._connection.round + 1
         looked = buffers.look(downloads)
         entries: dict[str, bytes] = {}
@@ -79,7 +79,7 @@ class BufferRounds:
         return publish
 
     def _check_size(self) -> None:
-        """Only changed tensors count: a frozen reference model looks like an EMA, and never travels."""
+        """Checks the message's size. Only changed tensors count: a frozen reference model looks like an EMA, but never travels."""
         buffers = self._buffers
         if buffers.packed_size(buffers.changed) >= MESSAGE_BYTES > buffers.packed_size(buffers.without(buffers.changed, self.only_at_end)):
             names = ", ".join(self.only_at_end)  # Release 024cb729 has trained such scripts.
@@ -99,7 +99,7 @@ class BufferRounds:
             )
 
     def publish(self, round: int, occasion: Occasion, entries: dict[str, bytes]) -> None:
-        """entries: of the tensors that are packed already."""
+        """entries: the packed entries of the tensors that are packed already."""
         changed, names = self._buffers.changed, self._chosen(round, occasion)
         self._complete = set(names) >= set(self._buffers.without(changed, self.only_at_end))
         marks = ["look"] if self._evaluate_every and not self._complete else []
@@ -116,7 +116,7 @@ class BufferRounds:
         return b"".join([*(entries[name] for name in names), *(packing.mean(name, _device.to_host(offset)) for name, offset in offsets)])
 
     def reply(self, request: Request) -> bytes:
-        """All changed tensors, when the JVM has found a mark. The round in front leaves out a worker that has stopped earlier."""
+        """Packs all changed tensors for the JVM, after their round. By that round the JVM leaves out a worker that stopped earlier."""
         return struct.pack(">q", min(request["tensors"], self._connection.round)) + self._packed(self._buffers.changed, "end", {})
 
     def is_behind(self, occasion: Occasion) -> bool:

@@ -22,7 +22,7 @@ from laconic.errors import UsageError
 EVERY_SECONDS = 5
 QUICK_SECONDS = 1
 COST = 50
-"""The pause between periodic saves is at least so many times as long as the last save."""
+"""The pause between periodic saves is at least this many times as long as the last save took."""
 
 SavedState = dict[str, Any]
 """The next `round`, the `position`, the `states` of objects, changed `buffers`, an optimizer's `groups` and `copies` of the weights,
@@ -38,8 +38,8 @@ class Position:
 
     step: int = 0
     epoch: tuple[int, int] | None = None  # the number of the call of `run.epochs`, and the epoch's index in it
-    passes: int = 0  # begun in this epoch; without `run.epochs`, in the whole run
-    passes_before: int = 0  # of the previous epoch
+    passes: int = 0  # the passes begun in this epoch; without `run.epochs`, in the whole run
+    passes_before: int = 0  # the passes of the previous epoch
     batches: dict[int, int] = field(default_factory=dict)  # for each unfinished pass, the batches that the script has received
     unfinished: str | None = None
     """`iteration` or `epoch` if the script has yet to run its last lines, such as `schedule.step()`."""
@@ -114,13 +114,13 @@ class StateFiles:
     """A worker's saved states: the newest periodic one, and one beside each of the run's last two checkpoints."""
 
     def __init__(self, path: str | None, warn: Callable[[str], None]) -> None:
-        """path: of the periodic one; None to save nothing."""
+        """path: the file of the periodic state; None to save nothing."""
         self._path, self._warn = path, warn
         self._next = time.monotonic() + EVERY_SECONDS
-        self._seconds = 0.0  # of the last periodic save
+        self._seconds = 0.0  # the duration of the last periodic save
 
     def newest(self, round: int, devices: Sequence[torch.device]) -> SavedState | None:
-        """The last state up to a round, else the periodic one. Deletes those beside checkpoints of later, lost rounds."""
+        """The newest checkpoint state up to a round, else the periodic state. Deletes the states of later, lost rounds."""
         if not self._path:
             return None
         beside = self._beside_checkpoints()
@@ -149,7 +149,7 @@ class StateFiles:
         self.pause_after(time.monotonic() - began)
 
     def pause_after(self, seconds: float) -> None:
-        """Sets the time of the next periodic save, as after one that took so long."""
+        """Schedules the next periodic save as if the last one had taken this many seconds."""
         self._seconds, self._next = seconds, time.monotonic() + max(EVERY_SECONDS, COST * seconds)
 
     def save_beside_checkpoint(self, saved: SavedState) -> None:

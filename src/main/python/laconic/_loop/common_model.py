@@ -32,7 +32,7 @@ class CommonModel:
         self._connection, self._rounds, self._exchange = connection, rounds, exchange
         self._model, self._buffers, self._evaluate = model, buffers, evaluate
         self.evaluating = False
-        self.final_weights: Weights | None = None  # in place of the common ones, such as a trainer's EMA
+        self.final_weights: Weights | None = None  # replaces the common weights at the end, as a trainer's EMA does
         self._final: tuple[list[torch.Tensor], Request] | None = None
 
     def evaluation(self, request: Request) -> dict[str, Any]:

@@ -27,14 +27,14 @@ Request = dict[str, Any]
 
 
 class Connection:
-    """Knows where this worker stands in the run. It knows nothing of the model."""
+    """Tracks this worker's round and status in the run. It knows nothing of the model."""
 
     def __init__(self, channel: Channel) -> None:
         """Waits for the request `begin`."""
         self.channel = channel
         self.handlers: dict[str, Callable[[Request], dict[str, Any] | bytes | None]] = {}
-        """By the name of a request. A handler returns the reply's fields or bytes."""
-        self.round = 0  # the open one; between rounds the next one
+        """The handlers by request name. A handler returns the reply's fields or bytes."""
+        self.round = 0  # the open round; between rounds the next one
         self.first_round = 0  # -1 for a method with a dense start, such as EF21
         self.started = self.ended = self.left = self.failed = False
         self.joined = False  # whether this process has the state of the open round

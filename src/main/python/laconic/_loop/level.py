@@ -17,16 +17,16 @@ from laconic._loop.checkpoint import Position
 from laconic._loop.connection import Connection, Request
 
 AHEAD_ROUNDS, AHEAD_STEPS = 4, 32
-"""A loop waits for a late answer after so many rounds' steps plus so many steps. It gets no further ahead of another worker either."""
+"""A loop waits for a late answer after this many rounds' steps plus this many steps. That also limits its lead over another worker."""
 
 LEAD_ROUNDS, LEAD_STEPS = 2, 2
-"""However short a turn is, a loop may be ahead by so many rounds' steps plus so many steps. Equal workers differ that much."""
+"""However short a turn is, a loop may be ahead by this many rounds' steps plus this many steps. Equally fast workers differ that much."""
 
 AGE_ROUNDS = 8
-"""An older post is of a worker that is lost or misses rounds."""
+"""The most rounds that a post may be old. An older post comes from a worker that is lost or misses rounds."""
 
 PACED_ROUNDS = 16
-"""A loop that has been ahead keeps to the slowest worker's pace, until it has trained for so many rounds without waiting."""
+"""A loop that has been ahead keeps to the slowest worker's pace, until it has trained for this many rounds without waiting."""
 
 
 class Level:
@@ -51,7 +51,7 @@ class Level:
         self._has_stepped = True
 
     def post(self, taken: int) -> dict[str, Any]:
-        """The field of the open round's report. It has a step only if the others should wait for this worker.
+        """The post for the open round's report. It has a step only if the others should wait for this worker.
 
         So nobody waits for a worker that takes no steps, as at a meeting or while it returns.
         """
@@ -86,7 +86,7 @@ class Level:
     def is_ahead(self) -> bool:
         """Whether the loop must take no further step in the open round.
 
-        Any two rounds may have one round's steps. So a loop that is far ahead falls back at half its pace, and never stands still.
+        Any two rounds may have one round's steps in all. So a loop that is far ahead slows to half its pace, and never stands still.
         """
         connection = self._connection
         if not self._paced_rounds or not self._slowest or connection.ended or connection.departing:

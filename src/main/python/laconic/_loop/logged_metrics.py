@@ -12,7 +12,7 @@ import torch
 from laconic import _device
 
 ROUNDS = 50
-"""A rate is taken over so many rounds, because single rounds vary."""
+"""A rate is averaged over this many rounds, because single rounds vary."""
 
 
 class LoggedMetrics:
@@ -51,7 +51,7 @@ class LoggedMetrics:
         for name, count in self.counts.items():
             taken[f"{name}_per_s"] = (count - before.get(name, 0)) / max(now - since, 1e-9)
         self._means.clear()
-        if not before:  # The first round has waited for the other workers to begin.
+        if not before:  # The first round includes the wait for the other workers to begin.
             self._earlier.clear()
         self._earlier.append((now, dict(self.counts)))
         return taken

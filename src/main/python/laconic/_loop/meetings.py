@@ -37,7 +37,7 @@ class Meetings:
 
     @property
     def occasion(self) -> Occasion:
-        """Of the report that is being made."""
+        """The occasion of the report that is being made."""
         return self._open if self._rounds.owed <= 1 else "round"
 
     @contextmanager
@@ -90,7 +90,7 @@ class Meetings:
             self._rounds.exchange_now()
 
     def publish(self, round: int) -> None:
-        """round: the next one that this worker reports."""
+        """Publishes whether this worker waits at a meeting. round: the next round that it reports."""
         status = {"round": round, "step": self._position.step, "pass": self._pass(), "restored": self.restored_step}
         self._peers.publish("waiting", {**status, "missed": self._connection.missed, **self._waiting})
 
@@ -115,7 +115,7 @@ class Meetings:
                     break
 
     def _are_all_here(self) -> bool:
-        """For a worker whose last report came before this place. If all have come here so, they need no further round."""
+        """Whether all workers have arrived here after their last reports. Then they need no further round."""
         if self._connection.ended or self._position.step == self.restored_step:
             return True
         return len(self._awaited(leaves=False)) > len(self._peers.others) and all(self._gather({}))
@@ -132,7 +132,7 @@ class Meetings:
         return [each for each in present if each not in late and not self._was_restored_beyond(each, steps)]
 
     def _was_restored_beyond(self, other: Status, steps: set[Any]) -> bool:
-        """steps: at which workers wait here."""
+        """Whether the other worker has resumed at or after this meeting, and so will not come. steps: those at which workers wait here."""
         restored = other.get("restored")
         waits_there = "since" in other and other.get("step") == restored  # Else it may already wait at its next meeting.
         return restored is not None and (restored in steps and not waits_there or other.get("pass", []) > self._pass())

@@ -21,16 +21,16 @@ STEPS_MIN = 4
 """With fewer steps in a turn, one ordinary step can be as long as a merge."""
 
 TURNS = 1, 2, 4, 8, 16, 32, 64
-"""The turns with a check. Workers that never learn from each other drift apart, so later checks are clearer."""
+"""The turns in which a merge is checked. Workers that never learn from each other drift apart, so later checks are clearer."""
 
 UNDONE = 0.4
 """A merge is undone if the next step ends within this share of the merge's length from the weights before the merge."""
 
 SHARE = 0.25
-"""Of the sampled coordinates that a merge has moved, this share must be undone, in two checks."""
+"""A script is refused if this share of the sampled coordinates that a merge has moved is undone, in two checks."""
 
 MERGES_MAX = 4
-"""A check is given up after so many further merges without a second step, as in a script without an optimizer."""
+"""A check is given up after this many further merges without a second step, as in a script without an optimizer."""
 
 
 @dataclass
@@ -39,8 +39,8 @@ class _Check:
 
     merge: torch.Tensor
     last: torch.Tensor
-    moved: torch.Tensor  # by anything but a merge
-    written: torch.Tensor  # by anything but a merge or an optimizer of torch
+    moved: torch.Tensor  # the movement by anything but a merge
+    written: torch.Tensor  # the movement by anything but a merge or an optimizer of torch
     stepped: set[int] = field(default_factory=set)
     merges: int = 0
 
@@ -58,7 +58,7 @@ class MergeCheck:
 
     @contextmanager
     def merging(self, steps: int, fragments: int) -> Iterator[None]:
-        """Encloses a merge. steps: of a round."""
+        """A context around a merge, which may start a check. steps: the steps of a round."""
         self._turns += 1 / fragments
         if self._check:
             self._note(self._check, by_torch=False)
@@ -75,7 +75,7 @@ class MergeCheck:
             yield
 
     def cancel(self) -> None:
-        """Laconic changes the weights otherwise than by a merge."""
+        """Drops the open check, because Laconic changes the weights in another way than by a merge."""
         self._check = None
 
     def _note(self, check: _Check, by_torch: bool) -> None:

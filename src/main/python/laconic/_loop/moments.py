@@ -67,7 +67,7 @@ def _layout(optimizers: Mapping[str, Optimizer], held: Mapping[str, list[torch.T
 
 
 def copy(call: Callable[[bytes], bytes], devices: Sequence[torch.device]) -> Moments | None:
-    """call: reaches another worker's `answer`. None if that worker has no moments to give, or is lost meanwhile."""
+    """Fetches another worker's moments. None if that worker has none to give, or is lost meanwhile. call: reaches its `answer`."""
     reply = call(b"[]")
     if not reply:
         return None

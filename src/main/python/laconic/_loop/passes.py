@@ -127,7 +127,7 @@ class Passes:
         return True
 
     def count_batch(self) -> None:
-        """`laconic.steps` counts each batch as a step, so it misses none."""
+        """Counts a batch for the step check. `laconic.steps` needs no check, because it counts each batch as a step."""
         if self._loop.interface == "laconic.sync" and self._loop.peers.others:
             with self._loop.reporting_errors():
                 self._loop.step_check.count_batch()
@@ -179,7 +179,7 @@ class Passes:
             return
         self._described = True
         loop, shard = self._loop, self._newest
-        if not shard and not self.has_common_seed:  # With a common seed the script has a run.shard that is still to come.
+        if not shard and not self.has_common_seed:  # With a common seed, the script has a run.shard still to come.
             with loop.reporting_errors():
                 check_unshared(loop.sharing)
         exchanged, total = len(loop.trained.parameters), len(list(loop.model.parameters()))

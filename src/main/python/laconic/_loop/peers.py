@@ -95,7 +95,7 @@ class Peers:
         return transfer.encode({"chunks": -(-file.tell() // CHUNK_BYTES)})
 
     def _chunk(self, request: Request) -> bytes | None:
-        """None if an earlier process of this worker has made the offer."""
+        """The requested chunk of an offered state; None if an earlier process of this worker made the offer."""
         file = self._offered.get(request["asker"])
         if not file:
             return None

@@ -29,10 +29,10 @@ from laconic._loop.saved_objects import SavedObjects
 from laconic._loop.script_checks import short_list
 
 RECENT_ROUNDS = 50
-"""A worker reuses its own optimizer moments up to this age, and does not copy a peer's."""
+"""The greatest age at which a worker reuses its own optimizer moments instead of copying a peer's."""
 
 SAVED_PER_SECOND = 50e6
-"""The parameters whose moments a disk takes in a second, until a save has been timed."""
+"""The assumed number of parameters whose moments are saved in a second, until a save has been timed."""
 
 
 class Recovery:
@@ -62,7 +62,7 @@ class Recovery:
         self._read: tuple[int, SavedState | None] | None = None  # the round for which `prepare` has read the own state, and that state
         self._prepared: tuple[Mapping[str, Any], str] | None = None  # the moments that `prepare` has chosen, and whose they are
         self.skipped = 0  # the steps that this process has left out to catch up
-        self.needs_restart = False  # whether the script can catch up only as a new process, as a trainer
+        self.needs_restart = False  # whether the script can catch up only as a new process, as with a trainer
         peers.topics["moments"] = self._state_for_peer
 
     def _saved(self) -> SavedState:
@@ -153,7 +153,7 @@ class Recovery:
         return saved
 
     def moments_for_peer(self, request: bytes) -> bytes:
-        """Runs in the side channel's thread. Copies of the weights need all their bits, and the weights of the same step."""
+        """Answers in the side channel's thread. Empty if there are weight copies: they need all their bits, and the same step's weights."""
         if not self._has_current_state() or self._connection.left or self._copies or self._objects.sharded:
             return b""
         return moments.answer(self._objects.optimizers, request)
@@ -316,7 +316,7 @@ class Recovery:
             self._buffer_rounds.load_for_round()
 
     def _keep_averaged_mirrors(self) -> None:
-        """Else `reload_states` would replace the mean of an EMA by the saved worker's own."""
+        """Stores the averaged mirrors in the restored state. Else `reload_states` would replace an EMA's mean by the saved worker's own."""
         owners = {name: self._objects.named[name] for name in self._mirrors_in_states().values()}
         self._restored["states"] = {**self._restored["states"], **copy.deepcopy(checkpoint.states_of(owners))}
 

@@ -25,11 +25,11 @@ Numbers = dict[str, float]
 
 
 class Events(NamedTuple):
-    """What else happens in a round."""
+    """The callbacks for the other work of a round."""
 
     is_left_behind: Callable[[], bool]
     collect: Callable[[_device.Downloads], Callable[[], tuple[Numbers, Numbers]]]
-    """Begins what goes with a report. After the downloads, its result gives the logged numbers and the loop's progress."""
+    """Starts collecting a report's data. After the downloads, the returned function gives the logged numbers and the progress."""
     reported: Callable[[], None]
     merging: Callable[[], AbstractContextManager[None]]
     merged: Callable[[Request], None]
@@ -94,7 +94,7 @@ class Rounds:
 
     @property
     def owed(self) -> int:
-        """The rounds until every coordinate has been reported with all steps so far."""
+        """The number of rounds until every coordinate has been reported with all steps so far."""
         return self.fragments if self.taken else self.unsent
 
     def exchange(self) -> None:
@@ -126,13 +126,13 @@ class Rounds:
             self.merge()
 
     def take_common(self) -> None:
-        """Gives the script the common parameters. Nothing may be owed."""
+        """Gives the script the common parameters. Call it only when `owed` is 0."""
         if self._exchange.merges and not self._connection.ended:
             self._exchange.restart(keep_residual=self._request["residual"])
         self._has_common = True
 
     def drop_steps(self) -> None:
-        """The script has overwritten the steps that are not reported yet. Its parameters count as a change of the common ones."""
+        """Forgets the unreported steps, which the script has overwritten. Its parameters then count as a change of the common ones."""
         self.taken, self.unsent, self._has_common = 0, 0, True
 
     def undo_changes(self) -> None:

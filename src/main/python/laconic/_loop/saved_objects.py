@@ -12,7 +12,7 @@ from torch.optim import Optimizer
 from laconic._loop import checkpoint, optimizers
 
 SEARCHES_MAX = 20
-"""A search of the process's objects takes a tenth of a second, and a script may make an optimizer for each batch."""
+"""Limits the searches of the process's objects: each takes a tenth of a second, and a script may make an optimizer for each batch."""
 
 
 class SavedObjects:
@@ -59,7 +59,7 @@ class SavedObjects:
         before = set(self._found)
         if self.may_search:
             self._searches += 1
-            self._found, self.schedulers = {}, []  # Else they would keep alive what the script has replaced.
+            self._found, self.schedulers = {}, []  # Else these references would keep replaced optimizers alive.
             self._name(*optimizers.in_process())
         return bool(set(self._found) - before)
 

@@ -18,7 +18,7 @@ from laconic._loop.peers import Peers
 
 class StartComparison:
     def __init__(self, connection: Connection, peers: Peers, buffers: Buffers) -> None:
-        """Publishes what `compare` gathers. Make it before any training."""
+        """Publishes what `compare` gathers. Create this object before any training."""
         self._connection, self._peers, self._buffers = connection, peers, buffers
         self._digests = buffers.digests() if connection.sharing.workers > 1 else {}
         cores = sorted(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else []

@@ -16,17 +16,17 @@ from laconic.errors import UsageError
 COUNTS = "samples", "tokens"
 
 COMPARED = 16
-"""The values sampled from each parameter, to check that a worker's processes have equal models."""
+"""The number of values sampled from each parameter, to check that a worker's processes have equal models."""
 
 
 class Status:
     """A loop's progress. Unknown values are None."""
 
     def __init__(self) -> None:
-        self.epoch: float | None = None  # completed, such as 1.5
+        self.epoch: float | None = None  # the completed epochs, such as 1.5
         self.epochs: int | None = None
-        self.steps: int | None = None  # of the whole training
-        self.validation_loss: float | None = None  # of a trainer's last evaluation
+        self.steps: int | None = None  # the steps of the whole training
+        self.validation_loss: float | None = None  # the loss of a trainer's last evaluation
         self.samples = 0  # in all batches so far, for a script that does not log them
         self._reported: dict[str, int] = {}
 
@@ -43,9 +43,9 @@ class Status:
     def collect(
         self, logged: LoggedMetrics, step: int, trained: TrainedParameters, downloads: _device.Downloads
     ) -> Callable[[int], tuple[dict[str, float], dict[str, float]]]:
-        """After `downloads.wait`, the result gives what all processes of a worker have logged in the open round, and their status.
+        """Returns a function to call after `downloads.wait`. It gives the open round's logged numbers and status of a worker's processes.
 
-        The result takes the worker's number, and refuses processes whose models differ.
+        That function takes the worker's number, and refuses processes whose models differ.
         """
         logged.download(downloads)
         samples: list[torch.Tensor] = []

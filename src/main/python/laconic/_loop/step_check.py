@@ -9,10 +9,10 @@ from laconic._exchange.trained_parameters import TrainedParameters, sample
 from laconic.errors import UsageError
 
 FIRST = 16
-"""The weights are sampled after so many batches without a step, and then after twice as many each time."""
+"""The weights are sampled after this many batches without a step, and then after twice as many each time."""
 
 CHANGES = 3
-"""So many samples in a row must differ. A script may load other weights between two passes, as to evaluate an EMA."""
+"""This many samples in a row must differ. A script may load other weights between two passes, as to evaluate an EMA."""
 
 REMEDY = "call optimizer.step() outside a CUDA graph, and outside torch.compile before PyTorch 2.3; laconic.steps counts batches instead"
 
@@ -34,7 +34,7 @@ class StepCheck:
         self._after_pass = []
 
     def end_pass(self) -> None:
-        """The sample is taken here, and not after the step, because a script may clip its weights after each step."""
+        """Samples the weights. That happens here and not after the step, because a script may clip its weights after each step."""
         self._after_pass = [sample(tensor) for tensor in self._trained.tensors()]
 
     def are_replaced(self) -> bool:

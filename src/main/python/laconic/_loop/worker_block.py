@@ -123,7 +123,7 @@ class WorkerBlock(Block):
         return [(tensor, _device.to_host(tensor, copy=True)) for tensor in [*loop.model.parameters(), *loop.model.buffers()]]
 
     def _watches_weights(self) -> bool:
-        """Without merges the workers' loaded weights are averaged. An optimizer with copies may switch the weights itself."""
+        """Whether to watch for loaded weights. Without merges they are averaged, and an optimizer with copies may switch them itself."""
         return self._loop.exchange.merges and not self._loop.exchange.copies
 
     @contextmanager
@@ -194,7 +194,7 @@ class WorkerBlock(Block):
                 yield step
 
     def _catch_up(self) -> None:
-        """In a loop with epochs or passes these know where to go on."""
+        """Catches up with a worker that is ahead. A loop with epochs or passes catches up there instead."""
         recovery, position = self._loop.recovery, self._loop.position
         if not position.epoch and not position.passes:
             if recovery.catch_up(lambda other: other.step > position.step):

@@ -19,7 +19,7 @@ from laconic._loop.script_model import modules_of
 from laconic.errors import UsageError
 
 EMPTY_PASSES_MAX = 100_000
-"""After the run's end the remaining epochs have no batches. A script with `while True` would never finish them."""
+"""Limits the empty epochs after the run's end, because a script with `while True` would never finish them."""
 
 REPEATED = "the loop is in no loop over epochs, so its batches are repeated until stop ends the run"
 
@@ -106,7 +106,7 @@ class Steps:
                 if position.passes == index + 1:  # Else Python has collected a loop that the script left long ago.
                     self._after_break()
                 raise
-            if in_epochs or position.step == before and not skipped:  # The latter: a stream can be read only once.
+            if in_epochs or position.step == before and not skipped:  # Or no steps: a stream can be read only once.
                 if not loop.ended and not loop.recovery.target:
                     loop.average()
                 return

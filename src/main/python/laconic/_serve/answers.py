@@ -20,7 +20,7 @@ from laconic._data.rows import Rows
 from laconic.errors import UsageError
 
 ROWS_COMPARED = 256
-"""Training rows that members compare. Enough to notice a difference in one row of fifty, and quick to read."""
+"""The number of training rows that members compare: enough to notice a difference in one row of fifty, and quick to read."""
 
 T = TypeVar("T")
 

@@ -60,7 +60,7 @@ class Module:
             self._data["test"] = Batches("test", test, plain, device)
         try:
             self._model = model.to(device)
-        except (AssertionError, RuntimeError) as error:  # torch without CUDA raises the first, a full device the second
+        except (AssertionError, RuntimeError) as error:  # from torch without CUDA, and from a full device
             why = str(error).partition("\n")[0]
             raise UsageError(f'device="{device}" cannot be used here ({why}); "cpu" always can') from error
         self._loss, self._measure = loss or _own_loss, measure
@@ -103,7 +103,7 @@ class Module:
         loss = self._backward(rows)
         if self._optimizer and steps:
             self._schedule = Schedule(self._optimizer, self._scheduler)
-            for p in self._parameters:  # Each gets its moments now, even if this batch gave it no gradient.
+            for p in self._parameters:  # Each parameter gets its moments now, even if this batch gave it no gradient.
                 p.grad = torch.zeros_like(p) if p.grad is None else p.grad
             self._optimizer.step()
         with torch.no_grad():

@@ -26,7 +26,7 @@ from laconic._trainers.accelerate_meetings import AccelerateMeetings
 from laconic._trainers.trainer_loop import Method, override, rows_of, wrap
 
 EMPTY_PASSES_MAX = 100_000
-"""After the run's end the remaining epochs have no batches. A script with `while step < steps` would never finish them."""
+"""Limits the empty epochs after the run's end, because a script with `while step < steps` would never finish them."""
 
 
 @dataclass(eq=False)
@@ -36,7 +36,7 @@ class Loader:
     number: int
     original: DataLoader[Any]
     prepared: Any
-    passes: int = 0  # Those that begin at the same step count once: a script may look at a batch in only one process.
+    passes: int = 0  # Passes that begin at the same step count once: a script may peek at a batch in only one process.
     begun_at: int = -1
     trains: bool = False
     by_laconic: bool | None = None  # whether Laconic splits it; None until the run's split is known
@@ -104,7 +104,7 @@ class Loaders:
             owner.refuse(f"with split = {sharing.split} the loader's length is known only after accelerator.prepare has had the model")
 
     def mark_training(self) -> None:
-        """An optimizer steps, so the open passes train."""
+        """Marks the open passes as training passes, because an optimizer has taken a step."""
         owner = self._owner
         for loader in [each for each in self.open if not each.trains]:
             split = owner.loop.sharing.split
@@ -201,7 +201,7 @@ class Loaders:
 def _is_raising(frame: FrameType | None) -> bool:
     """Whether an error may have left the script's loop. A meeting would then hide that error.
 
-    Python tells a closing generator no reason. But after `break`, `return` or an assignment the script is at such an instruction.
+    A closing generator is not told why. So this checks whether the script's instruction is a `break`, `return` or assignment.
     """
     while frame and (frame.f_globals.get("__name__", "").startswith("laconic.") or "site-packages" in frame.f_code.co_filename):
         frame = frame.f_back
@@ -219,6 +219,6 @@ def _split_sampler(loader: Loader) -> Any:
 
 
 def _split_within_worker(loader: Loader) -> None:
-    """The worker goes through the whole loader."""
+    """Splits the loader only among this worker's processes, so that the worker goes through the whole loader."""
     if split := _split_sampler(loader):
         split.num_processes, split.process_index = group.current.size, group.current.process

@@ -37,7 +37,7 @@ class AccelerateLoop(AccelerateMeetings):
         super().__init__(accelerator)
         _check(accelerator)
         self._loaded = self._in_turn = self._has_warned = False
-        self._in_training_mode: list[torch.nn.Module] = []  # at the last step
+        self._in_training_mode: list[torch.nn.Module] = []  # the modules that were in training mode at the last step
         self._count_all_processes()
         self.loaders = Loaders(self)
         Collectives(self, self.loaders)
@@ -63,7 +63,7 @@ class AccelerateLoop(AccelerateMeetings):
             wrap(shared, name, self._first_process_first)
 
     def after_begin(self) -> None:
-        wrap(self.loop, "leave", self._leave)  # `launch` calls it after the script's last line.
+        wrap(self.loop, "leave", self._leave)  # `launch` calls `leave` after the script's last line.
         self._watch_unprepared_loaders()
         for model in self._models:
             if hasattr(model, "save_pretrained"):
@@ -162,7 +162,7 @@ class AccelerateLoop(AccelerateMeetings):
         self._in_turn = False
 
     def _unwrap_model(self, unwrap: Method, *arguments: Any, **named: Any) -> Any:
-        if not self.in_step:  # Else the script computes with the model.
+        if not self.in_step:  # During a step the script only computes with the model.
             self.meet("unwrap_model")
         return unwrap(*arguments, **named)
 

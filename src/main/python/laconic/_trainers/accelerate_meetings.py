@@ -20,7 +20,7 @@ from laconic._trainers.trainer_loop import INTERFACE, TrainerLoop
 from laconic.errors import UsageError
 
 MEETINGS_IN_A_ROW = 20
-"""After meetings at so many consecutive steps the user gets a warning."""
+"""The user gets a warning after meetings at this many consecutive steps."""
 
 PREPARE_FIRST = "give accelerator.prepare all models and optimizers before the first batch"
 
@@ -33,9 +33,9 @@ class AccelerateMeetings(TrainerLoop):
     def __init__(self, accelerator: Any) -> None:
         super().__init__(accelerator)
         self.in_step = False  # whether the script has a training batch, and has not called the optimizer yet
-        self.steps = 0  # also those that the loop has not counted yet
+        self.steps = 0  # all steps, including those that the loop has not counted yet
         self._uncounted = False
-        self._turn = ExitStack()  # of `main_process_first`. It must end before this worker waits for the others.
+        self._turn = ExitStack()  # the turn in `main_process_first`; it must end before this worker waits for others
         self._models: list[torch.nn.Module] = []
         self._met_at = self._meetings_in_a_row = 0
         self._gone: set[int] = set()  # workers

@@ -29,7 +29,7 @@ class BestCheckpoint:
         self._owner, self._topic = owner, topic
         self._folder = group.current.on_leader(lambda: tempfile.TemporaryDirectory(prefix="laconic-"))
         self.path: str = group.current.from_leader(lambda: os.path.join(self._folder.name if self._folder else "", "best.ckpt"))
-        self.step: int | None = None  # of the copy
+        self.step: int | None = None  # the step of the copy
         owner.loop.peers.offer_under(topic, lambda: None if self.step is None else self.read())
 
     def keep(self, step: int, content: Callable[[], Any]) -> None:
@@ -45,7 +45,7 @@ class BestCheckpoint:
         from_disk: reads the trainer's own file of this worker's best step, if there is one. own: entries that replace a peer's.
         """
         owner = self._owner
-        is_from_disk = step != self.step and from_disk is not None  # It may be an older run's file, so a peer's copy is better.
+        is_from_disk = step != self.step and from_disk is not None  # A peer's copy beats a file that may be stale.
         if is_from_disk and from_disk and step is not None:
             content = from_disk()
             self.keep(step, lambda: content)

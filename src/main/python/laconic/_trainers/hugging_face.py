@@ -139,7 +139,7 @@ class HuggingFaceLoop(TrainerLoop):
         tokens = {"tokens": inputs["input_ids"].numel()} if "input_ids" in inputs else {}
         self.loop.logged.add({"samples": rows_of(inputs), **tokens})
         loss = step(model, inputs, *more, **named)
-        self._loss = loss if self._loss is None else self._loss + loss  # The trainer has divided it by the accumulation.
+        self._loss = loss if self._loss is None else self._loss + loss  # It is already divided by the accumulation.
         return loss
 
     def _on_step_end(self) -> None:

@@ -55,7 +55,7 @@ class LightningCheckpoints:
         return {**{key: value for key, value in checkpoint.items() if key != "optimizer_states"}, "callbacks": callbacks}
 
     def _hyperparameters(self) -> dict[str, Any]:
-        """They may be objects, which no worker sends to another."""
+        """This worker's own hyperparameters. They may be arbitrary objects, which no worker sends to another."""
         module = self._trainer.lightning_module
         return {module.CHECKPOINT_HYPER_PARAMS_KEY: dict(module.hparams)} if module.hparams else {}
 

@@ -14,7 +14,7 @@ import torch
 from laconic._trainers.trainer_loop import Method, TrainerLoop, wrap
 
 SYNC_DIST = 8
-"""The position of this argument in `LightningModule.log`."""
+"""The position of the argument `sync_dist` in `LightningModule.log`."""
 
 
 class LightningMetrics:
@@ -23,12 +23,12 @@ class LightningMetrics:
     def __init__(self, owner: TrainerLoop, module_class: Any) -> None:
         self._owner, self._trainer = owner, owner.trainer
         self.in_batch = False
-        self._updates: dict[int, int] = {}  # of each torchmetrics object before a validation batch
+        self._updates: dict[int, int] = {}  # each torchmetrics object's update count before a validation batch
         self._of_validation: set[int] = set()
         epoch_loop = owner.trainer.fit_loop.epoch_loop
         wrap(epoch_loop._results, "log", partial(self._log_result, self._of_epoch))
         wrap(epoch_loop.val_loop._results, "log", partial(self._log_result, self._of_all_rows))
-        self._sync_dist = False  # of the present call of `log`: Lightning drops it in a worker with one process
+        self._sync_dist = False  # the argument of the present `log` call, which Lightning drops in a single process
         log = module_class.log
 
         @wraps(log)

@@ -241,7 +241,7 @@ def override(owner: Any, **values: Any) -> None:
 
 @contextmanager
 def in_turn() -> Iterator[None]:
-    """Workers of one machine would download into the same files. They take turns, with a lock on the script."""
+    """Makes the workers of one machine take turns, by a lock on the script. Else they would download into the same files."""
     with open(sys.modules["__main__"].__file__ or os.devnull) as script:
         if not group.current.process:
             with suppress(OSError):  # Some network file systems lock no file that is only read.
