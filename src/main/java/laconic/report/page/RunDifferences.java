@@ -20,8 +20,8 @@ final class RunDifferences {
     /** Keys that do not describe an experiment, or follow from its other keys. */
     private static final Set<String> PASSED_OVER = Set.of("name", "seed", "optimum");
 
-    /** Matches a fraction of more digits than a person writes. */
-    static final String LONG_FRACTION = "-?[0-9](?=[0-9]*[.eE])[0-9.eE+-]{8,}";
+    /** Matches a fraction of at least 15 significant digits. A person writes fewer, and so does a sweep down to 2^-20. */
+    static final String LONG_FRACTION = "-?(?=[0-9]*\\.)[0.]*[1-9](?:\\.?[0-9]){14,}(?:[eE][+-]?[0-9]+)?";
 
     /** Digests and long fractions. They label a run only beside a shorter value. */
     private static final Pattern COMPUTED = Pattern.compile("[0-9a-f]{16}|" + LONG_FRACTION);

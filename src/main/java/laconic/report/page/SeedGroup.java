@@ -56,7 +56,7 @@ public record SeedGroup(String label, List<Integer> members, CurveStyle style) {
     private static String identity(Run run) {
         String text = RunDifferences.withoutComputed(run.experiment())
                 .replaceAll("#.*|//.*", "")
-                .replaceAll("(?m)^\\s*seed\\s*=.*$", "")
+                .replaceAll("(?m)^\\s*(seed|optimum)\\s*=.*$", "")
                 .replaceAll("\"[0-9a-f]{16}\"|" + RunDifferences.LONG_FRACTION, "?");
         return run.name() + "\n" + run.method() + "\n" + text;
     }

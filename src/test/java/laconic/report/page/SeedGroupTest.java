@@ -44,6 +44,15 @@ class SeedGroupTest {
     }
 
     @Test
+    void smallStepsOfASweepAreNoSeeds() {
+        List<Run> runs = List.of(
+                run("a", 1, "method { step = 0.00390625 }"),
+                run("a", 2, "method { step = 0.001953125 }"),
+                run("a", 3, "method { step = 9.5367431640625E-7 }"));
+        assertThat(SeedGroup.of(runs)).hasSize(3);
+    }
+
+    @Test
     void aRepeatedRunIsNoFurtherSeed() {
         Run first = new Run("a", "mcm", 1, List.of(new Row()), Map.of("digest", "0f"), experiment(1, "4"));
         Run other = new Run("a", "mcm", 2, List.of(new Row()), Map.of("digest", "1f"), experiment(2, "4"));
