@@ -127,8 +127,7 @@ public class KeepServer extends DowningProvider {
             overdue.stream()
                     .filter(member -> !logged.contains(member))
                     .forEach(member -> LOG.warn(
-                            "{} missed too many heartbeats and is removed",
-                            Addresses.hostPort(member.address())));
+                            "{} missed too many heartbeats and is removed", Addresses.hostPort(member.address())));
             logged = overdue;
         }
     }
