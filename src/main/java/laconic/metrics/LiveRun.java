@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
 import laconic.node.Column;
 import laconic.node.LoopProgress;
 import laconic.node.Report;
@@ -251,11 +252,7 @@ public final class LiveRun implements Consumer<Report> {
             newest.further().keySet().forEach(name -> curves.put(name, curve(row -> row.get(name))));
         }
         view.put("curves", curves);
-        List<String> states = new ArrayList<>();
-        for (int i = 0; i < outline.n(); i++) {
-            states.add(state(i));
-        }
-        view.put("states", states);
+        view.put("states", IntStream.range(0, outline.n()).mapToObj(this::state).toList());
         view.put("choice", choice);
         view.put("loops", loops.view(newest));
         view.put("edges", outline.edges());

@@ -41,10 +41,10 @@ public final class NodeMetrics implements AutoCloseable {
     private final Limits limits;
     private final Counter sent;
     private final Counter received;
-    private final Map<Traffic.Transport, Counter> sentBy = new EnumMap<>(Traffic.Transport.class);
+    private final Map<Traffic.Transport, Counter> sentBy;
     private final Map<Traffic.Direction, Map<Traffic.Phase, Counter>> frames = new EnumMap<>(Traffic.Direction.class);
-    private final Map<Traffic.Loss, Counter> dropped = new EnumMap<>(Traffic.Loss.class);
-    private final Map<Traffic.Bound, Counter> reached = new EnumMap<>(Traffic.Bound.class);
+    private final Map<Traffic.Loss, Counter> dropped;
+    private final Map<Traffic.Bound, Counter> reached;
     private final Timer gradient;
     private final Timer compress;
     private final Timer encode;
@@ -77,15 +77,9 @@ public final class NodeMetrics implements AutoCloseable {
                 frames.get(direction).put(phase, Metric.FRAMES_SENT.counter(registry, direction.name(), phase.name()));
             }
         }
-        for (Traffic.Transport transport : Traffic.Transport.values()) {
-            sentBy.put(transport, Metric.TRANSPORT_SENT.counter(registry, transport.name()));
-        }
-        for (Traffic.Loss cause : Traffic.Loss.values()) {
-            dropped.put(cause, Metric.FRAMES_DROPPED.counter(registry, cause.name()));
-        }
-        for (Traffic.Bound bound : Traffic.Bound.values()) {
-            reached.put(bound, Metric.BOUNDS_REACHED.counter(registry, bound.name()));
-        }
+        sentBy = Metric.TRANSPORT_SENT.counters(registry, Traffic.Transport.values());
+        dropped = Metric.FRAMES_DROPPED.counters(registry, Traffic.Loss.values());
+        reached = Metric.BOUNDS_REACHED.counters(registry, Traffic.Bound.values());
         Metric.CONNECTIONS_REFUSED.counter(registry, this, it -> it.refused.getAsLong());
         Metric.CERTIFICATE_LEFT.gauge(registry, this::certificateLeft);
         gradient = Metric.STEP.timer(registry, "gradient");

@@ -72,9 +72,9 @@ public final class RunMetrics implements Consumer<Report> {
     private final Total rounds = new Total();
     private final Total repeated = new Total();
     private final Timer round;
-    private final Map<Report.Outcome, Counter> runs = new EnumMap<>(Report.Outcome.class);
+    private final Map<Report.Outcome, Counter> runs;
     private final Counter cancelled;
-    private final Map<Report.Incident.Kind, Counter> incidents = new EnumMap<>(Report.Incident.Kind.class);
+    private final Map<Report.Incident.Kind, Counter> incidents;
     private final Map<String, Counter> rejoins = new HashMap<>();
     private final List<NodeState> nodes = new ArrayList<>();
     /** Nodes that have gauges of {@link Metric#NODE_TIME}. */
@@ -119,13 +119,9 @@ public final class RunMetrics implements Consumer<Report> {
         rejoins.put("restarted", Metric.RESYNCS.counter(registry, "restarted"));
         CAUSES.values().forEach(cause -> rejoins.put(cause, Metric.RESYNCS.counter(registry, cause)));
         round = Metric.ROUND.timer(registry);
-        for (Report.Outcome outcome : Report.Outcome.values()) {
-            runs.put(outcome, Metric.RUNS.counter(registry, outcome.name()));
-        }
+        runs = Metric.RUNS.counters(registry, Report.Outcome.values());
         cancelled = Metric.RUNS.counter(registry, "cancelled");
-        for (Report.Incident.Kind kind : Report.Incident.Kind.values()) {
-            incidents.put(kind, Metric.INCIDENTS.counter(registry, kind.name()));
-        }
+        incidents = Metric.INCIDENTS.counters(registry, Report.Incident.Kind.values());
         gauge(Metric.RUN_ACTIVE, it -> it.active ? 1 : 0);
         gauge(Metric.LOSS, it -> it.row.loss());
         gauge(Metric.GAP, it -> it.row.gap());

@@ -109,7 +109,7 @@ class DashboardTest {
                 .map(line -> line.split(" ")[2])
                 .collect(Collectors.toSet());
         for (Metric metric : Metric.values()) {
-            assertThat(families).contains(metric.prometheus());
+            assertThat(families).contains(MetricNames.prometheus(metric));
         }
         assertThat(scrape.lines().filter(line -> line.matches("# HELP laconic_\\S+\\s*")))
                 .as("meters without a description")
@@ -148,9 +148,9 @@ class DashboardTest {
     void everyMetricOfAnAlertIsOneOfOurs() throws Exception {
         Set<String> families = new TreeSet<>();
         for (Metric metric : Metric.values()) {
-            families.add(metric.prometheus());
-            families.add(metric.prometheus() + "_sum");
-            families.add(metric.prometheus() + "_count");
+            families.add(MetricNames.prometheus(metric));
+            families.add(MetricNames.prometheus(metric) + "_sum");
+            families.add(MetricNames.prometheus(metric) + "_count");
         }
         List<String> alerts = Files.readAllLines(DIRECTORY.resolve("alerts.yml")).stream()
                 .filter(line -> line.strip().startsWith("expr:"))

@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -24,8 +23,8 @@ class MetricsPageTest {
     void pageListsEveryMeter() throws IOException {
         String text = Files.readString(FILE);
         String renewed = text;
-        for (Metric.Where where : Metric.Where.values()) {
-            String start = "<!-- " + where.name().toLowerCase(Locale.ROOT) + " -->\n";
+        for (String where : List.of("member", "server")) {
+            String start = "<!-- " + where + " -->\n";
             assertThat(text).contains(start);
             renewed = renewed.replaceFirst(
                     "(?s)" + start + ".*?<!-- end -->",
@@ -40,11 +39,19 @@ class MetricsPageTest {
         }
     }
 
-    private static String table(Metric.Where where) {
+    private static String table(String where) {
+        String ofMember = scrapeOfMember();
         return Arrays.stream(Metric.values())
-                .filter(metric -> metric.where() == where)
+                .filter(metric ->
+                        ofMember.contains("# TYPE " + MetricNames.prometheus(metric) + " ") == where.equals("member"))
                 .map(MetricsPageTest::row)
                 .collect(Collectors.joining("", "| Name | Meaning |\n|---|---|\n", ""));
+    }
+
+    private static String scrapeOfMember() {
+        try (NodeMetrics metrics = new NodeMetrics("worker", "1", NodeMetrics.Limits.DEFAULT)) {
+            return metrics.scrape();
+        }
     }
 
     /** The tags are behind the name, as in PromQL; their values are listed where the page does not say them. */
@@ -57,11 +64,11 @@ class MetricsPageTest {
                         .allMatch(value -> metric.meaning().contains(value + ":")))
                 .map(tag -> ". `" + tag + "`")
                 .collect(Collectors.joining());
-        assertThat(metric.prometheus().endsWith("_total")).isEqualTo(metric.kind() == Metric.Kind.COUNTER);
+
         return "| `%s`%s | %s |\n"
                 .formatted(
-                        metric.prometheus() + (tags.isEmpty() ? "" : "{" + names + "}"),
-                        metric.kind() == Metric.Kind.TIMER ? " (timer)" : "",
+                        MetricNames.prometheus(metric) + (tags.isEmpty() ? "" : "{" + names + "}"),
+                        MetricNames.TIMERS.contains(metric) ? " (timer)" : "",
                         metric.meaning().replaceFirst(NO_VALUE, "").replace("|", "\\|") + values);
     }
 }

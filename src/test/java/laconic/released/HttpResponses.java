@@ -6,11 +6,11 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import laconic.cluster.web.ServedRuns;
 import laconic.metrics.Metric;
+import laconic.metrics.MetricNames;
 
 /** Lists the members' HTTP responses and metric names for the compatibility test. */
 final class HttpResponses {
@@ -43,8 +43,8 @@ final class HttpResponses {
     }
 
     private void add(Metric metric) {
-        String name = "metric " + metric.prometheus();
-        lines.add(name + " " + metric.kind().name().toLowerCase(Locale.ROOT));
+        String name = "metric " + MetricNames.prometheus(metric);
+        lines.add(name + " " + MetricNames.type(metric));
         for (String tag : metric.tags()) {
             String[] parts = tag.split(" = ");
             lines.add(name + " " + parts[0]);
