@@ -81,21 +81,9 @@ public sealed interface Blocks extends Compressor {
     /** How a fragment compressor chooses the round's block. */
     enum Order {
         /** One after the other, round by round. */
-        IN_TURN {
-            @Override
-            int block(int count, Draw draw) {
-                return (int) Math.floorMod(draw.round(), (long) count);
-            }
-        },
+        IN_TURN,
         /** One at random, the same for all senders of a round. */
-        RANDOM {
-            @Override
-            int block(int count, Draw draw) {
-                return draw.common().subset(1, count)[0];
-            }
-        };
-
-        abstract int block(int count, Draw draw);
+        RANDOM
     }
 
     /** One block a round, compressed as {@code inner} does; α holds on average over draws, or over a turn of all blocks. */
@@ -112,7 +100,10 @@ public sealed interface Blocks extends Compressor {
 
         @Override
         public boolean sends(int block, int count, Draw draw) {
-            return block == order.block(count, draw);
+            return block
+                    == (order == Order.IN_TURN
+                            ? Math.floorMod(draw.round(), count)
+                            : draw.common().subset(1, count)[0]);
         }
 
         @Override

@@ -20,12 +20,8 @@ final class BlocksCode implements Code {
     }
 
     private static boolean uniform(int[] size) {
-        for (int b = 1; b + 1 < size.length; b++) {
-            if (size[b] != size[0]) {
-                return false;
-            }
-        }
-        return size[size.length - 1] <= size[0];
+        int last = size.length - 1;
+        return size[last] <= size[0] && Arrays.stream(size, 0, last).allMatch(each -> each == size[0]);
     }
 
     private static void write(int[] size, Output out) {

@@ -1,5 +1,6 @@
 package laconic.compress;
 
+import java.util.Arrays;
 import java.util.List;
 import laconic.math.Draw;
 
@@ -31,11 +32,8 @@ public record Concatenation(List<Compressor> parts, List<Integer> sizes) impleme
     public Encoder encoder(int dimension, Wire wire) {
         int[] size = sizes.stream().mapToInt(Integer::intValue).toArray();
         NodeEncoder[] encoders = new NodeEncoder[size.length];
-        int depth = 0;
-        for (int b = 0; b < size.length; b++) {
-            encoders[b] = NodeEncoder.of(parts.get(b), size[b], wire);
-            depth = Math.max(depth, encoders[b].depth);
-        }
+        Arrays.setAll(encoders, b -> NodeEncoder.of(parts.get(b), size[b], wire));
+        int depth = Arrays.stream(encoders).mapToInt(each -> each.depth).reduce(0, Math::max);
         return new NodeEncoder(dimension, wire, depth) {
             @Override
             boolean write(double[] x, int offset, int m, Draw draw, Output out) {

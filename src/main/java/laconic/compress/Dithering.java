@@ -18,10 +18,7 @@ public record Dithering(double base, int levels, Norm norm) implements Compresso
     static final int LEVELS_MAX = 1000;
 
     public Dithering {
-        if (!(base >= Grid.RATIO_MIN && base <= Grid.RATIO_MAX)) {
-            throw new IllegalArgumentException(
-                    "base = " + base + " is not in " + Grid.RATIO_MIN + " … " + (int) Grid.RATIO_MAX);
-        }
+        ExponentialRounding.validBase(base);
         if (levels < 1 || levels > LEVELS_MAX) {
             throw new IllegalArgumentException("levels = " + levels + " is not in 1 … " + LEVELS_MAX);
         }

@@ -19,7 +19,7 @@ public final class ExponentialRounding {
      * @param base b in 1.01 … 2^20
      */
     public static GridRounding.Unbiased unbiased(double base) {
-        return GridRounding.unbiased(List.of(1.0, base(base)));
+        return GridRounding.unbiased(List.of(1.0, validBase(base)));
     }
 
     /**
@@ -28,10 +28,10 @@ public final class ExponentialRounding {
      * @param base b in 1.01 … 2^20
      */
     public static GridRounding.Biased biased(double base) {
-        return GridRounding.biased(List.of(1.0, base(base)));
+        return GridRounding.biased(List.of(1.0, validBase(base)));
     }
 
-    private static double base(double base) {
+    static double validBase(double base) {
         if (!(base >= Grid.RATIO_MIN && base <= Grid.RATIO_MAX)) {
             throw new IllegalArgumentException(
                     "base = " + base + " is not in " + Grid.RATIO_MIN + " … " + (int) Grid.RATIO_MAX);

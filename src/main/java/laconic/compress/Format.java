@@ -46,42 +46,34 @@ final class Format {
             throw new IllegalArgumentException(
                     "a vector of " + v.length + " coordinates where " + dimension + " are due");
         }
-        try {
-            return new Input(bytes, dimension, false, levels).read(dimension, draw, v, 0, rate);
-        } catch (DecodeException e) {
-            throw new IllegalStateException("a payload that was checked does not decode", e);
-        }
+        return read(bytes, dimension, levels, in -> in.read(dimension, draw, v, 0, rate));
     }
 
     static double theoryBits(byte[] bytes, int dimension, Draw draw, Levels levels) {
-        try {
-            return new Input(bytes, dimension, false, levels).read(dimension, draw, null, 0, 0);
-        } catch (DecodeException e) {
-            throw new IllegalStateException("a payload that was checked does not decode", e);
-        }
+        return read(bytes, dimension, levels, in -> in.read(dimension, draw, null, 0, 0));
     }
 
     static Span span(byte[] bytes, int dimension, Levels levels) {
-        try {
-            return new Input(bytes, dimension, false, levels).span(dimension);
-        } catch (DecodeException e) {
-            throw new IllegalStateException("a payload that was checked does not decode", e);
-        }
+        return read(bytes, dimension, levels, in -> in.span(dimension));
     }
 
     /** A random-access view of the payload's vector; null if the vector can only be read whole. */
     static Ranged ranged(byte[] bytes, int dimension, Levels levels) {
-        try {
-            return new Input(bytes, dimension, false, levels).ranged(dimension);
-        } catch (DecodeException e) {
-            throw new IllegalStateException("a payload that was checked does not decode", e);
-        }
+        return read(bytes, dimension, levels, in -> in.ranged(dimension));
     }
 
     /** The payload's vector as sparse entries; null if they are many, or slow to decode. */
     static Entries entries(byte[] bytes, int dimension, Draw draw, Levels levels) {
+        return read(bytes, dimension, levels, in -> in.entries(dimension, draw));
+    }
+
+    private interface Reading<T> {
+        T from(Input in) throws DecodeException;
+    }
+
+    private static <T> T read(byte[] checked, int dimension, Levels levels, Reading<T> reading) {
         try {
-            return new Input(bytes, dimension, false, levels).entries(dimension, draw);
+            return reading.from(new Input(checked, dimension, false, levels));
         } catch (DecodeException e) {
             throw new IllegalStateException("a payload that was checked does not decode", e);
         }

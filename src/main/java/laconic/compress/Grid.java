@@ -1,7 +1,7 @@
 package laconic.compress;
 
-import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 import laconic.coding.DecodeException;
 
 /** The magnitudes to which {@link GridRounding} rounds: m - 1 steps from a_1 to a_m, repeated endlessly both ways by the ratio a_m/a_1. */
@@ -15,9 +15,11 @@ final class Grid {
     private final double ratio;
 
     Grid(List<Double> grid) {
-        point = new double[grid.size()];
-        Arrays.setAll(point, grid::get);
-        ratio = point[point.length - 1] / point[0];
+        this(points(grid));
+    }
+
+    private static double[] points(List<Double> grid) {
+        return grid.stream().mapToDouble(Double::doubleValue).toArray();
     }
 
     private Grid(double[] point) {
@@ -27,9 +29,7 @@ final class Grid {
 
     /** Returns the given period, or throws an IllegalArgumentException that names the allowed values. */
     static List<Double> validated(List<Double> grid) {
-        double[] point = new double[grid.size()];
-        Arrays.setAll(point, grid::get);
-        if (!valid(point)) {
+        if (!valid(points(grid))) {
             throw new IllegalArgumentException("grid = " + grid + " is not 2 … " + POINTS_MAX
                     + " ascending numbers in 1e-30 … 1e30, each 1.01 to 2^20 times the one before it");
         }
@@ -58,10 +58,10 @@ final class Grid {
     int first(Wire wire) {
         double least = wire == Wire.FLOAT32 ? Float.MIN_VALUE : Double.MIN_VALUE;
         int period = point.length - 1;
-        int k = period * (int) (StrictMath.log(least / point[0]) / StrictMath.log(ratio) - 2);
-        if (wire == Wire.FLOAT64) {
-            k = period * (int) ((StrictMath.log(least) - StrictMath.log(point[0])) / StrictMath.log(ratio) - 2);
-        }
+        double log = wire == Wire.FLOAT64
+                ? StrictMath.log(least) - StrictMath.log(point[0])
+                : StrictMath.log(least / point[0]);
+        int k = period * (int) (log / StrictMath.log(ratio) - 2);
         while (value(k) < least) {
             k++;
         }
@@ -74,16 +74,10 @@ final class Grid {
 
     /** All grid points that the wire type can hold, from the least. */
     double[] values(Wire wire) {
-        double[] values = new double[256];
-        int first = first(wire);
-        int count = 0;
-        for (double value = value(first); value <= largest(wire); value = value(first + count)) {
-            if (count == values.length) {
-                values = Arrays.copyOf(values, 2 * count);
-            }
-            values[count++] = value;
-        }
-        return Arrays.copyOf(values, count);
+        return IntStream.iterate(first(wire), k -> k + 1)
+                .mapToDouble(this::value)
+                .takeWhile(value -> value <= largest(wire))
+                .toArray();
     }
 
     /** Writes the head of a grid vector: the grid, and the largest k that occurs. */

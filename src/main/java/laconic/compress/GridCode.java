@@ -1,6 +1,5 @@
 package laconic.compress;
 
-import java.util.Arrays;
 import laconic.coding.DecodeException;
 
 /** The wire format of {@link GridRounding}: the grid, the largest point, then 1 + each entry's steps below that point. */
@@ -23,24 +22,11 @@ final class GridCode extends LevelCode {
         if (!(largest >= least && largest <= Grid.largest(in.wire))) {
             throw new DecodeException("grid point " + most + " outside " + in.wire);
         }
-        return new GridScale(grid, most, least, NaturalCode.exponentBits(in.wire));
+        return new GridScale(grid, most, least, NaturalCode.exponentBits(in.wire), new double[CACHE]);
     }
 
-    private static final class GridScale implements Scale {
-
-        private final Grid grid;
-        private final int most;
-        private final double least;
-        private final double[] cache = new double[CACHE];
-        private final double bits;
-
-        GridScale(Grid grid, int most, double least, double bits) {
-            this.grid = grid;
-            this.most = most;
-            this.least = least;
-            this.bits = bits;
-            Arrays.fill(cache, Double.NaN);
-        }
+    /** @param cache the magnitudes by their steps below the largest; 0 until one is needed */
+    private record GridScale(Grid grid, int most, double least, double bits, double[] cache) implements Scale {
 
         @Override
         public double theoryBits(int m) {
@@ -68,7 +54,7 @@ final class GridCode extends LevelCode {
         }
 
         private double cached(int steps) {
-            if (Double.isNaN(cache[steps])) {
+            if (cache[steps] == 0) {
                 cache[steps] = grid.value(most - steps);
             }
             return cache[steps];

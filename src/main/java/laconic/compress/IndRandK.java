@@ -20,6 +20,6 @@ public record IndRandK(Size size) implements Sparsifier, Compressor.Unbiased {
 
     @Override
     public Encoder encoder(int dimension, Wire wire, Compressor inner) {
-        return new SubsetEncoder(dimension, size, Kind.SUBSET, true, inner, wire);
+        return SubsetEncoder.of(dimension, size, Kind.SUBSET, true, inner, wire);
     }
 }

@@ -29,36 +29,28 @@ final class Levels {
     private record Part(int[] index, byte[] level, int most, int end) {}
 
     /** The cached parts, by the byte position at which their code begins. */
-    private Map<Integer, Part> parts = Map.of();
+    private final Map<Integer, Part> parts = new HashMap<>();
 
     private int cachedLevels;
 
     /** The cached parts of signs, by the byte position at which their code begins. */
-    private Map<Integer, Signs> signs = Map.of();
+    private final Map<Integer, Signs> signs = new HashMap<>();
 
     private void put(int begin, Part part) {
-        if (parts.isEmpty()) {
-            parts = new HashMap<>();
-        }
+
         parts.put(begin, part);
         cachedLevels += part.level.length;
     }
 
     /** Drops the cached parts from this byte position on, because those bytes are being rewritten. */
     void forget(int from) {
-        if (!parts.isEmpty()) {
-            parts.keySet().removeIf(begin -> begin >= from);
-        }
-        if (!signs.isEmpty()) {
-            signs.keySet().removeIf(begin -> begin >= from);
-        }
+        parts.keySet().removeIf(begin -> begin >= from);
+        signs.keySet().removeIf(begin -> begin >= from);
     }
 
     /** Caches the signs of the part whose code starts at {@code begin}. */
     void cache(int begin, Signs read) {
-        if (signs.isEmpty()) {
-            signs = new HashMap<>();
-        }
+
         signs.put(begin, read);
     }
 

@@ -1,5 +1,6 @@
 package laconic.compress;
 
+import java.util.Arrays;
 import laconic.coding.DecodeException;
 import laconic.math.Draw;
 
@@ -17,11 +18,7 @@ final class LowRankCode implements Code {
         in.source.require((long) r * (rows + cols) * in.wire.bits() / 8);
         double[][] p = columns(in, r, rows, UNIT);
         double[][] q = columns(in, r, cols, Double.MAX_VALUE / (2 * r));
-        double most = 0;
-        for (double[] column : q) {
-            most = Math.max(most, Norm.LINF.of(column, 0, cols));
-        }
-        if (most == 0) {
+        if (Arrays.stream(q).allMatch(column -> Norm.LINF.of(column) == 0)) {
             throw new DecodeException("a zero vector written out");
         }
         for (int a = 0; v != null && a < r; a++) {

@@ -19,7 +19,7 @@ public final class Payload {
     private final Draw draw;
     private Levels levels;
     /** NaN until the bytes have been read. */
-    private double theoryBits;
+    private double theoryBits = Double.NaN;
     /** Null if the entries are many, or not decoded yet. */
     private Entries entries;
 
@@ -30,7 +30,10 @@ public final class Payload {
 
     /** A payload from an encoder, whose bytes need no validation. */
     Payload(byte[] bytes, int dimension, Draw draw, Levels levels) {
-        this(bytes, dimension, draw, levels, Double.NaN);
+        this.bytes = bytes;
+        this.dimension = dimension;
+        this.draw = draw;
+        this.levels = levels;
     }
 
     /**
@@ -43,14 +46,6 @@ public final class Payload {
         this(bytes, dimension, draw, new Levels());
     }
 
-    private Payload(byte[] bytes, int dimension, Draw draw, Levels levels, double theoryBits) {
-        this.levels = levels;
-        this.bytes = bytes;
-        this.dimension = dimension;
-        this.draw = draw;
-        this.theoryBits = theoryBits;
-    }
-
     /**
      * The payload that {@code bytes} encode.
      *
@@ -58,10 +53,10 @@ public final class Payload {
      *     values
      */
     public static Payload decode(byte[] bytes, int dimension, Draw draw) throws DecodeException {
-        Levels levels = new Levels();
-        Entries entries = Format.checked(bytes, dimension, draw, levels);
-        double theoryBits = entries == null ? Format.check(bytes, dimension, draw, levels) : entries.theoryBits();
-        Payload payload = new Payload(bytes, dimension, draw, levels, theoryBits);
+        Payload payload = new Payload(bytes, dimension, draw, new Levels());
+        Entries entries = Format.checked(bytes, dimension, draw, payload.levels);
+        payload.theoryBits =
+                entries == null ? Format.check(bytes, dimension, draw, payload.levels) : entries.theoryBits();
         payload.entries = entries;
         payload.entriesDecoded = entries != null;
         return payload;
@@ -69,7 +64,8 @@ public final class Payload {
 
     /** The payload of a worker that has written nothing: the zero vector, in no bytes. */
     public static Payload nothing(int dimension, Draw draw) {
-        Payload payload = new Payload(new byte[0], dimension, draw, new Levels(), 0);
+        Payload payload = new Payload(new byte[0], dimension, draw, new Levels());
+        payload.theoryBits = 0;
         payload.entries = Entries.NONE;
         payload.entriesDecoded = true;
         return payload;

@@ -109,15 +109,10 @@ public record PermK() implements Sparsifier, Compressor.Unbiased {
     private static int[] block(int i, int n, int m, Draw draw) {
         int width = (m + n - 1) / n;
         int[] order = draw.common().permutation(Math.multiplyExact(width, n));
-        int[] kept = new int[width];
-        int count = 0;
-        for (int j = i * width; j < (i + 1) * width; j++) {
-            if (order[j] < m) {
-                kept[count++] = order[j];
-            }
-        }
-        Arrays.sort(kept, 0, count);
-        return Arrays.copyOf(kept, count);
+        return Arrays.stream(order, i * width, (i + 1) * width)
+                .filter(j -> j < m)
+                .sorted()
+                .toArray();
     }
 
     private static int single(int i, int n, int m, Draw draw) {

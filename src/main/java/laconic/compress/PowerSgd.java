@@ -1,6 +1,7 @@
 package laconic.compress;
 
 import laconic.math.Draw;
+import laconic.math.Vectors;
 
 /**
  * PowerSGD: a low-rank compressor that reshapes the vector to a matrix M and sends two factors P and Q of rank r. M (rows × cols,
@@ -126,16 +127,11 @@ public record PowerSgd(int rank) implements Compressor.Contractive {
                     for (int i = 0; i < columns[a].length; i++) {
                         along += columns[a][i] * columns[b][i];
                     }
-                    for (int i = 0; i < columns[a].length; i++) {
-                        columns[a][i] -= along * columns[b][i];
-                    }
+                    Vectors.axpy(-along, columns[b], columns[a]);
                 }
             }
             double after = Norm.L2.of(columns[a], 0, columns[a].length);
-            double factor = after > 1e-10 * before ? 1 / after : 0;
-            for (int i = 0; i < columns[a].length; i++) {
-                columns[a][i] *= factor;
-            }
+            Vectors.scale(after > 1e-10 * before ? 1 / after : 0, columns[a]);
         }
     }
 }

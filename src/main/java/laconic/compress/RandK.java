@@ -40,7 +40,7 @@ public sealed interface RandK extends Sparsifier {
 
         @Override
         public Encoder encoder(int dimension, Wire wire, Compressor inner) {
-            return new SubsetEncoder(dimension, size, Kind.SUBSET, true, inner, wire);
+            return SubsetEncoder.of(dimension, size, Kind.SUBSET, true, inner, wire);
         }
     }
 
@@ -59,7 +59,7 @@ public sealed interface RandK extends Sparsifier {
 
         @Override
         public Encoder encoder(int dimension, Wire wire, Compressor inner) {
-            return new SubsetEncoder(dimension, size, Kind.SUBSET, false, inner, wire);
+            return SubsetEncoder.of(dimension, size, Kind.SUBSET, false, inner, wire);
         }
     }
 }

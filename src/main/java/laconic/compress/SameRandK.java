@@ -25,6 +25,6 @@ public record SameRandK(Size size) implements Sparsifier, Compressor.Unbiased {
 
     @Override
     public Encoder encoder(int dimension, Wire wire, Compressor inner) {
-        return new SubsetEncoder(dimension, size, Kind.COMMON_SUBSET, true, inner, wire);
+        return SubsetEncoder.of(dimension, size, Kind.COMMON_SUBSET, true, inner, wire);
     }
 }

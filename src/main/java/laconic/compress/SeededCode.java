@@ -17,16 +17,10 @@ record SeededCode(Positions positions) implements Code {
             return positions.theory(m) + in.readNonZero(k, draw.part(1), null, 0, 0);
         }
         int plain = in.plain(k);
-        if (plain >= 0) {
-            for (int i = 0; i < k; i++) {
-                v[offset + position[i]] += rate * in.plainValue(plain, i);
-            }
-            return positions.theory(m) + (double) k * in.wire.bits();
-        }
-        double[] values = new double[k];
-        double bits = in.read(k, draw.part(1), values, 0, 1);
+        double[] values = plain < 0 ? new double[k] : null;
+        double bits = plain < 0 ? in.read(k, draw.part(1), values, 0, 1) : (double) k * in.wire.bits();
         for (int i = 0; i < k; i++) {
-            v[offset + position[i]] += rate * values[i];
+            v[offset + position[i]] += rate * (plain < 0 ? values[i] : in.plainValue(plain, i));
         }
         return positions.theory(m) + bits;
     }

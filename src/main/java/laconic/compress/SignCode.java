@@ -135,9 +135,7 @@ final class SignCode implements Code {
             IndexSet.check(source, zeros, m, position);
             return position;
         }
-        int start = source.position();
-        IndexSet.check(source, zeros, m);
-        source.position(start);
+        IndexSet.check(source.here(), zeros, m);
         IndexSet.Reader reader = new IndexSet.Reader(source, zeros, m);
         reader.read(position, zeros);
         reader.close(source);

@@ -2,18 +2,8 @@ package laconic.compress;
 
 /** The floating-point type of values on the wire; state is always float64. */
 public enum Wire {
-    FLOAT32(32) {
-        @Override
-        public double round(double value) {
-            return (float) value;
-        }
-    },
-    FLOAT64(64) {
-        @Override
-        public double round(double value) {
-            return value;
-        }
-    };
+    FLOAT32(32),
+    FLOAT64(64);
 
     private final int bits;
 
@@ -27,5 +17,7 @@ public enum Wire {
     }
 
     /** The value that arrives when {@code value} is sent; infinite where it overflows the wire type. */
-    public abstract double round(double value);
+    public double round(double value) {
+        return this == FLOAT32 ? (float) value : value;
+    }
 }
