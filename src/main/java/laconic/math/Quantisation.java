@@ -1,5 +1,7 @@
 package laconic.math;
 
+import java.util.Arrays;
+
 /**
  * Kernels that round the entries of a vector stochastically to small integers. Entry {@code x[from + j]} becomes {@code level[to + j]} by
  * the given {@code uniform[j]}, j &lt; n ≤ {@link #BLOCK}. It holds scratch space and serves one thread at a time.
@@ -82,10 +84,8 @@ public final class Quantisation {
 
     /** Resets {@link #most} and {@link #small}. */
     public void clear() {
-        for (int j = 0; j < most.length; j++) {
-            most[j] = 0;
-            small[j] = 0;
-        }
+        Arrays.fill(most, 0);
+        Arrays.fill(small, 0);
     }
 
     /**

@@ -1,5 +1,7 @@
 package laconic.math;
 
+import java.util.stream.LongStream;
+
 /**
  * A stateless, counter-based random number generator. It hashes (seed, purpose, node, round, family, index) with SplitMix64's finaliser
  * (Steele, Lea, Flood 2014), so the order of calls does not matter.
@@ -16,13 +18,8 @@ public record SeededRandomness(long seed, int server) implements Randomness {
     static final long SECOND = 0x94D049BB133111EBL;
     private static final double UNIT = 0x1.0p-53;
     /** The multiples 1γ, 2γ, … of the counter's increment. */
-    static final long[] STEP = new long[512];
-
-    static {
-        for (int j = 0; j < STEP.length; j++) {
-            STEP[j] = (j + 1) * GAMMA;
-        }
-    }
+    static final long[] STEP =
+            LongStream.rangeClosed(1, 512).map(j -> j * GAMMA).toArray();
 
     @Override
     public Draw draw(Purpose purpose, int node, long round) {

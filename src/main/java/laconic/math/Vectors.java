@@ -107,32 +107,20 @@ public final class Vectors {
 
     /** into += a · (x − y). */
     public static void addDifference(double a, double[] x, double[] y, double[] into) {
-        if (ParallelPasses.shares(into.length)) {
-            ParallelPasses.each(into.length, (from, to) -> addDifference(a, x, y, into, from, to));
-        } else {
-            addDifference(a, x, y, into, 0, into.length);
-        }
-    }
-
-    private static void addDifference(double a, double[] x, double[] y, double[] into, int from, int to) {
-        for (int j = from; j < to; j++) {
-            into[j] += a * (x[j] - y[j]);
-        }
+        ParallelPasses.each(into.length, (from, to) -> {
+            for (int j = from; j < to; j++) {
+                into[j] += a * (x[j] - y[j]);
+            }
+        });
     }
 
     /** into := a - b. */
     public static void subtract(double[] a, double[] b, double[] into) {
-        if (ParallelPasses.shares(into.length)) {
-            ParallelPasses.each(into.length, (from, to) -> subtract(a, b, into, from, to));
-        } else {
-            subtract(a, b, into, 0, into.length);
-        }
-    }
-
-    private static void subtract(double[] a, double[] b, double[] into, int from, int to) {
-        for (int j = from; j < to; j++) {
-            into[j] = a[j] - b[j];
-        }
+        ParallelPasses.each(into.length, (from, to) -> {
+            for (int j = from; j < to; j++) {
+                into[j] = a[j] - b[j];
+            }
+        });
     }
 
     /** x ← a x. */
@@ -293,9 +281,7 @@ public final class Vectors {
     }
 
     public static boolean finite(double[] x) {
-        return ParallelPasses.shares(x.length)
-                ? ParallelPasses.sum(x.length, (from, to) -> finite(x, from, to) ? 0 : 1) == 0
-                : finite(x, 0, x.length);
+        return ParallelPasses.sum(x.length, (from, to) -> finite(x, from, to) ? 0 : 1) == 0;
     }
 
     /**
@@ -313,16 +299,7 @@ public final class Vectors {
         for (; j < to; j++) {
             even += x[j];
         }
-        return Double.isFinite(even + odd) || eachFinite(x, from, to);
-    }
-
-    private static boolean eachFinite(double[] x, int from, int to) {
-        for (int j = from; j < to; j++) {
-            if (!Double.isFinite(x[j])) {
-                return false;
-            }
-        }
-        return true;
+        return Double.isFinite(even + odd) || Arrays.stream(x, from, to).allMatch(Double::isFinite);
     }
 
     /**
@@ -330,9 +307,7 @@ public final class Vectors {
      * sparse changes; -0.0 and 0.0 differ.
      */
     public static long digest(double[] x) {
-        return ParallelPasses.shares(x.length)
-                ? ParallelPasses.sum(x.length, (from, to) -> digest(x, from, to))
-                : digest(x, 0, x.length);
+        return ParallelPasses.sum(x.length, (from, to) -> digest(x, from, to));
     }
 
     /** The part of {@link #digest(double[])} that the entries {@code start} … {@code end} − 1 add. */
