@@ -52,11 +52,7 @@ public final class Constants {
 
     /** L̃ = √((1/n) Σ L_i²). */
     public double meanSquareSmoothness() {
-        double[] squares = localSmoothness();
-        for (int i = 0; i < squares.length; i++) {
-            squares[i] *= squares[i];
-        }
-        return Math.sqrt(mean(squares));
+        return Math.sqrt(mean(Arrays.stream(localSmoothness()).map(l -> l * l).toArray()));
     }
 
     /** μ of f, 0 where f is merely convex or not convex. */

@@ -1,6 +1,7 @@
 package laconic.objective;
 
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 
 /** A symmetric d × d matrix, such as a Hessian, given only by its products with vectors. */
@@ -37,64 +38,16 @@ public interface Curvature {
 
     /** The mean of matrices of equal dimension, at least one. */
     static Curvature mean(List<Curvature> parts) {
-        double share = 1.0 / parts.size();
-        return new Curvature() {
-            @Override
-            public int dimension() {
-                return parts.get(0).dimension();
-            }
-
-            @Override
-            public void addTimes(double scale, double[] v, double[] into) {
-                parts.forEach(part -> part.addTimes(scale * share, v, into));
-            }
-
-            @Override
-            public void addTo(double scale, double[][] into) {
-                parts.forEach(part -> part.addTo(scale * share, into));
-            }
-        };
+        return new CombinedCurvature(parts, Collections.nCopies(parts.size(), 1.0 / parts.size()));
     }
 
     /** A matrix times a number. */
     static Curvature scaled(double by, Curvature matrix) {
-        return new Curvature() {
-            @Override
-            public int dimension() {
-                return matrix.dimension();
-            }
-
-            @Override
-            public void addTimes(double scale, double[] v, double[] into) {
-                matrix.addTimes(scale * by, v, into);
-            }
-
-            @Override
-            public void addTo(double scale, double[][] into) {
-                matrix.addTo(scale * by, into);
-            }
-        };
+        return new CombinedCurvature(List.of(matrix), List.of(by));
     }
 
     /** The difference {@code a} − {@code b} of matrices of equal dimension. */
     static Curvature difference(Curvature a, Curvature b) {
-        return new Curvature() {
-            @Override
-            public int dimension() {
-                return a.dimension();
-            }
-
-            @Override
-            public void addTimes(double scale, double[] v, double[] into) {
-                a.addTimes(scale, v, into);
-                b.addTimes(-scale, v, into);
-            }
-
-            @Override
-            public void addTo(double scale, double[][] into) {
-                a.addTo(scale, into);
-                b.addTo(-scale, into);
-            }
-        };
+        return new CombinedCurvature(List.of(a, b), List.of(1.0, -1.0));
     }
 }

@@ -1,6 +1,7 @@
 package laconic.objective;
 
 import java.util.Arrays;
+import java.util.stream.IntStream;
 import laconic.math.Vectors;
 
 /** Computes a neural network's forward pass on a block of samples, and holds every layer's outputs in reused buffers. */
@@ -23,9 +24,7 @@ final class ForwardPass {
     /** One array for each output of a block of samples: [layer][sample][output]. */
     static double[][][] outputs(NetworkShape shape) {
         double[][][] outputs = new double[shape.depth()][][];
-        for (int l = 0; l < outputs.length; l++) {
-            outputs[l] = new double[BLOCK][shape.widths().get(l + 1)];
-        }
+        Arrays.setAll(outputs, l -> new double[BLOCK][shape.widths().get(l + 1)]);
         return outputs;
     }
 
@@ -38,9 +37,7 @@ final class ForwardPass {
 
     /** Splits the samples 0 … count − 1 into blocks. */
     static int[][] blocks(int count) {
-        int[] samples = new int[count];
-        Arrays.setAll(samples, j -> j);
-        return blocks(samples);
+        return blocks(IntStream.range(0, count).toArray());
     }
 
     /** Loads the parameters x, which are used until the next call. */

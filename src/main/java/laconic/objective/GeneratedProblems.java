@@ -1,6 +1,8 @@
 package laconic.objective;
 
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import laconic.math.Draw;
 import laconic.math.Purpose;
@@ -72,13 +74,10 @@ public final class GeneratedProblems {
 
     /** Averaging of n vectors from N(0, I) in R^d, one per peer (Koloskova et al., arXiv:1902.00340, section 5): f = 0. */
     public static Problem consensus(int n, int d, Randomness randomness) {
-        List<Objective> locals = new ArrayList<>();
         double[][] starts = new double[n][];
-        for (int i = 0; i < n; i++) {
-            locals.add(new Zero(d));
-            starts[i] = Normal.vector(randomness.draw(Purpose.DATA, i, 0), d);
-        }
-        return Problem.of("consensus", locals, new double[d]).withStarts(starts);
+        Arrays.setAll(starts, i -> Normal.vector(randomness.draw(Purpose.DATA, i, 0), d));
+        return Problem.of("consensus", Collections.nCopies(n, new Zero(d)), new double[d])
+                .withStarts(starts);
     }
 
     /**

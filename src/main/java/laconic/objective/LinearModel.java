@@ -99,13 +99,9 @@ public final class LinearModel implements TwiceDifferentiable {
     @Override
     public Curvature hessian(double[] x) {
         double[] weights = new double[labels.length];
-        for (int j = 0; j < weights.length; j++) {
-            weights[j] = loss.curvature(rows.dot(j, x), labels[j]) / labels.length;
-        }
-        double[] diagonal = new double[x.length];
-        for (int k = 0; k < diagonal.length; k++) {
-            diagonal[k] = lambda * regulariser.curvature(x[k]);
-        }
+        Arrays.setAll(weights, j -> loss.curvature(rows.dot(j, x), labels[j]) / labels.length);
+        double[] diagonal =
+                Arrays.stream(x).map(t -> lambda * regulariser.curvature(t)).toArray();
         return new WeightedGram(rows, weights, diagonal);
     }
 

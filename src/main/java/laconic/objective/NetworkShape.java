@@ -1,6 +1,7 @@
 package laconic.objective;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import laconic.math.Purpose;
 import laconic.math.Randomness;
@@ -96,9 +97,7 @@ public record NetworkShape(List<Integer> widths) {
     /** The parameters as arrays of zeros, one for each row: [layer][input, the bias last][output]. */
     double[][][] matrices() {
         double[][][] matrices = new double[depth()][][];
-        for (int l = 0; l < matrices.length; l++) {
-            matrices[l] = new double[widths.get(l) + 1][widths.get(l + 1)];
-        }
+        Arrays.setAll(matrices, l -> new double[widths.get(l) + 1][widths.get(l + 1)]);
         return matrices;
     }
 

@@ -1,5 +1,6 @@
 package laconic.objective;
 
+import java.util.stream.IntStream;
 import laconic.math.Draw;
 
 /** Generates standard normal random numbers by the Box–Muller transform (1958), with the same bits on every JDK. */
@@ -13,10 +14,6 @@ public final class Normal {
 
     /** The first {@code count} N(0, 1) of a draw. */
     public static double[] vector(Draw draw, int count) {
-        double[] v = new double[count];
-        for (int j = 0; j < count; j++) {
-            v[j] = of(draw, j);
-        }
-        return v;
+        return IntStream.range(0, count).mapToDouble(draw::gaussian).toArray();
     }
 }

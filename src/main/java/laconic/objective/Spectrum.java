@@ -1,5 +1,6 @@
 package laconic.objective;
 
+import java.util.Arrays;
 import laconic.math.SeededRandomness;
 import laconic.math.Vectors;
 
@@ -94,9 +95,7 @@ public record Spectrum(double min, double max) {
 
     private static double[] start(int d) {
         double[] v = new double[d];
-        for (int j = 0; j < d; j++) {
-            v[j] = 0.5 + SeededRandomness.unit(SeededRandomness.mix(j + 1));
-        }
+        Arrays.setAll(v, j -> 0.5 + SeededRandomness.unit(SeededRandomness.mix(j + 1)));
         Vectors.divide(v, Math.sqrt(Vectors.squaredNorm(v)));
         return v;
     }

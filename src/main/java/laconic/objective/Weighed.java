@@ -5,7 +5,7 @@ import laconic.math.Vectors;
 /** Multiplies a worker's loss function by a positive weight, for weighted sums. It has only the operations that sums need. */
 class Weighed implements Objective {
 
-    private final double weight;
+    final double weight;
     private final Objective f;
 
     private Weighed(double weight, Objective f) {
@@ -57,12 +57,10 @@ class Weighed implements Objective {
 
     private static final class Curved extends Weighed implements TwiceDifferentiable {
 
-        private final double weight;
         private final TwiceDifferentiable f;
 
         Curved(double weight, TwiceDifferentiable f) {
             super(weight, f);
-            this.weight = weight;
             this.f = f;
         }
 
