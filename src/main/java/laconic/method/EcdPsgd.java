@@ -31,9 +31,7 @@ public record EcdPsgd(StepSize gamma, Stream stream) implements GossipMethod {
     private static Fold estimate() {
         return (xTilde, q, version) -> {
             double rate = 2.0 / (version + 1);
-            for (int j = 0; j < xTilde.length; j++) {
-                xTilde[j] *= 1 - rate;
-            }
+            Vectors.scale(1 - rate, xTilde);
             q.addTo(xTilde, rate);
         };
     }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import laconic.math.ParallelPasses;
 import laconic.math.Vectors;
 import laconic.replica.Reader;
@@ -127,14 +128,10 @@ public final class Memories {
         return Arrays.copyOf(union, count);
     }
 
-    private interface Entry {
-        void at(int j);
-    }
-
-    private static void each(int[] entries, Entry entry) {
+    private static void each(int[] entries, IntConsumer entry) {
         ParallelPasses.each(entries.length, ParallelPasses.APART, (from, to) -> {
             for (int i = from; i < to; i++) {
-                entry.at(entries[i]);
+                entry.accept(entries[i]);
             }
         });
     }

@@ -3,6 +3,7 @@ package laconic.topology;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 
 /**
@@ -123,17 +124,12 @@ public record Graph(int n, List<Edge> edges) {
         return new Graph(32, edges);
     }
 
-    /** Whether i &lt; j are neighbours. */
-    interface Rule {
-        boolean joins(int i, int j);
-    }
-
     /** The graph of n nodes in which the pairs i &lt; j that the rule names are neighbours. */
-    static Graph where(int n, Rule rule) {
+    static Graph where(int n, BiPredicate<Integer, Integer> rule) {
         List<Edge> edges = new ArrayList<>();
         for (int i = 0; i < n; i++) {
             for (int j = i + 1; j < n; j++) {
-                if (rule.joins(i, j)) {
+                if (rule.test(i, j)) {
                     edges.add(new Edge(i, j));
                 }
             }

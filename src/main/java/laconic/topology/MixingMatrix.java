@@ -3,7 +3,9 @@ package laconic.topology;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.function.Function;
+import java.util.function.ToDoubleBiFunction;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
 import org.ojalgo.OjAlgoUtils;
 import org.ojalgo.matrix.decomposition.Eigenvalue;
 import org.ojalgo.matrix.store.R064Store;
@@ -91,11 +93,11 @@ public final class MixingMatrix implements Mixing {
     }
 
     /** Given weights of pairs i &lt; j, 0 for those that do not meet; what is left of each row stays on the diagonal. */
-    static MixingMatrix of(int n, Weight weight) {
+    static MixingMatrix of(int n, ToDoubleBiFunction<Integer, Integer> weight) {
         double[][] w = new double[n][n];
         for (int i = 0; i < n; i++) {
             for (int j = i + 1; j < n; j++) {
-                w[i][j] = weight.of(i, j);
+                w[i][j] = weight.applyAsDouble(i, j);
                 w[j][i] = w[i][j];
             }
         }
@@ -120,24 +122,15 @@ public final class MixingMatrix implements Mixing {
         return listed(w);
     }
 
-    /** w_ij as a function. */
-    @FunctionalInterface
-    interface Weight {
-        double of(int i, int j);
-    }
-
-    private static MixingMatrix onEdges(Graph graph, Weight weight, Function<BitSet, MixingMatrix> rule) {
+    private static MixingMatrix onEdges(
+            Graph graph, ToDoubleBiFunction<Integer, Integer> weight, Function<BitSet, MixingMatrix> rule) {
         double[][] w = new double[graph.n()][graph.n()];
         for (Graph.Edge edge : graph.edges()) {
-            w[edge.i()][edge.j()] = weight.of(edge.i(), edge.j());
+            w[edge.i()][edge.j()] = weight.applyAsDouble(edge.i(), edge.j());
             w[edge.j()][edge.i()] = w[edge.i()][edge.j()];
         }
         for (int i = 0; i < w.length; i++) {
-            double others = 0;
-            for (int j = 0; j < w.length; j++) {
-                others += w[i][j];
-            }
-            w[i][i] = 1 - others;
+            w[i][i] = 1 - Arrays.stream(w[i]).reduce(0, Double::sum);
         }
         return new MixingMatrix(w, rule);
     }
@@ -164,12 +157,10 @@ public final class MixingMatrix implements Mixing {
         for (BitSet part : parts(nodes)) {
             int[] members = part.stream().toArray();
             if (members.length > 1) {
-                double[][] block = new double[members.length][members.length];
-                for (int i = 0; i < members.length; i++) {
-                    for (int j = 0; j < members.length; j++) {
-                        block[i][j] = w[members[i]][members[j]];
-                    }
-                }
+                double[][] block = new double[members.length][];
+                Arrays.setAll(block, i -> Arrays.stream(members)
+                        .mapToDouble(j -> w[members[i]][j])
+                        .toArray());
                 least = Math.min(least, value.applyAsDouble(listed(block)));
             }
         }
@@ -194,14 +185,7 @@ public final class MixingMatrix implements Mixing {
     /** The nodes j ≠ i with w_ij &gt; 0, ascending. */
     @Override
     public int[] neighbours(int i) {
-        int[] found = new int[w.length];
-        int count = 0;
-        for (int j = 0; j < w.length; j++) {
-            if (j != i && w[i][j] > 0) {
-                found[count++] = j;
-            }
-        }
-        return Arrays.copyOf(found, count);
+        return IntStream.range(0, w.length).filter(j -> j != i && w[i][j] > 0).toArray();
     }
 
     /** ρ = 1 − max(|λ_2|, |λ_n|): how fast plain gossip averages. */

@@ -10,7 +10,6 @@ import java.util.BitSet;
  */
 public final class OnePeerExponential implements Mixing {
 
-    private final int n;
     private final MixingMatrix[] matchings;
 
     /**
@@ -18,16 +17,13 @@ public final class OnePeerExponential implements Mixing {
      * @throws IllegalArgumentException if n is not
      */
     public OnePeerExponential(int n) {
-        this.n = powerOfTwo(n, "the one-peer exponential graph");
+        powerOfTwo(n, "the one-peer exponential graph");
         matchings = new MixingMatrix[Math.max(1, Integer.numberOfTrailingZeros(n))];
-        for (int k = 0; k < matchings.length; k++) {
-            int bit = 1 << k;
-            matchings[k] = MixingMatrix.uniform(Graph.where(n, (i, j) -> (i ^ j) == bit));
-        }
+        Arrays.setAll(matchings, k -> MixingMatrix.uniform(Graph.where(n, (i, j) -> (i ^ j) == 1 << k)));
     }
 
     private OnePeerExponential(MixingMatrix[] matchings) {
-        n = matchings[0].n();
+
         this.matchings = matchings;
     }
 
@@ -46,7 +42,7 @@ public final class OnePeerExponential implements Mixing {
 
     @Override
     public int n() {
-        return n;
+        return matchings[0].n();
     }
 
     @Override

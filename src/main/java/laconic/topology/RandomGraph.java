@@ -1,6 +1,7 @@
 package laconic.topology;
 
 import java.util.Arrays;
+import java.util.stream.IntStream;
 import laconic.math.Draw;
 import laconic.math.Purpose;
 import laconic.math.Randomness;
@@ -92,10 +93,7 @@ public sealed interface RandomGraph {
         @Override
         public boolean[][] adjacency(int n, Draw draw) {
             boolean[][] adjacent = new boolean[n][n];
-            int[] stubs = new int[n * degree];
-            for (int s = 0; s < stubs.length; s++) {
-                stubs[s] = s % n;
-            }
+            int[] stubs = IntStream.range(0, n * degree).map(s -> s % n).toArray();
             for (int pass = 0; stubs.length > 0; pass++) {
                 int[] order = draw.part(pass).permutation(stubs.length);
                 int[] left = new int[stubs.length];
@@ -165,14 +163,9 @@ public sealed interface RandomGraph {
         }
 
         private static int[] strangers(int i, boolean[][] adjacent) {
-            int[] strangers = new int[adjacent.length];
-            int count = 0;
-            for (int j = 0; j < strangers.length; j++) {
-                if (j != i && !adjacent[i][j]) {
-                    strangers[count++] = j;
-                }
-            }
-            return Arrays.copyOf(strangers, count);
+            return IntStream.range(0, adjacent.length)
+                    .filter(j -> j != i && !adjacent[i][j])
+                    .toArray();
         }
     }
 
