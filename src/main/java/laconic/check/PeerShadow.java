@@ -1,6 +1,5 @@
 package laconic.check;
 
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -36,7 +35,7 @@ final class PeerShadow implements GossipMethod {
     private final Node[] peers;
     private final Map<Exchange, List<Long>> exchanges = new HashMap<>();
     private final Consumer<String> violations;
-    private final List<Epoch> epochs = new ArrayList<>();
+    private final Map<Integer, Epoch> epochs = new HashMap<>();
     private boolean followed = true;
 
     /**
@@ -132,13 +131,7 @@ final class PeerShadow implements GossipMethod {
     /** A peer's epoch. All peers must agree on the epoch that a number stands for. */
     private Epoch epoch(int peer) {
         Epoch epoch = ticking(peer).epoch();
-        while (epochs.size() <= epoch.number()) {
-            epochs.add(null);
-        }
-        Epoch known = epochs.get(epoch.number());
-        if (known == null) {
-            epochs.set(epoch.number(), epoch);
-        } else if (!known.equals(epoch)) {
+        if (!epochs.computeIfAbsent(epoch.number(), number -> epoch).equals(epoch)) {
             violate("peer " + peer + " is in another epoch " + epoch.number() + " than its neighbours");
         }
         return epoch;

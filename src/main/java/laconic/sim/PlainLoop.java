@@ -1,6 +1,7 @@
 package laconic.sim;
 
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import laconic.node.Message;
@@ -34,9 +35,7 @@ public final class PlainLoop {
     /** Runs until nothing is left to deliver. */
     public void run() {
         Outbox[] outboxes = new Outbox[nodes.size()];
-        for (int i = 0; i < outboxes.length; i++) {
-            outboxes[i] = outbox(i);
-        }
+        Arrays.setAll(outboxes, this::outbox);
         for (int i = 0; i < outboxes.length; i++) {
             nodes.get(i).onStart(outboxes[i]);
         }

@@ -14,7 +14,7 @@ import laconic.trial.Trial;
 import laconic.trial.WorkerStorage;
 
 /** Runs a trial in the {@link Simulator}, with the network and the faults that its experiment file describes. */
-public final class Simulation {
+public record Simulation(NetworkConfig network, FaultsConfig faults) {
 
     private static final long RETRY_LEAST_NANOS = 10_000_000L;
     private static final long RETRIES_IN_VAIN = 100_000;
@@ -29,14 +29,6 @@ public final class Simulation {
 
     /** Round trips of an exchange where one message loses a packet, and that is lost again. */
     private static final int TWICE_LOST = 1 + 1 + 2;
-
-    private final NetworkConfig network;
-    private final FaultsConfig faults;
-
-    private Simulation(NetworkConfig network, FaultsConfig faults) {
-        this.network = network;
-        this.faults = faults;
-    }
 
     public static Simulation of(Trial trial) {
         Experiment experiment = trial.experiment();

@@ -341,13 +341,13 @@ public final class Simulator {
         }
 
         private void carry(int to, Message message, long start) {
-            int from = self;
+
             for (Links.Arrival each : links.carry(self, to, message.payloadBits(), now, start)) {
                 events.add(new Event(each.at(), order++, each.link(), to, (node, out) -> {
                     if (each.changed()) {
                         out.report(new Report.Incident(Report.Incident.Kind.UNDECODABLE, to, -1, "a wrong checksum"));
                     } else {
-                        node.onMessage(from, message, out);
+                        node.onMessage(self, message, out);
                     }
                 }));
             }
@@ -373,9 +373,9 @@ public final class Simulator {
 
         @Override
         public void wakeAfter(long nanos, Timer timer) {
-            Host asker = this;
+
             at(now + work + Math.max(1, nanos), self, (node, out) -> {
-                if (out == asker) {
+                if (out == this) {
                     node.onTimer(timer, out);
                 }
             });
@@ -384,11 +384,11 @@ public final class Simulator {
         /** A pending gradient is computed elsewhere, so the node is not busy meanwhile. */
         @Override
         public void wakeWhenDone(NodeFuture of, Timer timer) {
-            Host asker = this;
+
             double late = lateNanos
                     * randomness.draw(Purpose.NETWORK, FUTURES, callback++).uniform(0);
             at(now + work + (long) late, self, (node, out) -> {
-                if (out == asker) {
+                if (out == this) {
                     of.await();
                     node.onTimer(timer, out);
                 }

@@ -5,7 +5,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import laconic.batch.RunHistory;
+import laconic.compress.Norm;
 import laconic.lab.claims.Finding.Measured;
+import laconic.math.Vectors;
 import laconic.node.Row;
 import laconic.report.page.Plot;
 import laconic.topology.Graph;
@@ -115,21 +117,16 @@ final class CompressedGossip {
 
     /** The largest difference between the mean models of two runs at their ends. */
     private static double distance(RunHistory one, RunHistory other) {
-        double most = 0;
-        for (int j = 0; j < one.finished().model().length; j++) {
-            most = Math.max(
-                    most, Math.abs(one.finished().model()[j] - other.finished().model()[j]));
-        }
-        return most;
+        double[] difference = one.finished().model().clone();
+        Vectors.axpy(-1, other.finished().model(), difference);
+        return Norm.LINF.of(difference);
     }
 
     private static Finding practice(Laboratory laboratory) throws InterruptedException {
         List<String> steps = List.of("theory", "0.02", "0.05", "0.1", "0.2", "0.5");
-        List<String> texts = new ArrayList<>();
-        for (String step : steps) {
-            texts.add(gossip("ring", "mix-first", step, 2000));
-        }
-        List<RunHistory> histories = laboratory.run(texts);
+        List<RunHistory> histories = laboratory.run(steps.stream()
+                .map(step -> gossip("ring", "mix-first", step, 2000))
+                .toList());
         List<Plot.Curve> curves = new ArrayList<>();
         for (int s = 0; s < steps.size(); s++) {
             RunHistory history = histories.get(s);

@@ -82,10 +82,8 @@ final class Counterexample {
                 Measured.near("round 6000", -61.6, log(histories.get(0)), 0.3, "%.1f"),
                 Measured.near("ef-sgd, theory, round 6000", -4, log(histories.get(1)), 0.1, "%.2f"),
                 Measured.atMost("ef21, theory, round 6000", -31.4, log(histories.get(2))));
-        List<Plot.Curve> curves = List.of(
-                Laboratory.curve("ef-sgd, 0.01", histories.get(0), Row::round, Row::loss),
-                Laboratory.curve("ef-sgd, theory", histories.get(1), Row::round, Row::loss),
-                Laboratory.curve("ef21, theory", histories.get(2), Row::round, Row::loss));
+        List<String> names = List.of("ef-sgd, 0.01", "ef-sgd, theory", "ef21, theory");
+        List<Plot.Curve> curves = Laboratory.curves(names, histories, Row::round, Row::loss);
         return Finding.of(
                 "log10 f",
                 Finding.REFERENCE,

@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import laconic.batch.RunHistory;
 import laconic.lab.claims.Finding.Measured;
@@ -73,6 +74,12 @@ final class LostMessages {
                 faults.remove("restarts");
             }
             return faults;
+        }
+
+        List<String> texts(Faults faults, long ticks) {
+            return LongStream.rangeClosed(1, SEEDS)
+                    .mapToObj(seed -> text(seed, faults, ticks))
+                    .toList();
         }
 
         String text(long seed, Faults faults, long ticks) {
@@ -165,21 +172,17 @@ final class LostMessages {
 
         List<String> texts = new ArrayList<>();
         for (Faults fault : faults.values()) {
-            LongStream.rangeClosed(1, SEEDS).forEach(seed -> texts.add(each.text(seed, fault, each.rounds)));
+            texts.addAll(each.texts(fault, each.rounds));
         }
         List<RunHistory> histories = laboratory.simulate(texts);
-        List<String> starts = LongStream.rangeClosed(1, SEEDS)
-                .mapToObj(seed -> each.text(seed, Faults.NONE, each.gossips() ? 1 : each.rounds))
-                .toList();
+        List<String> starts = each.texts(Faults.NONE, each.gossips() ? 1 : each.rounds);
         List<RunHistory> begun = each.gossips() ? laboratory.run(starts) : histories.subList(0, SEEDS);
         Map<String, Outcome> safe = new LinkedHashMap<>();
-        int from = 0;
         for (String name : faults.keySet()) {
-            List<Outcome> outcomes = new ArrayList<>();
-            for (int s = 0; s < SEEDS; s++) {
-                outcomes.add(outcome(histories.get(from + s), begun.get(s)));
-            }
-            from += SEEDS;
+            int from = SEEDS * safe.size();
+            List<Outcome> outcomes = IntStream.range(0, SEEDS)
+                    .mapToObj(s -> outcome(histories.get(from + s), begun.get(s)))
+                    .toList();
             safe.put(name, median(outcomes));
         }
         return compared(each, safe, naive(laboratory, each));
@@ -187,9 +190,7 @@ final class LostMessages {
 
     private static Map<String, Outcome> naive(Laboratory laboratory, Case each) throws InterruptedException {
         Map<String, Outcome> naive = new LinkedHashMap<>();
-        List<String> texts = LongStream.rangeClosed(1, SEEDS)
-                .mapToObj(seed -> each.text(seed, Faults.NONE, each.rounds))
-                .toList();
+        List<String> texts = each.texts(Faults.NONE, each.rounds);
         for (Map.Entry<String, Faults> fault : each.faults().entrySet()) {
             List<List<Point>> runs = laboratory.each(
                     texts, trial -> Unprotected.run(trial, fault.getValue(), each.rounds, each.rounds / POINTS));

@@ -76,6 +76,8 @@ final class MomentumFeedback {
                 .mapToDouble(
                         each -> Laboratory.mean(each, history -> history.last().loss()))
                 .toArray();
+        List<String> names = List.of("muon", "ef21-muon", "muon, 20 rounds");
+        List<RunHistory> first = histories.stream().map(each -> each.get(0)).toList();
         return Finding.of(
                 "loss of a 784-32-10 network on MNIST images by label, 4 workers, after 300 rounds",
                 Finding.REFERENCE,
@@ -87,10 +89,6 @@ final class MomentumFeedback {
                         "Loss against bits, seed 1",
                         "bits in all directions",
                         "loss",
-                        List.of(
-                                Laboratory.curve("muon", histories.get(0).get(0), Row::totalBits, Row::loss),
-                                Laboratory.curve("ef21-muon", histories.get(1).get(0), Row::totalBits, Row::loss),
-                                Laboratory.curve(
-                                        "muon, 20 rounds", histories.get(2).get(0), Row::totalBits, Row::loss))));
+                        Laboratory.curves(names, first, Row::totalBits, Row::loss)));
     }
 }
