@@ -1,5 +1,6 @@
 package laconic.coding;
 
+import java.nio.ByteBuffer;
 import java.util.AbstractList;
 import java.util.Arrays;
 import java.util.List;
@@ -70,12 +71,8 @@ public record Chunks(List<Chunk> all) {
         if (all.size() == 1) {
             return all.get(0).bytes();
         }
-        byte[] bytes = new byte[Math.toIntExact(length())];
-        int at = 0;
-        for (Chunk chunk : all) {
-            System.arraycopy(chunk.bytes(), 0, bytes, at, chunk.length);
-            at += chunk.length;
-        }
-        return bytes;
+        ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(length()));
+        all.forEach(chunk -> bytes.put(chunk.bytes(), 0, chunk.length));
+        return bytes.array();
     }
 }

@@ -162,10 +162,7 @@ public final class IndexSet {
         }
 
         private int nextHole() throws DecodeException {
-            if (left == 0) {
-                return m;
-            }
-            return member();
+            return left == 0 ? m : member();
         }
 
         private int member() throws DecodeException {

@@ -153,18 +153,14 @@ public final class StateWriter {
     /** A count and that many signed numbers. */
     public StateWriter numbers(long[] value) {
         count(value.length);
-        for (long each : value) {
-            number(each);
-        }
+        Arrays.stream(value).forEach(this::number);
         return this;
     }
 
     /** A count and that many numbers of workers. */
     public StateWriter workers(int[] value) {
         count(value.length);
-        for (int each : value) {
-            number(each);
-        }
+        Arrays.stream(value).forEach(this::number);
         return this;
     }
 

@@ -124,12 +124,12 @@ public final class FrameCodec {
 
     /** A message that fits into one frame. */
     public CompositeBuffer encode(int from, int to, Message message) {
-        return content(from, message).sealed(seal(from, to));
+        return content(from, message, new FrameWriter()).sealed(seal(from, to));
     }
 
     /** A message of any length: one frame, or its {@link Segments}. */
     public List<CompositeBuffer> frames(int from, int to, Message message, int frameBytesMax) {
-        return frames(from, to, content(from, message), frameBytesMax);
+        return frames(from, to, content(from, message, new FrameWriter()), frameBytesMax);
     }
 
     /** Encodes a report of any length: one frame, or its {@link Segments}. */
@@ -149,10 +149,6 @@ public final class FrameCodec {
                 .stream()
                 .map(segment -> segment.sealed(seal(from, to)))
                 .toList();
-    }
-
-    private FrameWriter content(int from, Message message) {
-        return content(from, message, new FrameWriter());
     }
 
     private FrameWriter content(int from, Message message, FrameWriter out) {
@@ -289,9 +285,10 @@ public final class FrameCodec {
             FrameReader whole = segments.add(hub - distance, in);
             return whole == null ? null : decode(whole, null, hub - distance);
         }
-        Envelope envelope = content(KINDS[kind], hub - distance, in);
+        Message message = message(KINDS[kind], hub - distance, in);
+        Report report = message == null ? report(KINDS[kind], in) : null;
         in.end();
-        return envelope;
+        return new Envelope(hub - distance, message, report);
     }
 
     /** The sender that a frame names, before its checksum is verified; the hub if it names none. */
@@ -317,11 +314,6 @@ public final class FrameCodec {
             throw new DecodeException("a slice's frame has no message of its sender");
         }
         return message;
-    }
-
-    private Envelope content(Kind kind, int from, FrameReader in) throws DecodeException {
-        Message message = message(kind, from, in);
-        return new Envelope(from, message, message == null ? report(kind, in) : null);
     }
 
     /** Null for the kind of a report. */

@@ -1,5 +1,6 @@
 package laconic.frame;
 
+import java.util.Arrays;
 import java.util.BitSet;
 import laconic.coding.DecodeException;
 import laconic.node.Epoch;
@@ -22,9 +23,7 @@ final class PeerFrames {
         status(progress.status(), out);
         out.varint(progress.lastAskNumber());
         out.varint((long) progress.lagMax() << 1 | (progress.paused() ? 1 : 0)).varint(progress.exchanges().length);
-        for (long exchanges : progress.exchanges()) {
-            out.varint(exchanges);
-        }
+        Arrays.stream(progress.exchanges()).forEach(out::varint);
     }
 
     static void exchange(Message.Exchange exchange, FrameWriter out) {
@@ -66,9 +65,7 @@ final class PeerFrames {
         out.varint(grant.tick()).varint(epoch.number());
         if (epoch.number() > 0) {
             out.varint(epoch.tick()).float64(epoch.scale()).varint(epoch.processes().length);
-            for (long process : epoch.processes()) {
-                out.zigzag(process);
-            }
+            Arrays.stream(epoch.processes()).forEach(out::zigzag);
             set(epoch.returning(), out);
         } else {
             out.varint(epoch.processes().length);
