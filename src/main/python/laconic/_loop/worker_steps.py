@@ -51,6 +51,7 @@ class _Loader(SizedIterable[Any]):
         def items() -> Iterator[Any]:
             if self._single:
                 return self._single
+            # Released scripts rely on the frame: it shows whether they have epochs, and its variables name a second model.
             caller = sys._getframe(1)
             return owner.batches(loader, in_loop or source.in_loop(caller), caller)
 

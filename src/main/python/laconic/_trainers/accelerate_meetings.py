@@ -90,6 +90,7 @@ class AccelerateMeetings(TrainerLoop):
     def _add_mirrors(self) -> None:
         """An EMA among the script's variables is averaged at each meeting."""
         held = {id(p) for optimizer in self.trainer._optimizers for p in parameters(optimizer)}
+        # A script gives its EMA to no call of Accelerate, so only the frames show it.
         objects = {name: each for name, each in variables(sys._getframe(), {}) if not issubclass(type(each), (ModuleType, type))}
         for name, mirror in Mirrors(self._models, held).among(objects).items() if self.loop.sharing.split != "own" else ():
             self.loop.add_copies(name, mirror)
@@ -109,6 +110,7 @@ class AccelerateMeetings(TrainerLoop):
         """Gives the script the common model. Refuses a script whose workers are not all at this place."""
         if self.is_common:
             return
+        # Without this look at the frames, a script that saves only in its main process would hang.
         if self.trainer.num_processes > 1 and _is_in_main_process(sys._getframe(1)):
             self.refuse(
                 f"only the main process reaches {place}, which needs the common model: call accelerator.wait_for_everyone() in all"
