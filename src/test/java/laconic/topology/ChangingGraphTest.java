@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import java.util.BitSet;
+import java.util.function.ToDoubleBiFunction;
 import laconic.math.SeededRandomness;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,7 +51,7 @@ class ChangingGraphTest {
     }
 
     /** The mean over many ticks is the expected matrix, which is the one that {@link Mixing#mean} gives. */
-    private static void assertMean(Mixing mixing, MixingMatrix.Weight expected) {
+    private static void assertMean(Mixing mixing, ToDoubleBiFunction<Integer, Integer> expected) {
         int n = mixing.n();
         for (int i = 0; i < n; i++) {
             double row = mixing.mean().weight(i, i);
@@ -66,9 +67,9 @@ class ChangingGraphTest {
                     sum += weight;
                     met += weight > 0 ? 1 : 0;
                 }
-                assertThat(mixing.mean().weight(i, j)).isCloseTo(expected.of(i, j), within(1e-15));
-                assertThat(sum / TICKS).isCloseTo(expected.of(i, j), within(4 * 0.25 / Math.sqrt(TICKS)));
-                row += expected.of(i, j);
+                assertThat(mixing.mean().weight(i, j)).isCloseTo(expected.applyAsDouble(i, j), within(1e-15));
+                assertThat(sum / TICKS).isCloseTo(expected.applyAsDouble(i, j), within(4 * 0.25 / Math.sqrt(TICKS)));
+                row += expected.applyAsDouble(i, j);
             }
             assertThat(row).isCloseTo(1, within(1e-12));
             assertThat(met / TICKS).isCloseTo(mixing.neighboursPerTick(i), within(4 * 0.5 / Math.sqrt(TICKS)));

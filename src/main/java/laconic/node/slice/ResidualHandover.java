@@ -8,7 +8,7 @@ import laconic.node.SliceMessage;
 
 /**
  * Sends the residual and the momentum of a slice that has moved to its new server, one range at a time. That server has begun with zeros,
- * and adds what arrives. So the rounds do not wait for the transfer.
+ * and adds what arrives. So the rounds wait for the transfer only if the slice has to move again.
  */
 final class ResidualHandover {
 
