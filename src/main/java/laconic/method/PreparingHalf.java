@@ -1,14 +1,14 @@
 package laconic.method;
 
 /** A peer's half whose model does not move between two steps, so that the next gradient can be computed while the peer waits. */
-abstract class PreparingHalf implements GossipMethod.PeerHalf {
+public abstract class PreparingHalf implements GossipMethod.PeerHalf {
 
     private final double[] x;
     private final double[] gradient;
     private long prepared = -1;
 
     /** @param gradient receives the gradients at the model x */
-    PreparingHalf(double[] x, double[] gradient) {
+    protected PreparingHalf(double[] x, double[] gradient) {
         this.x = x;
         this.gradient = gradient;
     }
@@ -20,7 +20,7 @@ abstract class PreparingHalf implements GossipMethod.PeerHalf {
     }
 
     /** Computes this tick's gradient, unless {@link #prepare} has. */
-    final void takeGradient(long tick, Oracle oracle) {
+    protected final void takeGradient(long tick, Oracle oracle) {
         if (prepared != tick) {
             oracle.gradient(x, gradient);
         }
