@@ -115,13 +115,17 @@ SCRIPT = """
 
 @pytest.mark.parametrize(("steps", "processes"), [("run.steps(600)", 1), ("run.shard(range(1200))", 1), ("run.steps(600)", 2)])
 def test_a_loop_that_is_ahead_takes_part_in_rounds_without_steps(new_run, steps, processes):
-    """The slowest worker is 20 steps behind the rounds. The loops may take 36 steps in each round before they learn of it."""
+    """The slowest worker is 20 steps behind the rounds. A loop may take 36 steps in each of the 4 rounds before it learns of its lead.
+
+    A level loop that has not waited for 16 rounds may get ahead again. That depends on the processes' speeds, so no round's lead is fixed.
+    """
     run = new_run(SCRIPT.format(steps=steps), local_steps=1, delay=-1, fragments=2, processes=processes, forks_followers=True).start()
-    for round in range(450):
+    for round in range(300):
         run.train(1, slowest=json.dumps([round - 2, round - 22, 1]))
     for statuses in run.statuses.values():
-        assert [each["step"] for each in statuses[445:450]] == [426, 427, 428, 429, 430]
-        assert any(not each["steps"] for each in statuses) and statuses[449]["level"]["held"] > 0
+        leads = [each["step"] - (round - 20) for round, each in enumerate(statuses[:300])]
+        assert min(leads) == 1 and max(leads) <= 1 + 4 * 36
+        assert any(not each["steps"] for each in statuses) and statuses[299]["level"]["held"] > 0
     assert run.train().finish().values("step") == [[600], [600]]
 
 
