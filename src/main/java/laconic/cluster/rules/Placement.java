@@ -239,7 +239,7 @@ public final class Placement<M, N> {
             if (there < terms.least() && !terms.resumes) {
                 end(
                         ClusterException.NOT_FINISHED,
-                        "the run needs " + terms.least() + " members that host nodes, and the cluster has " + there
+                        "the run needs " + terms.least() + " members for workers, and the cluster has " + there
                                 + "; it has waited for " + terms.timeout.toSeconds() + " s");
             }
         } else if (phase != Phase.RUNNING && phase != Phase.OVER && now >= deadline) {
