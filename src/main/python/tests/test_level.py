@@ -126,7 +126,7 @@ def test_a_loop_that_is_ahead_takes_part_in_rounds_without_steps(new_run, steps,
         leads = [each["step"] - (round - 20) for round, each in enumerate(statuses[:300])]
         assert min(leads) == 1 and max(leads) <= 1 + 4 * 36
         assert any(not each["steps"] for each in statuses) and statuses[299]["level"]["held"] > 0
-    assert run.train().finish().values("step") == [[600], [600]]
+    assert run.train(400).finish().values("step") == [[600], [600]]
 
 
 def test_workers_with_loaders_of_different_lengths_are_level_after_a_meeting(finished):
