@@ -5,7 +5,8 @@ One server and N workers, a JVM each, run one experiment while a fault strikes e
 a partition, a one-way block, a rate limit, a reset of all connections. Processes that end are started again. Then:
 the run must have ended by itself, without a digest that differs; its recorded participation must give the same model, bit for
 bit (simulate --replay); its loss must be within 1 % of a fault-free run with as many uplinks applied; and 95 % of the workers'
-restarts must have been followed by a counted uplink within 15 s.
+restarts must have been followed by a counted uplink within 15 s. Fewer than five restarts give no percentile, and mostly measure
+how fast this machine starts Java. Each of them must only have been followed by a counted uplink before the run's end.
 
 A restart is measured from the start of the process, or from the end of the last fault that struck it before it counted. Nobody is
 killed so late that the run ends before the 15 s; who ends by himself so late is reported as censored and not judged.
@@ -34,6 +35,7 @@ SLOTS_PER_WORKER = 2
 JAVA = "-Xmx160m -XX:+UseSerialGC -XX:TieredStopAtLevel=1"
 KINDS = ["kill", "kill", "pause", "partition", "block-up", "block-down", "slow", "reset"]
 RESTART_P95 = 15.0
+RESTARTS_FOR_P95 = 5
 LOSS_APART = 0.01
 # The line of a member's log that names its slots. Earlier releases, which --laconic may name, say "hosts".
 HOSTING = re.compile(r"(?:this machine runs|hosts nodes|hosts slots) ([^;]*)")
@@ -266,7 +268,9 @@ def judge(options, members, code, began, struck):
         became = [each["became"] for each in verdict["restarts"]]
         waits = sorted(math.inf if each == "never" else each for each in became if each not in ("killed again", "censored"))
         verdict.update({each: became.count(each) for each in ("killed again", "censored", "never")})
-        if waits:
+        if len(waits) < RESTARTS_FOR_P95:
+            criterion("s from restart to counted uplink", str(waits), "none is infinite", math.inf not in waits)
+        else:
             p95 = waits[math.ceil(0.95 * len(waits)) - 1]
             median = waits[len(waits) // 2]
             criterion(f"s from restart to counted uplink, p95 of {len(waits)} (median {median}, most {waits[-1]})", str(p95),
