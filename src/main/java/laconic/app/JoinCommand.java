@@ -69,8 +69,8 @@ final class JoinCommand extends Subcommand {
             names = "--members",
             paramLabel = "N",
             description =
-                    "Processes on all machines; the run waits for all. With a range such as 2..8 it begins with two, and takes in up to"
-                            + " eight. A machine with a token learns it from the first.")
+                    "The number of join commands, this one included: usually one on each machine. With a range such as 2..8, the run"
+                            + " begins with two and takes in up to eight. With a token, only the first machine needs this option.")
     private String typedMembers;
 
     @Option(

@@ -11,7 +11,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code laconic run}: runs an experiment with all nodes in this JVM. */
-@Command(name = "run", description = "Trains on this machine, in one process.")
+@Command(name = "run", description = "Trains with all workers on this machine.")
 final class RunCommand extends Subcommand {
 
     @Mixin
