@@ -122,6 +122,7 @@ public final class SeedSweep {
     private Swarm.Abilities abilities(List<String> variant) {
         List<String> overrides = new ArrayList<>(List.of(
                 "workers=2",
+                "workers-min=null",
                 "problem={ type = quadratic, dimension = 2, strong-convexity = 0.1 }",
                 "optimum=none",
                 "stop={ rounds = 1 }"));

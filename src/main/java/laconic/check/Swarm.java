@@ -56,6 +56,7 @@ public final class Swarm {
         int d = 2 + random.nextInt(1 + random.nextInt(DIMENSION_MAX - 1));
         List<String> drawn = new ArrayList<>(List.of(
                 "workers=" + n,
+                "workers-min=null",
                 "problem={ type = quadratic, dimension = " + d + ", strong-convexity = 0.1 }",
                 "stop={ rounds = " + ROUNDS + " }",
                 "evaluate={ every = 10 }",

@@ -70,9 +70,11 @@ class FragmentsTest {
                 .contains("precision.model = float32 needs fragments");
     }
 
-    @Test
-    void survivesFaultsWithSlices() throws IOException {
-        Path file = Files.writeString(directory.resolve("sliced.conf"), EXPERIMENT + "slices = 2, range = 7");
+    /** The swarm draws the workers and the quorum, so it must not keep the file's minimum of workers. */
+    @ParameterizedTest
+    @ValueSource(strings = {"range = 7", "workers = 6, workers-min = 3"})
+    void survivesFaultsWithSlices(String keys) throws IOException {
+        Path file = Files.writeString(directory.resolve("sliced.conf"), EXPERIMENT + "slices = 2, " + keys);
 
         Cli ran = Cli.run("simulate", file, "--seeds", "1..20", "--swarm");
 
