@@ -231,6 +231,12 @@ class ServerReturnTest {
         Report.Evaluated last = (Report.Evaluated) reports.get(reports.size() - 2);
         assertThat(last.row().resyncs()).isEqualTo(N);
         assertThat(newest).isGreaterThan(DEATH);
+        assertThat(reports)
+                .filteredOn(Report.Script.class::isInstance)
+                .extracting(report -> ((Report.Script) report).text())
+                .singleElement()
+                .asString()
+                .startsWith("The server was lost. The run returns to its checkpoint of round ");
     }
 
     @Test
