@@ -123,9 +123,8 @@ public interface Kernels {
                     .getMethod("loadModule", String.class)
                     .invoke(null, name);
             return true;
-        } catch (
-                ReflectiveOperationException
-                        e) { // The launcher has not exported that class, or the JDK lacks the module.
+        } catch (ReflectiveOperationException e) {
+            // The launcher has not exported that class, or the JDK lacks the module.
             return ModuleLayer.boot().findModule(name).isPresent();
         }
     }
