@@ -99,8 +99,8 @@ class JoinByTokenTest {
         await().atMost(TIMEOUT).ignoreExceptions().until(() -> rows() > before + 4);
     }
 
-    @Test
-    void aRunSurvivesResetsAndAKilledWorkerAndServer() throws Exception {
+    /** Starts three members with further keys, and returns the token when the rounds have begun. */
+    private String begin(String keys) throws Exception {
         if (network("up", "2").code() != 0
                 || network("router", "0", "5", "0", "40001=2551").code() != 0) {
             PythonScripts.skip("network.sh needs root, ip, nft and python3");
@@ -108,11 +108,17 @@ class JoinByTokenTest {
         assertThat(network("router", "1", "5", "0.1").code()
                         + network("router", "2", "5", "0").code())
                 .isZero();
-        Files.writeString(directory.resolve("mine.conf"), EXPERIMENT);
+        Files.writeString(directory.resolve("mine.conf"), EXPERIMENT + keys);
         String token = invite();
         join(1, token);
         join(2, "", "--token", token);
         awaitMoreRounds();
+        return token;
+    }
+
+    @Test
+    void aRunSurvivesResetsAndAKilledWorkerAndServer() throws Exception {
+        String token = begin("");
 
         network("reset", "0");
         awaitMoreRounds();
@@ -123,13 +129,17 @@ class JoinByTokenTest {
         members.get(0).destroyForcibly().waitFor();
         assertThat(invite()).isEqualTo(token);
 
+        assertAllFinish(800, token);
+    }
+
+    private void assertAllFinish(int rounds, String token) throws Exception {
         for (int node = 0; node < 3; node++) {
             assertThat(members.get(node).waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .as(log(node))
                     .isTrue();
             assertThat(members.get(node).exitValue()).as(log(0) + log(node)).isZero();
         }
-        assertThat(RunDirectory.read(run()).summary().get("round")).hasToString("800");
+        assertThat(RunDirectory.read(run()).summary().get("round")).hasToString(Integer.toString(rounds));
         assertThat(run().resolve("checkpoint")).doesNotExist();
         assertThat(log(1) + log(2)).doesNotContain(token);
         try (Stream<Path> files = Files.walk(run()).filter(Files::isRegularFile)) {
@@ -139,6 +149,19 @@ class JoinByTokenTest {
                         .doesNotContain(token);
             }
         }
+    }
+
+    /** Every round needs all workers, so the run can end only if the member that was cut off has returned. */
+    @Test
+    void aMemberThatWasCutOffReturnsByItself() throws Exception {
+        String token = begin("participation.quorum = 1, stop.rounds = 200");
+
+        assertThat(network("cut", "2").code()).isZero();
+        await().atMost(TIMEOUT).until(() -> log(0).contains("it waits until"));
+        assertThat(network("heal", "2").code()).isZero();
+
+        assertAllFinish(200, token);
+        assertThat(log(2)).contains("joining again", "a new or returning worker");
     }
 
     @Test
