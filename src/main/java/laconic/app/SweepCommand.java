@@ -180,8 +180,10 @@ final class SweepCommand extends Subcommand {
         }
         sweep = new Sweep(folder.path(), this::read, this::ended);
         long rounds = first.stop().rounds();
-        progress(points.size() + " runs"
-                + (rounds == Long.MAX_VALUE ? "" : ", the first of at most " + rounds + " rounds"));
+        progress((points.size() == 1 ? "1 run" : points.size() + " runs")
+                + (rounds == Long.MAX_VALUE
+                        ? ""
+                        : (points.size() == 1 ? "" : ", the first") + " of at most " + rounds + " rounds"));
         Thread interruption = new Thread(this::interrupted, "laconic-interruption");
         Runtime.getRuntime().addShutdownHook(interruption);
         try {

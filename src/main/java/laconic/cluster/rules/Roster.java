@@ -45,7 +45,8 @@ public final class Roster<M> {
     }
 
     public static String waiting(int needed, int here) {
-        return "waiting for " + needed + " members, " + here + (here == 1 ? " is here" : " are here");
+        return "waiting for " + needed + (needed == 1 ? " member, " : " members, ") + here
+                + (here == 1 ? " is here" : " are here");
     }
 
     /** @param order of members, which is the order of their slots */

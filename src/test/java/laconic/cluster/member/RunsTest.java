@@ -141,7 +141,7 @@ class RunsTest {
         long third = submit("name = short", 1, false);
 
         assertThat(until(third, run -> run.state().contains("are here")).state())
-                .isEqualTo("waiting for 1 members, 0 are here; others are silent or have another run: 2");
+                .isEqualTo("waiting for 1 member, 0 are here; others are silent or have another run: 2");
         long fourth = submit("name = last", 0, false);
         assertThat(until(fourth, run -> true).state()).isEqualTo("it waits for its turn; runs before it: 1");
 
