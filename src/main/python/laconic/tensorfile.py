@@ -36,6 +36,8 @@ class Array(Protocol):
 def write(path: str, tensors: Mapping[str, Array], types: Mapping[str, str], metadata: Mapping[str, str] | None = None) -> None:
     """Writes a file atomically. Only one tensor at a time is converted to an array.
 
+    The call does not wait for the disk: the JVM copies the file into the run directory, and syncs that copy.
+
     types: by tensor name, the format's name of a type that NumPy lacks, such as BF16. Such tensors are passed as integers.
     """
     # Wide types first, as in the safetensors library, so that every tensor is aligned to its element size.
@@ -58,8 +60,6 @@ def write(path: str, tensors: Mapping[str, Array], types: Mapping[str, str], met
             file.write(len(text).to_bytes(8, "little") + text)
             for _, tensor in ordered:
                 file.write(np.ascontiguousarray(tensor).data)
-            file.flush()
-            os.fsync(file.fileno())
         os.replace(temporary, path)
     except BaseException:
         if os.path.exists(temporary):

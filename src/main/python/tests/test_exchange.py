@@ -6,6 +6,8 @@ import pytest
 torch = pytest.importorskip("torch", reason="there is no torch here")
 
 from laconic._exchange.exchange import Exchange
+from laconic._exchange.ranges import Ranges
+from laconic._exchange.residual_check import ResidualCheck
 from laconic._exchange.trained_parameters import TrainedParameters
 
 WHOLE = [(0, 27)]
@@ -92,3 +94,25 @@ def test_an_evaluation_leaves_the_workers_model_as_it_was(tmp_path, dtype):
         exchange.load()
         assert torch.equal(numbers(model), COMMON.to(model.weight.dtype).float())
     assert all(map(torch.equal, model.parameters(), before))
+
+
+def test_a_comparison_stops_at_the_first_difference_and_leaves_no_reply_unread(tmp_path, monkeypatch):
+    monkeypatch.setenv("LACONIC_RANGE", "7")
+    trained, requests, replies = TrainedParameters(convolution()), [], []
+    ranges = Ranges(trained, str(tmp_path / "ranges"), requests.append, lambda: replies.append({}))
+    assert Exchange(trained, ranges.common).differs()
+    assert [each["range"] for each in requests] == [0, 1]
+    assert len(replies) == 2
+
+
+@pytest.mark.parametrize(("arrived", "warns"), [(0.25, True), (0.75, False)])
+def test_the_unsent_share_is_sampled_while_the_models_are_loaded(tmp_path, arrived, warns):
+    exchange, _ = opened(torch.nn.Linear(100, 200), tmp_path)
+    trained, common = exchange.trained, torch.linspace(-1, 1, 20200)
+    exchange.common = lambda: ((piece, common[piece.place]) for piece in trained.pieces([(0, 7001), (7001, 20200)]))
+    check = ResidualCheck(trained.size)
+    exchange.restart(observer=check.see_initial)
+    check.reported(common + 1, trained.whole)
+    common += arrived
+    exchange.load(check.see_final)
+    assert "about 75% of its training unsent" in check.warning(0) if warns else check.warning(0) is None

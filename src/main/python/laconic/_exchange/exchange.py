@@ -9,8 +9,8 @@ from __future__ import annotations
 import hashlib
 import mmap
 import tempfile
-from collections.abc import Iterable, Iterator
-from contextlib import contextmanager
+from collections.abc import Generator, Iterator
+from contextlib import closing, contextmanager
 from functools import partial
 from typing import Any, Callable
 
@@ -22,8 +22,11 @@ from laconic._channel import group
 from laconic._exchange.trained_parameters import Piece, Spans, TrainedParameters
 from laconic._exchange.weight_copies import WeightCopies
 
-Common = Callable[[], Iterable[tuple[Piece, torch.Tensor]]]
+Common = Callable[[], Generator[tuple[Piece, torch.Tensor], None, None]]
 """Gives the common model of the present request, piece by piece."""
+
+OnPiece = Callable[[Piece, torch.Tensor], None]
+"""Gets each piece of the common model, in the worker's first process."""
 
 
 class Exchange:
@@ -98,12 +101,12 @@ class Exchange:
                 with self.trained.writing(piece) as values:
                     values.add_(change)
 
-    def load(self) -> None:
+    def load(self, observer: OnPiece | None = None) -> None:
         """Puts the common model into the parameters, as for an evaluation. Training cannot go on from there."""
-        self._take(self._copy)
+        self._take(self._copy, observer)
         self._share(self.trained.whole)
 
-    def restart(self, keep_residual: bool = False) -> None:
+    def restart(self, keep_residual: bool = False, observer: OnPiece | None = None) -> None:
         """Makes the training go on from the common model.
 
         keep_residual: whether to store this worker's difference to the common model in the vector, for `restore_residual`.
@@ -113,13 +116,15 @@ class Exchange:
         self._has_residual = keep_residual
         self._rounding_errors.clear()
         with self.copies.following(self.trained.whole):
-            self._take(self._begin_at)
+            self._take(self._begin_at, observer)
             self._share(self.trained.whole)
 
     @group.runs_on_leader
-    def _take(self, take: Callable[[Piece, torch.Tensor], object]) -> None:
+    def _take(self, take: OnPiece, observer: OnPiece | None) -> None:
         for piece, common in self.common():
             take(piece, common)
+            if observer:
+                observer(piece, common)
 
     def _copy(self, piece: Piece, common: torch.Tensor) -> None:
         with self.trained.writing(piece) as values:
@@ -144,12 +149,12 @@ class Exchange:
     @group.runs_on_leader
     def differs(self) -> bool:
         """Whether the parameters differ from the common model."""
-        differs = False
-        for piece, common in self.common():
-            if not differs:
+        with closing(self.common()) as pieces:
+            for piece, common in pieces:
                 values = _device.to_host(self.trained.values(piece))
-                differs = not torch.equal(common.to(values.dtype).to(common.dtype), values.to(common.dtype))
-        return differs
+                if not torch.equal(common.to(values.dtype).to(common.dtype), values.to(common.dtype)):
+                    return True
+        return False
 
     @group.runs_on_leader
     def digest(self) -> str:

@@ -6,7 +6,7 @@ The shared memory holds two ranges of coordinates. The JVM copies one of them wh
 from __future__ import annotations
 
 import os
-from collections.abc import Iterator
+from collections.abc import Generator, Iterator
 from typing import Any, Callable
 
 import torch
@@ -56,14 +56,18 @@ class Ranges:
         for piece in self._trained.pieces([(start, min(self._trained.size, start + self.length))]):
             yield piece, slot[piece.place.start - start : piece.place.stop - start]
 
-    def common(self) -> Iterator[tuple[Piece, torch.Tensor]]:
-        """Yields the request's model piece by piece. A piece's values are valid until the next one. The caller must take all."""
+    def common(self) -> Generator[tuple[Piece, torch.Tensor], None, None]:
+        """Yields the request's model piece by piece. A piece's values are valid until the next one. To stop early, close the generator."""
         self._copy("read", 0)
         for index in range(self._count):
             self._wait()
             if index + 1 < self._count:
                 self._copy("read", index + 1)
-            yield from self._pieces(index)
+            try:
+                yield from self._pieces(index)
+            except GeneratorExit:
+                self._wait()
+                raise
 
     @group.runs_on_leader
     def send(self) -> None:

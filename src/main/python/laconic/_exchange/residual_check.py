@@ -5,8 +5,7 @@ from __future__ import annotations
 import numpy as np
 import torch
 
-from laconic._exchange.exchange import Common
-from laconic._exchange.trained_parameters import Spans
+from laconic._exchange.trained_parameters import Piece, Spans
 
 SAMPLE = 4096
 
@@ -17,15 +16,16 @@ SHARE_MAX = 0.5
 class ResidualCheck:
     """Compares a sample of coordinates of the initial model, the worker's own model and the final model."""
 
-    def __init__(self, size: int, common: Common) -> None:
-        """`common` must give the initial model now."""
-        self._model = common
+    def __init__(self, size: int) -> None:
         self._stride = size // SAMPLE | 1  # odd, so that the sample is not one column
-        self._first = self._common()
-        self._own = self._first.copy()
+        self._first, self._own, self._final = np.zeros((3, self._sampled(0, size).stop))
 
-    def _common(self) -> np.ndarray:
-        return np.concatenate([self._sample(piece.place.start, values) for piece, values in self._model()])
+    def see_initial(self, piece: Piece, values: torch.Tensor) -> None:
+        sampled = self._sampled(piece.place.start, piece.place.stop)
+        self._first[sampled] = self._own[sampled] = self._sample(piece.place.start, values)
+
+    def see_final(self, piece: Piece, values: torch.Tensor) -> None:
+        self._final[self._sampled(piece.place.start, piece.place.stop)] = self._sample(piece.place.start, values)
 
     def _sample(self, start: int, values: torch.Tensor) -> np.ndarray:
         return values.numpy()[-start % self._stride :: self._stride].astype(np.float64)
@@ -42,8 +42,8 @@ class ResidualCheck:
         return slice(-(-start // self._stride), -(-stop // self._stride))
 
     def warning(self, worker: int) -> str | None:
-        """The warning, or None. `common` must give the final model now."""
-        moved, unsent = np.linalg.norm(self._own - self._first), np.linalg.norm(self._own - self._common())
+        """The warning, or None. Call it after `see_final`."""
+        moved, unsent = np.linalg.norm(self._own - self._first), np.linalg.norm(self._own - self._final)
         if not moved or unsent <= SHARE_MAX * moved:
             return None
         return (

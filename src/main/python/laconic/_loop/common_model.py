@@ -67,11 +67,11 @@ class CommonModel:
         if connection.failed:
             return
         residual_check = self._rounds.residual_check
-        warning = residual_check and group.current.on_leader(lambda: residual_check.warning(connection.sharing.worker))
+        with exchange.copies.following(exchange.trained.whole):
+            exchange.load(residual_check.see_final if residual_check else None)
+        warning = residual_check and residual_check.warning(connection.sharing.worker)
         if warning:
             connection.warn(warning)
-        with exchange.copies.following(exchange.trained.whole):
-            exchange.load()
         self._complete(request)
         if is_in_block:
             self._final = [_device.to_host(p, copy=True) for p in exchange.trained.parameters], request

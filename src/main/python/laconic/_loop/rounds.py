@@ -11,7 +11,7 @@ from typing import Any, Callable, NamedTuple
 
 from laconic import _device
 from laconic._channel import group
-from laconic._exchange.exchange import Exchange
+from laconic._exchange.exchange import Exchange, OnPiece
 from laconic._exchange.residual_check import ResidualCheck
 from laconic._loop.connection import LEFT, Connection, Request
 from laconic._loop.level import AHEAD_ROUNDS, AHEAD_STEPS, Level
@@ -54,12 +54,11 @@ class Rounds:
 
     def begin(self, request: Request) -> None:
         """Opens this process's first round."""
-        exchange = self._exchange
         if request["residual"] and self._connection.round == self._connection.first_round:
-            self.residual_check = group.current.on_leader(lambda: ResidualCheck(exchange.trained.size, exchange.common))
+            self.residual_check = group.current.on_leader(lambda: ResidualCheck(self._exchange.trained.size))
         self.fragments = request["fragments"]
         self.start_clock()  # A returning worker may report a round before its first step. Its wait so far was no training.
-        self._open(request, merges=False)
+        self._open(request, merges=False, observer=self.residual_check.see_initial if self.residual_check else None)
 
     def describe(self, steps: str) -> str:
         """The exchange schedule as a phrase for the user. steps: what a round counts."""
@@ -193,7 +192,7 @@ class Rounds:
                 self._open(request, request["merge"])
             self._events.merged(request)
 
-    def _open(self, request: Request, merges: bool) -> None:
+    def _open(self, request: Request, merges: bool, observer: OnPiece | None = None) -> None:
         self._request, self.ahead = request, False
         self.steps, self.delay = request["count"], request["delay"]
         self.level.learn(request)
@@ -205,7 +204,7 @@ class Rounds:
                 if self.residual_check:
                     self.residual_check.merged(self._exchange.vector, request["changed"])
             else:
-                self._exchange.restart()
+                self._exchange.restart(observer=observer)
 
     def preserving_own_model(self) -> AbstractContextManager[None]:
         """A `with` block that may load the common model into the script's model. It restores the worker's own if that is still needed."""
