@@ -33,8 +33,8 @@ public interface Kernels {
     /** Adds rate times {@code count} float32 values to the entries of v from {@code to} on. Returns 0. */
     long add(byte[] bytes, int at, int count, double rate, double[] v, int to);
 
-    /** into_j := start_j + z_j, rounded to float32, for j = from … to − 1. */
-    void narrow(float[] start, double[] z, float[] into, int from, int to);
+    /** {@code x[to + j]} += {@code z[from + j]} for j &lt; count. Only the sum is rounded to float32. */
+    void addRounded(double[] z, int from, int count, float[] x, int to);
 
     /** into_j := x_j for j = from … to − 1. Returns {@link #NOT_FINITE} or 0. */
     long widen(float[] x, double[] into, int from, int to);

@@ -80,9 +80,9 @@ final class PlainKernels implements Kernels {
     }
 
     @Override
-    public void narrow(float[] start, double[] z, float[] into, int from, int to) {
-        for (int j = from; j < to; j++) {
-            into[j] = (float) (start[j] + z[j]);
+    public void addRounded(double[] z, int from, int count, float[] x, int to) {
+        for (int j = 0; j < count; j++) {
+            x[to + j] = (float) (x[to + j] + z[from + j]);
         }
     }
 

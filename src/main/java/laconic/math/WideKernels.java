@@ -118,14 +118,14 @@ final class WideKernels implements Kernels {
     }
 
     @Override
-    public void narrow(float[] start, double[] z, float[] into, int from, int to) {
-        int whole = to - (to - from) % N;
-        for (int j = from; j < whole; j += N) {
-            DoubleVector sum = DoubleVector.fromArray(DOUBLES, z, j)
-                    .add(FloatVector.fromArray(FLOATS, start, j).convertShape(VectorOperators.F2D, DOUBLES, 0));
-            ((FloatVector) sum.convertShape(VectorOperators.D2F, FLOATS, 0)).intoArray(into, j);
+    public void addRounded(double[] z, int from, int count, float[] x, int to) {
+        int whole = count - count % N;
+        for (int j = 0; j < whole; j += N) {
+            DoubleVector sum = DoubleVector.fromArray(DOUBLES, z, from + j)
+                    .add(FloatVector.fromArray(FLOATS, x, to + j).convertShape(VectorOperators.F2D, DOUBLES, 0));
+            ((FloatVector) sum.convertShape(VectorOperators.D2F, FLOATS, 0)).intoArray(x, to + j);
         }
-        PLAIN.narrow(start, z, into, whole, to);
+        PLAIN.addRounded(z, from + whole, count - whole, x, to + whole);
     }
 
     @Override

@@ -110,12 +110,13 @@ sealed interface VectorTransfer {
             }
             int count = (int) Math.min(range, dimension - first);
             long slot = index % 2 * (long) range;
-            if (reads) {
-                for (int done = 0; done < count; done += BLOCK) {
-                    offer((int) first + done, Math.min(BLOCK, count - done), slot + done);
+            for (int done = 0; done < count; done += BLOCK) {
+                int some = Math.min(BLOCK, count - done);
+                if (reads) {
+                    offer((int) first + done, some, slot + done);
+                } else {
+                    start.append(precision.encode(memory.from(slot, precision), done, some));
                 }
-            } else {
-                start.append(precision.encode(memory.from(slot, precision), 0, count));
             }
             return JsonChannel.NO_BYTES;
         }

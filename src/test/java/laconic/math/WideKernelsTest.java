@@ -161,7 +161,8 @@ class WideKernelsTest {
         double[] part = x.clone();
         double[] sum = y.clone();
         Arrays.fill(start, 0.1f);
-        Kernels.WIDE.narrow(start, x, narrow, from, x.length);
+        System.arraycopy(start, from, narrow, from, x.length - from);
+        Kernels.WIDE.addRounded(x, from, x.length - from, narrow, from);
         boolean finite = new Float32Summary(Kernels.WIDE.widen(narrow, wide, from, x.length)).finite();
         Kernels.WIDE.drain(part, x.length - from, 0.25, -0.3, sum, from);
         for (int j = from; j < x.length; j++) {

@@ -14,8 +14,7 @@ public enum Precision {
     FLOAT32(Float.BYTES) {
         @Override
         public void read(Parameters x, int from, ScratchBlock block, int count) {
-            x.read(from, count, block.other, 0); // Reading may itself use narrow and wide.
-            System.arraycopy(block.other, 0, block.narrow, 0, count);
+            x.read(from, count, block.narrow, 0);
         }
 
         @Override
@@ -39,7 +38,7 @@ public enum Precision {
         @Override
         public void round(Kernels kernels, ScratchBlock block, int count) {
             Arrays.fill(block.narrow, 0, count, 0);
-            block.addWide(kernels, count);
+            kernels.addRounded(block.wide, 0, count, block.narrow, 0);
         }
 
         @Override

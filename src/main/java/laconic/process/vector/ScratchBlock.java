@@ -1,6 +1,5 @@
 package laconic.process.vector;
 
-import laconic.math.Kernels;
 import laconic.math.ParallelPasses;
 
 /**
@@ -37,10 +36,5 @@ public final class ScratchBlock {
     /** Runs a pass over {@code length} coordinates on all cores. */
     public static void inParallel(int length, Pass pass) {
         ParallelPasses.each(length, (from, to) -> each(from, to, pass));
-    }
-
-    /** narrow := narrow + wide, rounded to float32. */
-    void addWide(Kernels kernels, int count) {
-        kernels.narrow(narrow, wide, narrow, 0, count);
     }
 }

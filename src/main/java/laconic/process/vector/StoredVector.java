@@ -29,24 +29,24 @@ public final class StoredVector {
     private int length;
     private long digest;
 
-    /** Creates an empty vector, to which {@link #append} adds the ranges. */
+    /** Creates an empty vector, to which {@link #append} adds the coordinates. */
     public StoredVector(int dimension, int range, Precision precision) {
         this.precision = precision;
         small = dimension <= range ? ByteBuffer.allocate(precision.bytes() * dimension) : null;
         file = small == null ? OpenFile.temporary() : null;
     }
 
-    /** @param range as {@link Precision#encode} gives it */
-    public StoredVector append(byte[] range) {
-        ByteBuffer numbers = ByteBuffer.wrap(range).order(ByteOrder.LITTLE_ENDIAN);
+    /** @param encoded the next coordinates, as {@link Precision#encode} gives them */
+    public StoredVector append(byte[] encoded) {
+        ByteBuffer numbers = ByteBuffer.wrap(encoded).order(ByteOrder.LITTLE_ENDIAN);
         while (numbers.hasRemaining()) {
             digest +=
                     Vectors.digest(precision == Precision.FLOAT64 ? numbers.getDouble() : numbers.getFloat(), length++);
         }
         if (small == null) {
-            file.append(range);
+            file.append(encoded);
         } else {
-            small.put(range);
+            small.put(encoded);
         }
         return this;
     }
@@ -93,20 +93,8 @@ public final class StoredVector {
         }
         return (from, count, into, at) -> ParallelPasses.each(count, (start, end) -> {
             readFloats(from + start, end - start, into, at + start);
-            z.each(
-                    from + start,
-                    from + end,
-                    (array, first, some, coordinate) -> add(array, first, into, at + coordinate - from, some));
-        });
-    }
-
-    private void add(double[] z, int first, float[] x, int at, int length) {
-        Kernels kernels = Kernels.of(this.length);
-        ScratchBlock.each(0, length, (block, from, count) -> {
-            System.arraycopy(z, first + from, block.wide, 0, count);
-            System.arraycopy(x, at + from, block.narrow, 0, count);
-            block.addWide(kernels, count);
-            System.arraycopy(block.narrow, 0, x, at + from, count);
+            z.each(from + start, from + end, (array, first, some, coordinate) -> Kernels.of(length)
+                    .addRounded(array, first, some, into, at + coordinate - from));
         });
     }
 
