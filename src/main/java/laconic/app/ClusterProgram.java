@@ -14,6 +14,7 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import laconic.cluster.host.InjectedFaults;
+import laconic.cluster.host.LocalClient;
 import laconic.cluster.host.Program;
 import laconic.cluster.site.FirstSite;
 import laconic.cluster.site.Site;
@@ -53,6 +54,7 @@ final class ClusterProgram implements Program.Assembler {
     private final boolean hosts;
     private final boolean persistent;
     private final Scripts scripts;
+    private final LocalClient localClient = new LocalClient();
     private final AtomicReference<Waiting> waiting = new AtomicReference<>();
     private volatile WeakReference<Trial> hosted = new WeakReference<>(null);
     /** Completes when the script of {@link #forWorker} has started; at once if the run's request for nodes came first. */
@@ -130,6 +132,11 @@ final class ClusterProgram implements Program.Assembler {
     @Override
     public int membersMax() {
         return membersMax;
+    }
+
+    @Override
+    public LocalClient localClient() {
+        return localClient;
     }
 
     /** Error messages omit the line number: it refers to the completed text, which the author has never seen. */

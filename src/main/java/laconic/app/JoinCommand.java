@@ -290,7 +290,7 @@ final class JoinCommand extends Subcommand {
                     && !state.isResumed()) {
                 startOtherScripts(hub, hubs.firstMembers(), placed.textForScript(), ready);
             }
-            code = train(ready.join(), state);
+            code = train(ready.join(), state, settings.client(hubs.localClient()));
         } catch (Exception e) {
             code = Main.failed(
                     e instanceof CompletionException && e.getCause() instanceof Exception cause ? cause : e, err());
@@ -391,11 +391,10 @@ final class JoinCommand extends Subcommand {
         return text;
     }
 
-    private int train(Experiment complete, JoinState state) throws Exception {
+    private int train(Experiment complete, JoinState state, ClusterSubmission.Client client) throws Exception {
         Training training = new Training(complete, state.folder(), ShowOptions.of(strict), this)
                 .withNewestModel(workers::newestModel)
                 .withWarnings(check::warnings);
-        ClusterSubmission.Client client = settings.client();
         String cluster = settings.seed();
         if (state.isResumed()) {
             long session = ClusterRun.of(state.folder()).session();

@@ -12,6 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import laconic.cluster.client.ClientSystem;
 import laconic.cluster.client.ClusterSubmission;
+import laconic.cluster.host.LocalClient;
 import laconic.cluster.member.MemberConfig;
 import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.site.Site;
@@ -79,8 +80,8 @@ final class JoinMembers {
         return new JoinMembers(site);
     }
 
-    ClusterSubmission.Client client() {
-        return new ClusterSubmission.Client(worker.certificates(), null, site);
+    ClusterSubmission.Client client(LocalClient local) {
+        return new ClusterSubmission.Client(worker.certificates(), null, site, local);
     }
 
     /**

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.file.Path;
 import java.time.Duration;
 import laconic.cluster.client.ClusterSubmission;
+import laconic.cluster.host.LocalClient;
 import laconic.cluster.member.ClusterMember;
 import laconic.cluster.site.FirstSite;
 import laconic.cluster.site.Invitation;
@@ -32,7 +33,7 @@ class TokenHolderTest {
             ClusterMember worker = ClusterMember.start(
                     settings.workerBesideServer(), "test", new ClusterProgram(true, false, null).in(first));
             try {
-                ClusterSubmission.Client client = JoinMembers.in(holder).client();
+                ClusterSubmission.Client client = JoinMembers.in(holder).client(new LocalClient());
 
                 assertThatThrownBy(() ->
                                 ClusterSubmission.submit(holder.server(), client, 1, EXPERIMENT, true, text -> {}))

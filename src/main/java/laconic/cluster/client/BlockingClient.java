@@ -12,6 +12,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import laconic.cluster.host.LocalClient;
 import laconic.cluster.protocol.Addresses;
 import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.protocol.Commands;
@@ -44,6 +45,7 @@ final class BlockingClient implements AutoCloseable {
     private final Consumer<String> notices;
     private List<ActorRef<Commands.Contact>> contacts;
     private ClientSystem system;
+    private LocalClient local = new LocalClient();
 
     /** Creates a client whose actor is not started yet. */
     BlockingClient(Consumer<String> notices) {
@@ -60,6 +62,7 @@ final class BlockingClient implements AutoCloseable {
     static BlockingClient open(String hostPort, ClusterSubmission.Client client, Consumer<String> notices)
             throws ClusterException, InterruptedException {
         BlockingClient connection = new BlockingClient(notices);
+        connection.local = client.local();
         connection.system = ClientSystem.open(hostPort, client, notices, connection::actor, connection::fail);
         return connection;
     }
@@ -68,6 +71,7 @@ final class BlockingClient implements AutoCloseable {
     Behavior<Object> actor(List<ActorRef<Commands.Contact>> members) {
         return Behaviors.setup(context -> {
             contacts = members;
+            local.register(context.getSelf(), context.getSystem());
             self.complete(context.getSelf());
             return Behaviors.receive(Object.class)
                     .onMessage(Watch.class, it -> {
@@ -90,6 +94,10 @@ final class BlockingClient implements AutoCloseable {
         self.completeExceptionally(failure);
         found.add(new Reply(failure, 0));
         replies.add(new Reply(failure, 0));
+    }
+
+    LocalClient local() {
+        return local;
     }
 
     /** The reply address for requests. */

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import laconic.cluster.host.LocalClient;
 import laconic.cluster.protocol.Addresses;
 import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.protocol.Commands;
@@ -68,8 +69,13 @@ public final class ClusterSubmission implements AutoCloseable {
      *     cluster, or its name in the domain
      * @param hostDomain if set, this machine is reached as 10-0-0-7.DOMAIN instead of 10.0.0.7; null for none
      * @param site carries the client's messages in a run with a token; else null
+     * @param local shared with the server, if that runs in the client's process
      */
-    public record Client(Path tls, String hostDomain, Site site) {
+    public record Client(Path tls, String hostDomain, Site site, LocalClient local) {
+
+        public Client(Path tls, String hostDomain, Site site) {
+            this(tls, hostDomain, site, new LocalClient());
+        }
 
         public Client(Path tls, String hostDomain) {
             this(tls, hostDomain, null);
@@ -325,7 +331,7 @@ public final class ClusterSubmission implements AutoCloseable {
             if (incoming instanceof TransportMessage.Piece piece) {
                 Report report = report(piece, reassembler, codec);
                 if (report != null) {
-                    reports.accept(report);
+                    reports.accept(connection.local().received(report));
                 }
                 finished = report instanceof Report.Finished;
                 if (finished || reassembler.creditDue()) {

@@ -64,6 +64,11 @@ public record Program(
             return null;
         }
 
+        /** For a server: the client in its own process. By default no client is registered there. */
+        default LocalClient localClient() {
+            return new LocalClient();
+        }
+
         /** For a server: what it asks the members that host workers; null for nothing. */
         default Survey survey() {
             return null;

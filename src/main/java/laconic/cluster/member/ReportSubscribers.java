@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import laconic.cluster.host.LocalClient;
 import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.protocol.Commands;
 import laconic.cluster.protocol.Control;
@@ -28,7 +29,8 @@ final class ReportSubscribers {
         long deliver(Consumer<Report> receiver) throws IOException;
     }
 
-    private static final class Subscriber {
+    private final class Subscriber {
+        private final ActorRef<Commands.Submit> client;
         private final int number;
         private final Control.Started started;
         private final FrameCodec codec;
@@ -37,6 +39,7 @@ final class ReportSubscribers {
         private long next;
 
         Subscriber(int number, Control.Started started, ActorRef<Commands.Submit> client) {
+            this.client = client;
             this.number = number;
             this.started = started;
             sender = new FrameSender(number, true, REPORTS_WAITING_MAX, client::tell);
@@ -45,7 +48,8 @@ final class ReportSubscribers {
         }
 
         boolean deliver(Report report) {
-            return frames(report).stream().allMatch(frame -> sender.send(frame, System.nanoTime()));
+            return frames(local.toSend(client, report)).stream()
+                    .allMatch(frame -> sender.send(frame, System.nanoTime()));
         }
 
         /** A model file's chunks are read only when the sender reaches them. */
@@ -65,7 +69,12 @@ final class ReportSubscribers {
     private static final int REPORTS_WAITING_MAX = 1 << 20;
 
     private final Map<ActorRef<Commands.Submit>, Subscriber> all = new LinkedHashMap<>();
+    private final LocalClient local;
     private int numbers;
+
+    ReportSubscribers(LocalClient local) {
+        this.local = local;
+    }
 
     /** Repeats the reply to a client that retries. Returns false for a new client. */
     boolean repeatReply(ActorRef<Commands.Submit> client) {

@@ -101,7 +101,7 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
     private final Host host;
     private final LiveRun live;
     private final ActorRef<Commands.Server> server;
-    private final ReportSubscribers subscribers = new ReportSubscribers();
+    private final ReportSubscribers subscribers;
     private String name;
     private PersistentRun run;
     private String refusal;
@@ -125,6 +125,7 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
         this.live = live;
         watching = live;
         this.server = server;
+        subscribers = new ReportSubscribers(host.assembler().localClient());
         try {
             run = opening.call();
             live.named(run.name());
