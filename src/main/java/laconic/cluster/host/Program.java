@@ -15,18 +15,18 @@ import laconic.node.Report;
  * An experiment assembled for execution on one machine: the factory of its nodes, and the facts that a cluster needs to deploy them.
  *
  * @param n workers or peers; node n is the hub
- * @param gossip whether nodes 0 … n-1 send to one another, as peers and slices do, and not only to the hub
+ * @param peerToPeer whether nodes 0 … n-1 send to one another, as peers and slices do, and not only to the hub
  * @param contract hashes of what all machines must agree on, by name (experiment, data, version, …)
- * @param processes creates the nodes
+ * @param factory creates the nodes
  * @param outline the run's description for metrics and pages
  * @param durability how the hub stores its state; {@link Durable.Mode#NONE} without a disk
  * @param survives whether the run continues when nodes are lost and replaced
  */
 public record Program(
         int n,
-        boolean gossip,
+        boolean peerToPeer,
         SortedMap<String, String> contract,
-        NodeFactory processes,
+        NodeFactory factory,
         RunOutline outline,
         InjectedFaults injectedFaults,
         Durable.Mode durability,

@@ -116,12 +116,12 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
         hub = context.spawn(plan.hub(), "hub", AkkaSettings.HUB_DISPATCHER);
         Placement.Terms terms = new Placement.Terms(
                 program.n(),
-                program.gossip(),
+                program.peerToPeer(),
                 program.survives(),
                 plan.run().members(),
                 plan.run().term(),
                 plan.run().resumes(),
-                KnownMembers.hosts(plan.host().states(), program.gossip()),
+                KnownMembers.hosts(plan.host().states(), program.peerToPeer()),
                 plan.run().hub().lost(),
                 plan.encoding().wires(),
                 plan.host().membersTimeout(),
@@ -160,7 +160,7 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
         });
         ActorRef<Receptionist.Command> receptionist = getContext().getSystem().receptionist();
         receptionist.tell(Receptionist.subscribe(Services.WORKERS, listener));
-        if (program.gossip()) {
+        if (program.peerToPeer()) {
             receptionist.tell(Receptionist.subscribe(Services.PEERS, listener));
         }
         ActorRef<MemberLeft> leaving = getContext()
@@ -285,7 +285,7 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
                 begin.table(),
                 wire,
                 paired ? keys(own) : List.of(),
-                paired && program.gossip()
+                paired && program.peerToPeer()
                         ? plan.encoding().keys().pairs(own, List.copyOf(blocks.values()), program.n())
                         : List.of(),
                 known(),
@@ -302,9 +302,10 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
                 .allMatch(node -> node.path().address().equals(member.path().address()));
     }
 
-    /** The nodes that a member's nodes may address: the hub, and in gossip all peers. */
+    /** The nodes that a member's nodes may address: the hub, and with gossip or slices all nodes. */
     private Map<Integer, ActorRef<Commands.Node>> known() {
-        Map<Integer, ActorRef<Commands.Node>> known = new HashMap<>(program.gossip() ? placement.nodes() : Map.of());
+        Map<Integer, ActorRef<Commands.Node>> known =
+                new HashMap<>(program.peerToPeer() ? placement.nodes() : Map.of());
         known.put(program.n(), hub);
         return known;
     }

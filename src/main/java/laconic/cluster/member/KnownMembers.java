@@ -181,8 +181,8 @@ final class KnownMembers extends AbstractBehavior<Commands.Known> {
     }
 
     /** How many members in the file can host the run's nodes; 0 without a file. */
-    static int hosts(Path states, boolean gossip) {
-        String kinds = gossip ? ".*/user/(worker|peer)#.*" : ".*/user/worker#.*";
+    static int hosts(Path states, boolean peerToPeer) {
+        String kinds = peerToPeer ? ".*/user/(worker|peer)#.*" : ".*/user/worker#.*";
         return states == null
                 ? 0
                 : (int) read(states).stream()

@@ -193,7 +193,7 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
 
     private void close(Hosted hosted) {
         closed = CompletableFuture.allOf(
-                closed, CompletableFuture.runAsync(hosted.program.processes()::close, blocking()));
+                closed, CompletableFuture.runAsync(hosted.program.factory()::close, blocking()));
     }
 
     private Behavior<Commands.Member> status(Control.RunStatus status) {
@@ -269,13 +269,13 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
         }
         String difference = program.difference(host.contract());
         if (difference != null) {
-            program.processes().close();
+            program.factory().close();
             return Prepared.declined(host, difference);
         }
         SortedMap<Integer, Made> nodes = new TreeMap<>();
         for (int slot : host.slots()) {
             StepTimer timer = new StepTimer(metrics);
-            Node node = program.processes().start(slot, host.process(), host.returning(), timer::watching);
+            Node node = program.factory().start(slot, host.process(), host.returning(), timer::watching);
             nodes.put(slot, new Made(node, timer));
         }
         return new Prepared(host, program, nodes, null);
@@ -391,7 +391,7 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
 
     @Override
     public void hold(long session, ActorRef<Commands.Deployment> deployment, Hosted hosted) {
-        hosted.program.processes().releaseResources();
+        hosted.program.factory().releaseResources();
         LOG.info(
                 "the run has stopped on its server; this member keeps {} for {} s",
                 Roster.workers(hosted.slots()),

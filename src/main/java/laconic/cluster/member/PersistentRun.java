@@ -141,13 +141,13 @@ final class PersistentRun implements NodeActor.StateStore {
         } else if (log != null) {
             log.agree(program.contract());
         }
-        hub = program.processes().start(program.n(), term(), term() > 0);
+        hub = program.factory().start(program.n(), term(), term() > 0);
         List<Row> rows = reports.stream()
                 .filter(report -> report instanceof Report.Evaluated)
                 .map(report -> ((Report.Evaluated) report).row())
                 .toList();
         if (log != null) {
-            models = new ServerModels(log.models(), program.processes().retention());
+            models = new ServerModels(log.models(), program.factory().retention());
             rows.forEach(models::evaluated);
             models.persisted();
         }

@@ -279,7 +279,7 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
                     + " bytes of the run's log were not written to their end, and are cut off"));
         }
         run.takeReports().forEach(watching);
-        if (run.resumes() && program.durability() == Durable.Mode.RELAXED && !program.gossip()) {
+        if (run.resumes() && program.durability() == Durable.Mode.RELAXED && !program.peerToPeer()) {
             String text = "The server was" + Report.Script.RUN_RETURNS + "its checkpoint of round " + run.settledRound()
                     + ".";
             reports(self).accept(new Report.Script(Report.Script.Kind.WARNING, hub, run.settledRound(), 0, text));
@@ -378,7 +378,7 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
         if (hasEnded || refusal != null) {
             return this;
         }
-        if (reported && run.program().processes().cancelSoon()) {
+        if (reported && run.program().factory().cancelSoon()) {
             getContext().scheduleOnce(CANCEL_WITHIN, getContext().getSelf(), Event.CANCEL);
             return notice(
                     new Notice(

@@ -90,7 +90,7 @@ public final class Placement<M, N> {
      * The run's requirements for placement.
      *
      * @param n the number of slots
-     * @param gossip whether nodes send to each other, and not only to the hub
+     * @param peerToPeer whether nodes send to each other, and not only to the hub
      * @param survives whether the run continues when nodes are lost
      * @param members how many members to wait for and use; 0 for all that are present, at least one
      * @param term how many servers had the run before this one
@@ -103,7 +103,7 @@ public final class Placement<M, N> {
      */
     public record Terms(
             int n,
-            boolean gossip,
+            boolean peerToPeer,
             boolean survives,
             int members,
             int term,
@@ -383,7 +383,7 @@ public final class Placement<M, N> {
                     + (again || !terms.grows() ? " again" : ""));
             effects.connect(there);
             table++;
-            (terms.gossip ? roster.confirmedHosts() : List.of(member)).forEach(this::begin);
+            (terms.peerToPeer ? roster.confirmedHosts() : List.of(member)).forEach(this::begin);
             reportReachable();
         } else {
             beginIfHosted();

@@ -63,7 +63,7 @@ class ClusterTest {
     private static Program assemble(String text) {
         if (text.startsWith(LATE)) {
             Program program = assemble(text.substring(LATE.length()));
-            return Programs.program(N, program.gossip(), program.contract(), LateGradients.in(program.processes()));
+            return Programs.program(N, program.peerToPeer(), program.contract(), LateGradients.in(program.factory()));
         }
         TreeMap<String, String> contract = new TreeMap<>();
         contract.put("experiment", Integer.toHexString(text.hashCode()));
@@ -84,18 +84,18 @@ class ClusterTest {
 
     @Test
     void serverRunEndsAtTheModelOfThePlainLoop() throws Exception {
-        assertSameRun(submit("mcm"), Programs.inLoop(N, assemble("mcm").processes()));
+        assertSameRun(submit("mcm"), Programs.inLoop(N, assemble("mcm").factory()));
     }
 
     @Test
     void gossipRunEndsAtTheModelOfThePlainLoop() throws Exception {
-        assertSameRun(submit("choco"), Programs.inLoop(N, assemble("choco").processes()));
+        assertSameRun(submit("choco"), Programs.inLoop(N, assemble("choco").factory()));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"mcm", "choco"})
     void endsAtTheSameModelWhereGradientsComeLater(String method) throws Exception {
-        assertSameRun(submit(LATE + method), Programs.inLoop(N, assemble(method).processes()));
+        assertSameRun(submit(LATE + method), Programs.inLoop(N, assemble(method).factory()));
     }
 
     @Test

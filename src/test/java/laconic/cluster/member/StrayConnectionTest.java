@@ -126,6 +126,6 @@ class StrayConnectionTest {
         List<Report> reports = new ArrayList<>();
         Members.run(members.seed(), 1, "mcm", reports::add, notice -> {});
         assertThat(Programs.digest(reports))
-                .isEqualTo(Programs.digest(Programs.inLoop(N, assemble("mcm").processes())));
+                .isEqualTo(Programs.digest(Programs.inLoop(N, assemble("mcm").factory())));
     }
 }

@@ -116,7 +116,7 @@ class TlsTest {
             }
             assertThat(Programs.digest(reports))
                     .isEqualTo(
-                            Programs.digest(Programs.inLoop(N, assemble("mcm").processes())));
+                            Programs.digest(Programs.inLoop(N, assemble("mcm").factory())));
         } finally {
             worker.leave();
             worker.await();

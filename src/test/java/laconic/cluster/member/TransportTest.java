@@ -75,7 +75,7 @@ class TransportTest {
 
         assertThat(Programs.digest(reports))
                 .isEqualTo(Programs.digest(
-                        Programs.inLoop(WORKERS, assembler.assemble("gd").processes())));
+                        Programs.inLoop(WORKERS, assembler.assemble("gd").factory())));
         for (ClusterMember member : both) {
             assertThat(sent(member, "akka")).isPositive();
             assertThat(sent(member, "direct") > 0).isEqualTo(direct.equals("on"));

@@ -54,7 +54,7 @@ class WireVersionsTest {
         Members.run(members.seed(), 2, "mcm", reports::add, notices::add);
         assertThat(notices).anyMatch(it -> it.startsWith("the run speaks wire version 1, the newest of 127.0.0.1:"));
         assertThat(Programs.digest(reports))
-                .isEqualTo(Programs.digest(Programs.inLoop(N, assemble("mcm").processes())));
+                .isEqualTo(Programs.digest(Programs.inLoop(N, assemble("mcm").factory())));
     }
 
     @Test
