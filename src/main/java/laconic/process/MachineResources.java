@@ -5,6 +5,7 @@ import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.VMOption;
 import java.lang.management.ManagementFactory;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /** Reports the total memory of this machine or container, and tunes the garbage collector to leave memory for the scripts. */
 public final class MachineResources {
@@ -12,6 +13,14 @@ public final class MachineResources {
     /** Total memory in bytes. Using the free memory would make runs differ. */
     public static final long MEMORY =
             ((OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean()).getTotalMemorySize();
+
+    private static final long FREE_PERCENT_MIN = 2;
+
+    /** The launcher lets a collection begin when the heap is 60 % full. With so much free, the used part first grows by a third. */
+    private static final long FREE_PERCENT_GROWING = 55;
+
+    /** The limit that {@link #keepHeapSmall} has set; 0 for none. */
+    private static volatile long freePercentMax;
 
     private MachineResources() {}
 
@@ -23,13 +32,32 @@ public final class MachineResources {
      * @param busy whether scripts train while this JVM waits, so that a collection takes their processor time
      */
     public static void keepHeapSmall(double transientShare, boolean busy) {
-        HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
-        set(jvm, "MinHeapFreeRatio", 2);
-        set(jvm, "MaxHeapFreeRatio", 2 + Math.round(Math.min(68, 100 * transientShare)));
-        set(jvm, "G1PeriodicGCInterval", busy ? 10_000 : 500);
+        freePercentMax = FREE_PERCENT_MIN + Math.round(Math.min(68, 100 * transientShare));
+        keepFree(FREE_PERCENT_MIN, freePercentMax);
+        set("G1PeriodicGCInterval", busy ? 10_000 : 500);
     }
 
-    private static void set(HotSpotDiagnosticMXBean jvm, String option, long value) {
+    /** Suspends {@link #keepHeapSmall} while lasting vectors are allocated. In a nearly full heap each vector would start a collection. */
+    public static <T> T withGrowingHeap(Supplier<T> allocation) {
+        if (freePercentMax == 0) {
+            return allocation.get();
+        }
+        keepFree(FREE_PERCENT_GROWING, 100);
+        try {
+            return allocation.get();
+        } finally {
+            keepFree(FREE_PERCENT_MIN, freePercentMax);
+        }
+    }
+
+    private static synchronized void keepFree(long minPercent, long maxPercent) {
+        set("MinHeapFreeRatio", 0); // The JVM refuses a maximum below the minimum.
+        set("MaxHeapFreeRatio", maxPercent);
+        set("MinHeapFreeRatio", minPercent);
+    }
+
+    private static void set(String option, long value) {
+        HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
         try {
             if (jvm != null
                     && Set.of(VMOption.Origin.DEFAULT, VMOption.Origin.MANAGEMENT)

@@ -315,7 +315,7 @@ public record Trial(
 
     @Override
     public Node start(int number, long process, boolean returning, UnaryOperator<Gradients> watch) {
-        return nodes().start(number, process, returning, watch);
+        return MachineResources.withGrowingHeap(() -> nodes().start(number, process, returning, watch));
     }
 
     /** A process of a peer that runs {@code method}: the trial's own method, or a wrapper around it. */
