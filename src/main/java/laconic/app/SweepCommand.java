@@ -140,6 +140,15 @@ final class SweepCommand extends Subcommand {
         return set ? option + sentence.substring("--set".length()) : sentence;
     }
 
+    /** A script's limit of rounds is known only when the script has started, because its epochs may end the run. */
+    static String extent(int runs, Experiment first) {
+        long rounds = first.stop().rounds();
+        String count = runs == 1 ? "1 run" : runs + " runs";
+        return rounds == Long.MAX_VALUE || first.needsScript()
+                ? count
+                : count + (runs == 1 ? "" : ", the first") + " of at most " + rounds + " rounds";
+    }
+
     private int search() throws Exception {
         SweepFile asked = asked();
         by = asked.by() == null ? null : RankingMetric.parse(asked.by());
@@ -179,11 +188,7 @@ final class SweepCommand extends Subcommand {
             request.write(folder.path());
         }
         sweep = new Sweep(folder.path(), this::read, this::ended);
-        long rounds = first.stop().rounds();
-        progress((points.size() == 1 ? "1 run" : points.size() + " runs")
-                + (rounds == Long.MAX_VALUE
-                        ? ""
-                        : (points.size() == 1 ? "" : ", the first") + " of at most " + rounds + " rounds"));
+        progress(extent(points.size(), first));
         Thread interruption = new Thread(this::interrupted, "laconic-interruption");
         Runtime.getRuntime().addShutdownHook(interruption);
         try {

@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import laconic.ChildProcess;
+import laconic.experiment.Experiment;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -431,5 +432,20 @@ class SweepTest {
 
         String label = key.replace("method.", "") + " ";
         assertThat(ran.out()).contains(label + first, label + second).doesNotContain("unset");
+    }
+
+    @Test
+    void theFirstLineNamesOnlyALimitThatIsKnown(@TempDir Path folder) throws Exception {
+        Files.writeString(folder.resolve("train.py"), "");
+        Experiment script = Experiment.parse(
+                "workers = 2, problem { type = process, script = train.py }", "script", folder, List.of());
+        Experiment builtIn = Experiment.parse(
+                "workers = 2, problem { type = mean-estimation, dimension = 3 }, method { type = gd, step = 0.1 }",
+                "built-in",
+                folder,
+                List.of());
+
+        assertThat(SweepCommand.extent(3, script)).isEqualTo("3 runs");
+        assertThat(SweepCommand.extent(1, builtIn)).isEqualTo("1 run of at most 500 rounds");
     }
 }
