@@ -281,7 +281,7 @@ enum Mutant {
             "false) {\n            lost"),
     ONLY_THE_RETURNING_PEER_NOTIFIED(
             "cluster/rules/Placement.java",
-            "terms.gossip ? roster.confirmedHosts()",
+            "terms.peerToPeer ? roster.confirmedHosts()",
             "false ? roster.confirmedHosts()"),
     PROCESSES_OF_TWO_SERVERS_NUMBERED_ALIKE("cluster/rules/Placement.java", "(long) terms.term << Integer.SIZE", "0"),
     HOSTED_REPLY_NEVER_REPEATED(
