@@ -6,7 +6,7 @@
 # usage: network.sh up N | down | cut I | heal I | block I J | unblock I J | slow I RATE | fast I | reset I | limit RATE QUEUE
 #                  | router I DELAY LOSS [OUTER=INNER]
 #   cut      node I and all others send each other nothing      block  node I sends J nothing, J still reaches I
-#   slow     node I sends at RATE, such as 2mbit                reset  breaks all of node I's connections
+#   slow     node I sends at RATE, such as 2mbit                reset  breaks and lists all of node I's connections
 #   limit    all links have RATE both ways, and drop what would wait longer than QUEUE, such as 50ms
 #   router   puts node I at 192.168.I.2 behind a router, which takes its address. Only the TCP port OUTER leads in, to INNER.
 #            Each direction of its line has DELAY ms, and loses LOSS % of its packets. Its TCP is CUBIC. Needs nft and python3.
@@ -96,7 +96,7 @@ block) inside "$2" ip route add blackhole "$(address "$3")/32" ;;
 unblock) inside "$2" ip route del blackhole "$(address "$3")/32" ;;
 slow) inside "$2" tc qdisc replace dev eth0 root tbf rate "$3" burst 32kbit latency 400ms ;;
 fast) inside "$2" tc qdisc del dev eth0 root ;;
-reset) inside "$2" ss -K state established >/dev/null ;;
+reset) inside "$2" ss -K -H -t state established ;;
 *)
     sed -n '2,12s/^# \{0,1\}//p' "$0" >&2
     exit 2

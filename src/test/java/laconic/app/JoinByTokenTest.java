@@ -120,7 +120,7 @@ class JoinByTokenTest {
     void aRunSurvivesResetsAndAKilledWorkerAndServer() throws Exception {
         String token = begin("");
 
-        network("reset", "0");
+        assertThat(network("reset", "0").stdout()).as("the broken connections").contains("10.99.0.11", "10.99.0.12");
         awaitMoreRounds();
         members.get(2).destroyForcibly().waitFor();
         join(2, token);
