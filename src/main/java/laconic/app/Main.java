@@ -5,6 +5,7 @@ import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
+import java.util.Arrays;
 import java.util.List;
 import laconic.app.terminal.TerminalLog;
 import laconic.cluster.protocol.ClusterException;
@@ -85,7 +86,8 @@ public final class Main {
         line.setErr(err);
         line.setParameterExceptionHandler((e, given) -> {
             CommandLine command = e.getCommandLine();
-            err.println("laconic: " + (command == line ? unknownCommand(e) : sentence(e.getMessage())) + "; see "
+            err.println("laconic: "
+                    + (command == line ? unknownCommand(e) : sentence(e.getMessage()) + scriptHint(e, given)) + "; see "
                     + command.getCommandSpec().qualifiedName() + " --help");
             return ExitCodes.BAD_INPUT;
         });
@@ -128,6 +130,16 @@ public final class Main {
         err.println("laconic: internal error: " + e);
         e.printStackTrace(err);
         return ExitCodes.UNFINISHED;
+    }
+
+    /** Says how to pass the unknown words to a script, for a command that takes no arguments after its script. */
+    private static String scriptHint(CommandLine.ParameterException e, String... given) {
+        return e instanceof CommandLine.UnmatchedArgumentException unknown
+                        && e.getCommandLine().getCommandName().matches("sweep|simulate|submit")
+                        && Arrays.stream(given).anyMatch(ExperimentOptions::isScript)
+                ? "; if that is for the script, write --set '"
+                        + ExperimentOptions.scriptArguments(unknown.getUnmatched()) + "'"
+                : "";
     }
 
     private static String unknownCommand(CommandLine.ParameterException e) {

@@ -101,8 +101,14 @@ public final class SeedSweep {
             object.put("runs_per_minute", rate);
             out.println(JsonLine.of(object));
         } else {
-            out.println(
-                    String.format(Locale.ROOT, "%d runs, %d violations, %.0f runs a minute", runs, violations, rate));
+            out.println(String.format(
+                    Locale.ROOT,
+                    "%d run%s, %d violation%s, %.0f runs a minute",
+                    runs,
+                    runs == 1 ? "" : "s",
+                    violations,
+                    violations == 1 ? "" : "s",
+                    rate));
         }
         return violations == 0;
     }

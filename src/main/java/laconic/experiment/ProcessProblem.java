@@ -180,7 +180,7 @@ public final class ProcessProblem {
             return new Problems.Made(problem, found, model(processes, given, s), null);
         } catch (CompletionException e) {
             processes.close();
-            throw s.place(SCRIPT).refuse("cannot be used: " + sentence(e.getCause()));
+            throw new BadInputException("the script cannot be used: " + sentence(e.getCause()), e);
         } catch (BadInputException e) {
             processes.close();
             throw e;

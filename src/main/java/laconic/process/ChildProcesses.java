@@ -90,17 +90,18 @@ final class ChildProcesses implements ProcessSource {
                         e.getMessage() + " before it called laconic.sync, laconic.steps or laconic.serve");
             }
             List<String> output = output();
-            boolean failed = !process.isAlive() && process.exitValue() != 0 && !output.isEmpty();
-            String why = failed
-                    ? output.get(output.size() - 1)
-                    : "put its training loop into a block of laconic.sync(model, optimizer)";
-            throw new ProcessGoneException(
-                    e.getMessage() + " and had not called laconic.sync, laconic.steps or laconic.serve: " + why
-                            + (why.startsWith("ModuleNotFoundError")
-                                    ? " for " + String.join(" ", script.python()) + "; " + PYTHON_HINT
-                                    : why.contains("MASTER_ADDR")
-                                            ? "; leave out init_process_group, whose place Laconic takes, or give --processes-per-worker"
-                                            : ""));
+            if (process.isAlive() || process.exitValue() == 0 || output.isEmpty()) {
+                throw new ProcessGoneException(
+                        e.getMessage() + " and had not called laconic.sync, laconic.steps or laconic.serve:"
+                                + " put its training loop into a block of laconic.sync(model, optimizer)");
+            }
+            String why = output.get(output.size() - 1);
+            throw new ProcessGoneException(e.getMessage() + ": " + why
+                    + (why.startsWith("ModuleNotFoundError")
+                            ? " for " + String.join(" ", script.python()) + "; " + PYTHON_HINT
+                            : why.contains("MASTER_ADDR")
+                                    ? "; leave out init_process_group, whose place Laconic takes, or give --processes-per-worker"
+                                    : ""));
         }
     }
 

@@ -66,6 +66,14 @@ class ExperimentOptionsTest {
     }
 
     @Test
+    void aSweepSaysHowAScriptGetsItsArguments() throws IOException {
+        Cli ran = Cli.run("sweep", "--over", "seed=1..2", script(), "--epochs", 1);
+
+        assertThat(ran.code()).isEqualTo(2);
+        assertThat(ran.err()).contains("--set 'problem.arguments=[\"--epochs\",\"1\"]'");
+    }
+
+    @Test
     void aMisspeltScriptIsCalledAScript() {
         Path none = directory.resolve("trian.py");
 
@@ -78,7 +86,7 @@ class ExperimentOptionsTest {
         PythonScripts.assumePython("numpy");
 
         assertThat(Cli.run("run", "--out", directory.resolve("run"), script()).err())
-                .contains("laconic: the experiment for train.py: problem.script cannot be used: ", "SyntaxError")
+                .contains("laconic: the script cannot be used: train.py ended with exit code 1: SyntaxError")
                 .doesNotContain("--set");
     }
 }

@@ -88,7 +88,7 @@ class ScriptMistakesTest {
         Cli ran = run(script("True", mistake));
 
         assertThat(ran.code()).isEqualTo(2);
-        assertThat(ran.err()).contains("mine.conf, line 2: problem.script cannot be used: " + sentence + "\n");
+        assertThat(ran.err()).contains("the script cannot be used: " + sentence + "\n");
         assertThat(run).doesNotExist();
     }
 
@@ -130,10 +130,9 @@ class ScriptMistakesTest {
     @Test
     void aScriptThatDoesNotServeIsReported() throws IOException {
         assertThat(run("print('trained')").err())
-                .contains(
-                        "problem.script cannot be used: train.py ended with exit code 0 and had not called laconic.sync,"
-                                + " laconic.steps or laconic.serve: put its training loop into a block of"
-                                + " laconic.sync(model, optimizer)\n  the script's last output:\n    trained\n");
+                .contains("the script cannot be used: train.py ended with exit code 0 and had not called laconic.sync,"
+                        + " laconic.steps or laconic.serve: put its training loop into a block of"
+                        + " laconic.sync(model, optimizer)\n  the script's last output:\n    trained\n");
     }
 
     @Tag("long")

@@ -150,8 +150,7 @@ class ModelProcessTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "import no_such_thing | train.py ended with exit code 1 and had not called laconic.sync,"
-                        + " laconic.steps or laconic.serve:"
+                "import no_such_thing | train.py ended with exit code 1:"
                         + " ModuleNotFoundError: No module named 'no_such_thing' for PYTHON; LACONIC_PYTHON can name another"
                         + " Python",
                 "print('done') | train.py ended with exit code 0 and had not called laconic.sync,"

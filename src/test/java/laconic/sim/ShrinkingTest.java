@@ -42,7 +42,7 @@ class ShrinkingTest {
         String seeds = found.group(2) + ".." + found.group(2);
         assertThat(simulate(wrong, 1, file.toString(), "--seeds", seeds)).contains("seed " + found.group(2));
         assertThat(simulate(getClass().getClassLoader(), 0, file.toString(), "--seeds", seeds))
-                .contains("1 runs, 0 violations");
+                .contains("1 run, 0 violations");
         // Without fences it takes a process that comes back, and at most one more thing by which a message of its past
         // is late.
         FaultsConfig left = Experiment.read(file, List.of()).faults();
