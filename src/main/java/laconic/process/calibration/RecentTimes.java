@@ -21,9 +21,13 @@ final class RecentTimes {
 
     private final TreeMap<Long, RoundSettings.Times> rounds = new TreeMap<>();
 
+    /** The first round's pause does not count, because the loop loads the whole model in that round. */
     void add(RoundSettings.Times times) {
+        double pause = rounds.isEmpty() ? 0 : times.pause();
         rounds.tailMap(times.round()).clear(); // The run has returned to a checkpoint.
-        rounds.put(times.round(), times);
+        rounds.put(
+                times.round(),
+                new RoundSettings.Times(times.round(), times.steps(), times.trained(), pause, times.exchange()));
         if (rounds.size() > RETAINED) {
             rounds.pollFirstEntry();
         }

@@ -24,6 +24,7 @@ class CalibrationTest {
     private double rate = 100e6;
     private double step = 0.25;
     private double pausePerModel = 0.05;
+    private double extraPause;
     private long round;
     private double longestExchange;
     private int disagreements;
@@ -100,7 +101,7 @@ class CalibrationTest {
                                         round,
                                         steps,
                                         steps * step,
-                                        pausePerModel / choice.fragments(),
+                                        pausePerModel / choice.fragments() + extraPause,
                                         exchange + waited));
             }
         }
@@ -193,6 +194,18 @@ class CalibrationTest {
         assertThat(before.steps() * before.fragments()).isGreaterThan(20);
         AutomaticChoice after = train(60);
         assertThat(after.steps() * after.fragments()).isLessThanOrEqualTo(10);
+    }
+
+    /** The first round loads the whole model. With one stall, two of the first measurement's three pauses are long. */
+    @Test
+    void theFirstLoadAndOneStallDoNotLengthenTheRounds() {
+        for (double pause : new double[] {0.4, 1}) {
+            extraPause = pause;
+            oneRound();
+        }
+        extraPause = 0;
+
+        assertThat(linkShare(train(15))).isBetween(0.5, 0.92);
     }
 
     @Test
