@@ -15,6 +15,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import laconic.experiment.Experiment;
 import laconic.report.Recorder;
+import laconic.report.directory.RunDirectory;
 import laconic.sim.Simulation;
 import laconic.trial.Trial;
 
@@ -88,7 +89,8 @@ public final class Sweep {
         synchronized (this) {
             startNanos.put(point, System.nanoTime());
         }
-        try (Trial trial = Trial.of(experiments.apply(point), cache)) {
+        try (Trial trial =
+                Trial.printingTo(temporary.resolve(RunDirectory.SCRIPT_OUTPUT), experiments.apply(point), cache)) {
             Recorder recorder = new Recorder(temporary, trial);
             try {
                 run(trial, recorder);

@@ -85,6 +85,14 @@ public record Trial(
         return of(experiment, cache, experiment.hasScript() ? experiment.scripts() : null);
     }
 
+    /** As {@link #of(Experiment, Path)}, with a file for what the script prints. */
+    public static Trial printingTo(Path output, Experiment experiment, Path cache) {
+        return of(
+                experiment,
+                cache,
+                experiment.hasScript() ? experiment.scripts().printingTo(output.toAbsolutePath()) : null);
+    }
+
     /**
      * Assembles an experiment: reads the data, computes the numbers that are left to theory, and finds the optimum.
      *

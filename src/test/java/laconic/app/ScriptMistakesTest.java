@@ -128,6 +128,18 @@ class ScriptMistakesTest {
     }
 
     @Test
+    void eachRunOfASweepKeepsItsScriptsOutput() throws IOException {
+        Files.writeString(directory.resolve("train.py"), script("True", "print('a step')"));
+        Path file = Files.writeString(directory.resolve("mine.conf"), TEXT);
+
+        assertThat(Cli.run("sweep", file, "--over", "seed=1,2", "--out", run).code())
+                .isZero();
+
+        assertThat(run.resolve("sgd-seed-1/script.txt")).content().startsWith("a step\n");
+        assertThat(run.resolve("sgd-seed-2/script.txt")).content().startsWith("a step\n");
+    }
+
+    @Test
     void aScriptThatDoesNotServeIsReported() throws IOException {
         assertThat(run("print('trained')").err())
                 .contains("the script cannot be used: train.py ended with exit code 0 and had not called laconic.sync,"
