@@ -1,16 +1,16 @@
 #!/usr/bin/env bash
 # Replaces a server and three workers of the last release by this one, one after the other, while a run goes on. The run must end with the
-# digest that `laconic run` gives. Builds the last release from the repository's history, once, under target/releases.
+# digest that `laconic run` gives. Builds the last release from the repository's history, once, in the user's cache.
 #
 #   upgrade.sh [DIR]        # logs and run directories go to DIR; else to a new temporary directory
 #
-# PORT (2841) is the server's. It needs Maven, and a clone with its history.
+# PORT (2841) is the server's. RELEASE names an earlier release's commit. It needs Maven, and a clone with its history.
 set -euo pipefail
 
-last=024cb729 # the commit of the last release
+last=${RELEASE:-1ae2d15} # the commit of the last release
 here=$(cd -P -- "$(dirname -- "$0")" && pwd)
 root=$(cd -- "$here/../.." && pwd)
-old=$root/target/releases/$last
+old=${XDG_CACHE_HOME:-$HOME/.cache}/laconic/releases/$last
 out=${1:-$(mktemp -d)}
 port=${PORT:-2841}
 rounds=20000

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -35,7 +36,7 @@ class StoredRunsTest {
 
     static Stream<Path> interrupted() throws IOException {
         List<Path> runs = new ArrayList<>();
-        for (String release : List.of("be0df7d", "4b8f47a", "467f363", "024cb729")) {
+        for (String release : List.of("be0df7d", "4b8f47a", "467f363", "024cb729", "1ae2d15")) {
             try (Stream<Path> all = Files.list(RELEASED.resolve(release).resolve("interrupted"))) {
                 all.sorted().forEach(runs::add);
             }
@@ -86,16 +87,17 @@ class StoredRunsTest {
     }
 
     @Tag("long")
-    @Test
-    void resumesATrainingLoopWithADelay() throws IOException, InterruptedException {
+    @ParameterizedTest
+    @CsvSource({"024cb729, 50", "1ae2d15, 100"})
+    void resumesATrainingLoopWithADelay(String release, int round) throws IOException, InterruptedException {
         PythonScripts.assumePython("torch");
         Path run = directory.resolve("run");
-        copy(RELEASED.resolve("024cb729/loop"), run);
+        copy(RELEASED.resolve(release).resolve("loop"), run);
 
         Cli resumed = Cli.run("resume", run, "--script", run.resolve("train.py"));
 
         assertThat(resumed.code()).as(resumed.err()).isZero();
-        assertThat(resumed.out()).contains("continuing after round 50");
+        assertThat(resumed.out()).contains("continuing after round " + round);
         assertThat(resumed.out() + resumed.err()).doesNotContain("saved state", "has missed steps");
         assertLoopsContinued(run);
     }
@@ -163,7 +165,7 @@ class StoredRunsTest {
         scripts.forEach(ProcessHandle::destroyForcibly);
     }
 
-    /** The script of 024cb729 prints the step at which it begins. Its bits depend on the processor, so the accuracy counts. */
+    /** The script prints the step at which it begins. Its bits depend on the processor, so the accuracy counts. */
     private static void assertLoopsContinued(Path run) throws IOException {
         for (String printed : List.of("script.txt", "script-1.txt")) {
             assertThat(run.resolve(printed)).content().containsPattern("begins at step [1-9]");
@@ -174,7 +176,7 @@ class StoredRunsTest {
     /** The members that hosted its workers are gone, so that others take their places. */
     @Tag("long")
     @ParameterizedTest
-    @ValueSource(strings = {"be0df7d", "4b8f47a", "467f363", "024cb729"})
+    @ValueSource(strings = {"be0df7d", "4b8f47a", "467f363", "024cb729", "1ae2d15"})
     void aServerTakesUpItsRun(String release) throws Exception {
         Path state = directory.resolve("state");
         copy(RELEASED.resolve(release).resolve("state"), state);
