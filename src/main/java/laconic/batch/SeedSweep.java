@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import laconic.check.FaultShrinker;
 import laconic.check.Invariants;
 import laconic.check.Swarm;
@@ -33,6 +34,15 @@ public final class SeedSweep {
 
     /** One seed's result: the overrides that it ran with, and one sentence for each violation. */
     private record Found(long seed, String method, List<String> overrides, List<String> violations) {}
+
+    /**
+     * One experiment of the sweep.
+     *
+     * @param name null for the name of its method
+     * @param base the overrides before those that a seed draws
+     * @param fixed the overrides after those
+     */
+    private record Variant(String name, List<String> base, List<String> fixed) {}
 
     /** Whether a failure is still to be shrunk. Only the first one is. */
     private boolean shrinks = true;
@@ -75,7 +85,7 @@ public final class SeedSweep {
         long started = System.nanoTime();
         long runs = 0;
         long violations = 0;
-        for (List<String> variant : variants()) {
+        for (Variant variant : variants()) {
             Swarm.Abilities can = swarm ? abilities(variant) : null;
             List<Found> found = seeds.each()
                     .parallel()
@@ -113,45 +123,58 @@ public final class SeedSweep {
         return violations == 0;
     }
 
-    /** The overrides of each experiment to run: none, or one set for each method of the catalogue. */
-    private List<List<String>> variants() {
+    /** The experiments to run: the given one, or each method of the catalogue. A swarm of all methods also has the automatic settings. */
+    private List<Variant> variants() {
         if (!allMethods) {
-            return List.of(
-                    swarm ? Catalogue.problemOverrides(reader.apply(List.of()).methodName()) : List.of());
+            return List.of(new Variant(
+                    null,
+                    List.of(),
+                    swarm ? Catalogue.problemOverrides(reader.apply(List.of()).methodName()) : List.of()));
         }
-        return Catalogue.entries(Catalogue.Section.METHODS).stream()
-                .map(method -> Catalogue.exampleOverrides(method.name()))
-                .toList();
+        List<Variant> all = new ArrayList<>();
+        Catalogue.entries(Catalogue.Section.METHODS)
+                .forEach(method -> all.add(new Variant(null, List.of(), Catalogue.exampleOverrides(method.name()))));
+        if (swarm) {
+            all.add(new Variant("the automatic settings", Swarm.AUTOMATIC, List.of()));
+        }
+        return all;
     }
 
     /** The faults and features that a variant's method supports, determined on a trivial problem. */
-    private Swarm.Abilities abilities(List<String> variant) {
-        List<String> overrides = new ArrayList<>(List.of(
+    private Swarm.Abilities abilities(Variant variant) {
+        List<String> overrides = new ArrayList<>(variant.base);
+        overrides.addAll(List.of(
                 "workers=2",
                 "workers-min=null",
                 "problem={ type = quadratic, dimension = 2, strong-convexity = 0.1 }",
                 "optimum=none",
                 "stop={ rounds = 1 }"));
-        overrides.addAll(variant);
-        boolean sliced = reader.apply(List.of()).slices() > 0;
+        overrides.addAll(variant.fixed);
+        boolean sliced = reader.apply(variant.base).slices() > 0;
         if (sliced) {
             overrides.addAll(List.of("slices=2", "slice-shares=null"));
         }
         Trial trial = Trial.of(reader.apply(overrides));
         if (trial.method() instanceof GossipMethod gossip) {
             boolean free = gossip.needsTicks() == null && trial.mixing().period() == 1;
-            return new Swarm.Abilities(true, gossip.survives(), free, false, false);
+            return new Swarm.Abilities(true, gossip.survives(), free, false, false, false);
         }
         ServerMethod method = (ServerMethod) trial.method();
-        return new Swarm.Abilities(false, true, method.runsAsynchronously(), !method.needsEveryone(), sliced);
+        return new Swarm.Abilities(
+                false,
+                true,
+                method.runsAsynchronously(),
+                !method.needsEveryone(),
+                sliced,
+                trial.experiment().fragments() != 0);
     }
 
-    private List<String> overrides(long seed, List<String> variant, Swarm.Abilities can) {
-        List<String> overrides = new ArrayList<>();
+    private List<String> overrides(long seed, Variant variant, Swarm.Abilities can) {
+        List<String> overrides = new ArrayList<>(variant.base);
         if (swarm) {
             overrides.addAll(new Swarm(seed, can).overrides());
         }
-        overrides.addAll(variant);
+        overrides.addAll(variant.fixed);
         overrides.add("seed=" + seed);
         if (reader.apply(overrides).stop().gap() < 0) {
             overrides.add("optimum=none");
@@ -159,11 +182,12 @@ public final class SeedSweep {
         return overrides;
     }
 
-    private Found run(long seed, List<String> variant, Swarm.Abilities can) {
+    private Found run(long seed, Variant variant, Swarm.Abilities can) {
         List<String> overrides = overrides(seed, variant, can);
         Experiment experiment = reader.apply(overrides);
         Simulation.checkClock(experiment);
-        return new Found(seed, experiment.methodName(), overrides, violations(experiment));
+        return new Found(
+                seed, variant.name == null ? experiment.methodName() : variant.name, overrides, violations(experiment));
     }
 
     private static List<String> violations(Experiment experiment) {
@@ -197,7 +221,7 @@ public final class SeedSweep {
         return found;
     }
 
-    private void printResult(Found found, List<String> variant) throws IOException {
+    private void printResult(Found found, Variant variant) throws IOException {
         if (json) {
             if (!found.violations.isEmpty()) {
                 Map<String, Object> object = new LinkedHashMap<>();
@@ -232,7 +256,7 @@ public final class SeedSweep {
         FaultShrinker.Case least = new FaultShrinker(it -> violations(reader.apply(with(found.overrides, it))).stream()
                         .anyMatch(v -> kind(v).equals(kind)))
                 .shrunk(new FaultShrinker.Case(failed.faults(), failed.stop().rounds()));
-        Path file = Path.of("runs", "failed-" + found.method + "-" + found.seed + ".conf");
+        Path file = Path.of("runs", "failed-" + failed.methodName() + "-" + found.seed + ".conf");
         String command = "./laconic simulate " + file + " --seeds " + found.seed + ".." + found.seed;
         out.println("shrunk to " + least.rounds() + " rounds with faults "
                 + least.faults().text());
@@ -259,8 +283,10 @@ public final class SeedSweep {
     }
 
     /** The command that runs this seed and nothing else. */
-    private String command(long seed, List<String> variant) {
+    private String command(long seed, Variant variant) {
         return "./laconic simulate " + arguments + "--seeds " + seed + ".." + seed + (swarm ? " --swarm" : "")
-                + variant.stream().map(each -> " --set '" + each + "'").collect(Collectors.joining());
+                + Stream.concat(variant.base.stream(), variant.fixed.stream())
+                        .map(each -> " --set '" + each + "'")
+                        .collect(Collectors.joining());
     }
 }

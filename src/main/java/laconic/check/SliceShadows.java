@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import laconic.coding.DecodeException;
 import laconic.math.Ranges;
+import laconic.math.Vectors;
 import laconic.method.Oracle;
 import laconic.method.ServerMethod;
 import laconic.node.Gradients;
@@ -21,6 +22,7 @@ import laconic.node.server.WorkerStreams;
 import laconic.node.slice.SliceSetup;
 import laconic.node.slice.SlicedNode;
 import laconic.replica.Replica;
+import laconic.replica.Stream;
 
 /**
  * Checks each server of a sliced model against a reference implementation. It follows the participation that this server reports, and takes
@@ -28,6 +30,8 @@ import laconic.replica.Replica;
  *
  * <p>A server that replaces a lost one is followed from the replicas that it took over, if the method's workers have no vectors of their
  * own. Those depend on which acknowledgements the lost server got through.
+ *
+ * <p>With fragments the workers' replicas are the model, so the model that a new server takes over is checked, too.
  */
 final class SliceShadows implements SlicedNode.Observer {
 
@@ -43,6 +47,12 @@ final class SliceShadows implements SlicedNode.Observer {
     /** The reference servers by slice and term. */
     private final Map<List<Integer>, Shadow> shadows = new HashMap<>();
 
+    /** For each slice and digest of a model that its servers have had, the last number of rounds after which they had it. */
+    private final Map<List<Long>, Long> models = new HashMap<>();
+
+    /** The round of each worker's checkpoint; 0 for none. */
+    private final long[] checkpoints;
+
     private long moves;
 
     /** @param progress runs when a slice closes a round */
@@ -50,7 +60,9 @@ final class SliceShadows implements SlicedNode.Observer {
         this.setup = setup;
         this.wrong = wrong;
         this.progress = progress;
-        IntStream.range(0, setup.slices().count()).forEach(slice -> begin(slice, 0));
+        checkpoints = new long[setup.plan().n()];
+        IntStream.range(0, setup.slices().count())
+                .forEach(slice -> remember(slice, begin(slice, 0).model(), 0));
     }
 
     private PlainServer begin(int slice, int term) {
@@ -61,6 +73,27 @@ final class SliceShadows implements SlicedNode.Observer {
                 worker -> recorded(worker, setup.slices().bounds()[slice]));
         shadows.put(List.of(slice, term), new Shadow(plain, new ArrayList<>(), new ArrayList<>()));
         return plain;
+    }
+
+    private void remember(int slice, double[] model, long rounds) {
+        models.merge(List.of((long) slice, Vectors.digest(model)), rounds, Math::max);
+    }
+
+    /** A new server begins with a model that the slice has had, and not before the oldest of the workers' checkpoints. */
+    private void checkTakenModel(int slice, long round, List<Replica> replicas) {
+        double[] model = replicas.stream()
+                .filter(replica -> replica.stream().way() == Stream.Way.DOWN)
+                .flatMapToDouble(replica -> Arrays.stream(replica.now()))
+                .toArray();
+        Long rounds = models.get(List.of((long) slice, Vectors.digest(model)));
+        long least = Arrays.stream(checkpoints).min().orElseThrow();
+        if (rounds == null) {
+            wrong.accept("slice " + slice + " goes on with a model that it never had");
+        } else if (rounds < least) {
+            wrong.accept("slice " + slice + " returns to round " + rounds
+                    + ", but all workers have a checkpoint of round " + least + " or later");
+        }
+        remember(slice, model, round); // A slice that lags skips to the others' round.
     }
 
     /** How many servers have replaced another. */
@@ -76,6 +109,7 @@ final class SliceShadows implements SlicedNode.Observer {
     Gradients recording(int worker, Gradients source, Runnable onRound) {
         return new WatchedGradients() {
             private long round;
+            private boolean hasCheckpoint;
 
             @Override
             public Gradients source() {
@@ -83,8 +117,16 @@ final class SliceShadows implements SlicedNode.Observer {
             }
 
             @Override
+            public void checkpointed() {
+                hasCheckpoint = true;
+                source.checkpointed();
+            }
+
+            @Override
             public void begin(long next) {
                 round = next;
+                checkpoints[worker] = hasCheckpoint ? next : checkpoints[worker];
+                hasCheckpoint = false;
                 onRound.run();
                 source.begin(next);
             }
@@ -127,8 +169,11 @@ final class SliceShadows implements SlicedNode.Observer {
     }
 
     @Override
-    public void onTakeOver(int slice, int term, List<Replica> replicas) {
+    public void onTakeOver(int slice, int term, long round, List<Replica> replicas) {
         moves++;
+        if (setup.hasFragments()) {
+            checkTakenModel(slice, round, replicas);
+        }
         ServerMethod method = setup.slices().methods().get(slice);
         WorkerStreams probe = new WorkerStreams(setup.plan(), method.streams(), 0);
         method.worker(0, probe);
@@ -142,6 +187,7 @@ final class SliceShadows implements SlicedNode.Observer {
         Shadow shadow = shadows.get(List.of(slice, term));
         if (report instanceof Report.RoundClosed closed) {
             progress.run();
+            remember(slice, server.model(), closed.round() + 1);
             String difference = shadow == null ? null : follow(shadow, closed, server);
             if (difference != null) {
                 wrong.accept("in round " + closed.round() + " of slice " + slice + ", " + difference);

@@ -26,13 +26,31 @@ public final class Swarm {
      * @param asynchronous whether it can do without a barrier, as every third seed then does
      * @param leaving whether lost workers can leave its means, as they do in half of the seeds then
      * @param sliced whether its server is in slices, of which each seed then draws the number or the shares
+     * @param fragmented whether a round carries a fragment. Each seed then draws the fragments, ranges, local steps and delay
      */
-    public record Abilities(boolean gossips, boolean survives, boolean asynchronous, boolean leaving, boolean sliced) {}
+    public record Abilities(
+            boolean gossips,
+            boolean survives,
+            boolean asynchronous,
+            boolean leaving,
+            boolean sliced,
+            boolean fragmented) {}
+
+    /** Overrides that give a built-in problem the method of the automatic settings. A seed draws the numbers. */
+    public static final List<String> AUTOMATIC = List.of(
+            "method={ type = double-squeeze, residual-in-model = true, step = 1.25, up.type = block-signs, down.type = block-signs }",
+            "local={ steps = 1, step = 0.02 }",
+            "fragments=changing",
+            "slices=2",
+            "slice-shares=null",
+            "topology=null",
+            "mode=null");
 
     private final SplittableRandom random;
     private final boolean faults;
     private final boolean gossips;
     private final boolean sliced;
+    private final boolean fragmented;
     private final boolean barrier;
     private final boolean dying;
     /** Whether workers of the upper half come after the start, as with a range of members. */
@@ -45,6 +63,7 @@ public final class Swarm {
         faults = seed % 5 != 0;
         gossips = method.gossips;
         sliced = method.sliced;
+        fragmented = method.fragmented;
         barrier = !method.asynchronous || sliced || seed % 3 != 0;
         dying = method.survives;
         comeLate = sliced && seed % 3 == 1;
@@ -76,6 +95,26 @@ public final class Swarm {
         drawn.add("durability={ mode = " + pick("strict", "relaxed") + ", every = " + pick("1", "5", "20") + " }");
         if (sliced) {
             drawn.addAll(slices(n, 2 + random.nextInt(Math.min(n, d) - 1)));
+        }
+        if (fragmented) {
+            drawn.addAll(fragments(n));
+        }
+        return drawn;
+    }
+
+    /** Half of the seeds take the participation of the automatic settings, and half of those have one slice, as a run by token does. */
+    private List<String> fragments(int n) {
+        int steps = 1 + random.nextInt(3);
+        List<String> drawn = new ArrayList<>(List.of(
+                "fragments=" + pick("changing", "changing", "1", "3", "8"),
+                "range=" + pick("null", "3", "8"),
+                "precision.model=" + pick("float32", "float32", "float64"),
+                "local={ steps = " + steps + ", delay = " + random.nextInt(1 + steps) + ", step = 0.02 }"));
+        if (barrier && random.nextBoolean()) {
+            drawn.add("participation={ lost = leave }");
+            if (sliced && random.nextBoolean()) {
+                drawn.addAll(List.of("slices=null", "slice-shares=[1" + ", 0".repeat(n - 1) + "]"));
+            }
         }
         return drawn;
     }

@@ -9,6 +9,7 @@ import laconic.method.GossipMethod;
 import laconic.node.Durable;
 import laconic.node.gossip.CoordinatorNode.Divided;
 import laconic.node.server.Participation;
+import laconic.process.LocalStepPlan;
 import laconic.process.ScriptSetup;
 
 /** Declares the experiment file's top-level keys and sections, with their defaults. */
@@ -80,8 +81,9 @@ public final class ExperimentKeys {
                     + " ranges");
     static final Key<Long> FRAGMENTS = Key.optional(
             "fragments",
-            LocalConfig.orAuto(Kind.whole(1, Integer.MAX_VALUE)),
-            "parts of the model, of which each round of double-squeeze carries the next; auto with the automatic settings");
+            LocalConfig.orWord(
+                    "changing", LocalStepPlan.CHANGING, LocalConfig.orAuto(Kind.whole(1, Integer.MAX_VALUE))),
+            "parts of the model, of which each round of double-squeeze carries the next; auto with the automatic settings. changing, for the search for faults: the seed draws the number and both compressors anew every few rounds");
     static final Key<Settings> NETWORK =
             Settings.section("network", NetworkConfig.KEYS, "the simulated network; other hosts use the real one");
     public static final Key<Settings> FAULTS =

@@ -32,12 +32,17 @@ public final class LocalConfig {
     private LocalConfig() {}
 
     static Kind<Long> orAuto(Kind<Long> number) {
+        return orWord("auto", AUTO, number);
+    }
+
+    /** A number, or a word that parses to {@code mark}. */
+    static Kind<Long> orWord(String word, long mark, Kind<Long> number) {
         return Kind.of(
-                number.allowed() + ", or auto",
-                value -> "auto".equals(value.unwrapped())
-                        ? Long.valueOf(AUTO)
+                number.allowed() + ", or " + word,
+                value -> word.equals(value.unwrapped())
+                        ? Long.valueOf(mark)
                         : Hocon.as(number, value).orElse(null),
-                value -> value == AUTO ? "auto" : number.text(value));
+                value -> value == mark ? word : number.text(value));
     }
 
     /** The delay τ of a section, which may be null; {@link #AUTO} for auto. */

@@ -8,6 +8,7 @@ import laconic.compress.Compressor;
 import laconic.compress.Wire;
 import laconic.method.DoubleSqueeze;
 import laconic.method.ServerMethod;
+import laconic.process.LocalStepPlan;
 
 /**
  * Checks whether an experiment's model can be cut into slices, ranges or fragments. The method must be {@link ServerMethod.Coordinatewise}. Compressors
@@ -101,14 +102,19 @@ public final class SliceRules {
         }
         Place place = experiment.place(ExperimentKeys.FRAGMENTS);
         Part<MethodMaker> method = experiment.get(ExperimentKeys.METHOD);
+        String typed = experiment.textOf(ExperimentKeys.FRAGMENTS.name());
+        if (fragments == LocalStepPlan.CHANGING
+                && experiment.get(ExperimentKeys.PROBLEM).name().equals(ProcessProblem.NAME)) {
+            throw place.refuse("= changing is for built-in problems; for a script give a number, or leave it out");
+        }
         if (LocalConfig.isAutomatic(experiment) != (fragments == LocalConfig.AUTO)) {
             throw place.refuse(
                     fragments == LocalConfig.AUTO
                             ? "= auto is for the automatic settings, which have no method; give a number"
-                            : "= " + fragments + " needs a number for local.steps, and method.type = double-squeeze");
+                            : "= " + typed + " needs a number for local.steps, and method.type = double-squeeze");
         }
         if (!Methods.is(method.entry(), DoubleSqueeze.class)) {
-            throw place.refuse("= " + fragments + " contradicts method.type = " + method.name()
+            throw place.refuse("= " + typed + " contradicts method.type = " + method.name()
                     + "; take double-squeeze, whose residuals hold what waits for its turn");
         }
         checkCompressors(experiment, "fragments");

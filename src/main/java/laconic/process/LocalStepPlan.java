@@ -3,6 +3,7 @@ package laconic.process;
 import laconic.compress.Fragments;
 import laconic.node.slice.SliceLayout;
 import laconic.process.calibration.Calibration;
+import laconic.process.calibration.ChangingSettings;
 import laconic.process.calibration.EarlierChoice;
 import laconic.process.calibration.RoundSettings;
 
@@ -12,7 +13,7 @@ import laconic.process.calibration.RoundSettings;
  * @param steps local steps in a round; 0 for gradients, or {@link #AUTO}
  * @param delay steps that a training loop takes between its uplink and the merge, or {@link #AUTO}
  * @param residualInModel whether what a training loop has not sent stays in its model
- * @param fragments the rounds of a turn, or {@link #AUTO}; 0 if the experiment has no fragments
+ * @param fragments the rounds of a turn, {@link #AUTO} or {@link #CHANGING}; 0 if the experiment has no fragments
  * @param slices one slice for one server, or none
  * @param workersMin the workers that suffice to train; the automatic outer rate is theirs
  */
@@ -21,6 +22,9 @@ public record LocalStepPlan(
 
     /** Marks a number that the run chooses itself. */
     public static final int AUTO = -1;
+
+    /** Marks fragments that {@link ChangingSettings} draws. */
+    public static final int CHANGING = -2;
 
     /** Whether a training loop merges each answer into its model. Otherwise the answer replaces the model. */
     boolean merges() {
@@ -35,6 +39,11 @@ public record LocalStepPlan(
         return fragments == 0
                 ? new EarlierChoice(workers)
                 : new Calibration(workers, workersMin, slices.widest(dimension), System::nanoTime);
+    }
+
+    /** The settings of a built-in problem; null unless they change. */
+    public RoundSettings changing(long seed) {
+        return fragments == CHANGING ? new ChangingSettings(seed, steps) : null;
     }
 
     /** @param automatic null if the experiment fixes the settings, or if no worker is on this machine */

@@ -114,8 +114,9 @@ final class TrialAssembler {
             LocalConfig.checkServed(experiment.settings());
         }
         Part<MethodMaker> how = experiment.method();
-        RoundSettings automatic =
-                made.script() == null ? null : made.script().processes().automatic();
+        RoundSettings automatic = made.script() == null
+                ? LocalConfig.rounds(experiment).changing(experiment.seed())
+                : made.script().processes().automatic();
         Recipe recipe = new Recipe(
                 how.name(),
                 how.settings(),

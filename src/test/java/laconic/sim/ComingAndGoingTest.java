@@ -236,24 +236,28 @@ class ComingAndGoingTest {
         assertThat(added).containsExactly(0, 1, 2, 3);
     }
 
-    /** Each worker that crashes in a seed's scenario is told to leave up to half a second before. */
+    /** The violations in a seed's scenario with the automatic settings. Each worker that crashes is told to leave up to half a second before. */
+    List<String> violationsWithDepartures(long seed) {
+        List<String> overrides = new ArrayList<>(laconic.check.Swarm.AUTOMATIC);
+        overrides.addAll(
+                new laconic.check.Swarm(seed, new laconic.check.Swarm.Abilities(false, true, false, true, true, true))
+                        .overrides());
+        overrides.addAll(List.of("seed=" + seed, "participation.fraction=1"));
+        Experiment experiment = Experiment.parse(TEXT, "test", Path.of(""), overrides);
+        lateGradients = LateGradients.drawn(seed);
+        SplittableRandom random = new SplittableRandom(seed);
+        IntToLongFunction notice = worker -> experiment.faults().crashes().stream()
+                .filter(crash -> crash.worker() == worker)
+                .mapToLong(crash -> crash.atNanos() - random.nextLong(500_000_000))
+                .min()
+                .orElse(NEVER);
+        return violations(notice, overrides);
+    }
+
     @Test
     void seededFaultsWithDeparturesViolateNothing() {
         for (int seed = 1; seed <= SEEDS; seed++) {
-            List<String> overrides = new ArrayList<>(
-                    new laconic.check.Swarm(seed, new laconic.check.Swarm.Abilities(false, true, false, true, true))
-                            .overrides());
-            overrides.addAll(List.of("seed=" + seed, "range=8", "method.step=0.05", "participation.fraction=1"));
-            Experiment experiment = Experiment.parse(TEXT, "test", Path.of(""), overrides);
-            lateGradients = LateGradients.drawn(seed);
-            SplittableRandom random = new SplittableRandom(seed);
-            IntToLongFunction notice = worker -> experiment.faults().crashes().stream()
-                    .filter(crash -> crash.worker() == worker)
-                    .mapToLong(crash -> crash.atNanos() - random.nextLong(500_000_000))
-                    .min()
-                    .orElse(NEVER);
-
-            assertThat(violations(notice, overrides)).as("seed %d", seed).isEmpty();
+            assertThat(violationsWithDepartures(seed)).as("seed %d", seed).isEmpty();
         }
         assertThat(departures).isNotEmpty();
         assertThat(moves()).isNotEmpty();

@@ -31,9 +31,19 @@ final class ViolationSearch implements LongFunction<String> {
             case ROUNDS -> new Swarm(methods[(int) (seed % methods.length)], seed).violation();
             case SNAPSHOTS -> SnapshotSwarm.violation(seed);
             case FLIPS -> flipped(seed);
+            case SLICES -> sliced(seed);
             case PLACEMENT -> PlacementSwarm.violation(seed);
             case ASYNCHRONOUS -> simulated(WITHOUT_BARRIER[(int) (seed % WITHOUT_BARRIER.length)], 3 * seed);
         };
+    }
+
+    private static String sliced(long seed) {
+        try {
+            return new ComingAndGoingTest()
+                    .violationsWithDepartures(seed).stream().findFirst().orElse(null);
+        } catch (RuntimeException | AssertionError e) {
+            return e.toString();
+        }
     }
 
     /** A bit that flips where no increment goes, just before digests are counted anew, is noticed at once. */

@@ -40,8 +40,8 @@ public final class SlicedNode implements Node {
     /** Observes the slice servers, for invariant checks. */
     public interface Observer {
 
-        /** Called when a server replaces a lost one, before it opens a round. */
-        default void onTakeOver(int slice, int term, List<Replica> replicas) {}
+        /** Called when a server replaces a lost one, before it opens its first round. */
+        default void onTakeOver(int slice, int term, long round, List<Replica> replicas) {}
 
         default void onReport(int slice, int term, ServerNode server, Report report) {}
     }
@@ -330,7 +330,7 @@ public final class SlicedNode implements Node {
         SliceWorker worker = workers.get(slice);
         SliceServer server = new SliceServer(this, setup, slice, host(slice).term());
         server.node().takeOver(Math.max(assignment.round(), worker.replicaRound()), worker.replicas());
-        observer.onTakeOver(slice, host(slice).term(), worker.replicas());
+        observer.onTakeOver(slice, host(slice).term(), server.node().nextRound(), worker.replicas());
         servers.put(slice, server);
         start(server);
     }
