@@ -21,4 +21,5 @@
 set -euo pipefail
 
 [[ $# -ge 2 ]] || { sed -n '2,20s/^# \{0,1\}//p' "$0" >&2; exit 2; }
-exec "${LACONIC_PYTHON:-python3}" "$(dirname -- "$0")/letters/main.py" "$@"
+lab=$(cd -P -- "$(dirname -- "$0")" && pwd)
+PYTHONPATH=$lab${PYTHONPATH:+:$PYTHONPATH} exec "${LACONIC_PYTHON:-python3}" "$lab/letters/main.py" "$@"

@@ -12,7 +12,7 @@ import time
 from dataclasses import asdict
 from pathlib import Path
 
-import network
+import switch
 from record import Order, Record
 from terms import FREE, HOSTS, LINKS
 
@@ -32,7 +32,7 @@ def _launcher() -> str:
 def _command(order: Order, folder: Path) -> list[str]:
     if order.side != "laconic":
         return [sys.executable, str(HERE / "rival.py"), str(folder)]
-    options = ["--server", f"{network.address(0)}:2551", "--members", str(HOSTS), "--plaintext"]
+    options = ["--server", f"{switch.address(0)}:2551", "--members", str(HOSTS), "--plaintext"]
     for key, value in order.settings.items():
         options += ["--set", f"{key}={value}"]
     return [_launcher(), "join", *options, str(HERE / "with_laconic.py"), str(folder)]
@@ -44,12 +44,12 @@ def _start(order: Order, folder: Path, rank: int) -> subprocess.Popen[bytes]:
         environment.update(
             RANK=str(rank),
             WORLD_SIZE=str(HOSTS),
-            MASTER_ADDR=network.address(0),
+            MASTER_ADDR=switch.address(0),
             MASTER_PORT="29500",
-            HOST_ADDRESS=network.address(rank),
+            HOST_ADDRESS=switch.address(rank),
             GLOO_SOCKET_IFNAME="eth0",
         )
-    command = ["ip", "netns", "exec", network.namespace(rank), *_command(order, folder)]
+    command = ["ip", "netns", "exec", switch.namespace(rank), *_command(order, folder)]
     with (folder / f"host-{rank}.log").open("w") as log:
         return subprocess.Popen(command, cwd=folder, env=environment, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
 
@@ -78,14 +78,14 @@ def run(order: Order, text: Path, out: Path, timeout: float) -> Record:
     (folder / "order.json").write_text(json.dumps({**asdict(order), "text": str(text)}))
     if order.side == "laconic":  # compiles if needed, which the hosts cannot: they reach no repository
         subprocess.run([_launcher(), "--version"], check=True, stdout=subprocess.DEVNULL, timeout=START_TIMEOUT)
-    with network.hosts():
+    with switch.hosts(HOSTS):
         processes = [_start(order, folder, rank) for rank in range(HOSTS)]
         _await_files(folder, "ready", processes, START_TIMEOUT)
         if order.link != FREE:
-            network.limit(LINKS[order.link])
+            switch.limit(HOSTS, LINKS[order.link])
         (folder / "go").touch()
         reports = [json.loads(file.read_text()) for file in _await_files(folder, "report", processes, timeout)]
-        sent = network.lift_limit() if order.link != FREE else []
+        sent = switch.lift_limit(HOSTS) if order.link != FREE else []
         deadline = time.monotonic() + EXIT_TIMEOUT
         for process in processes:
             with contextlib.suppress(subprocess.TimeoutExpired):

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Trains the race's model on four hosts for an hour, with a failure every three minutes. It needs root and PyTorch.
+"""Trains the race's model on four machines for an hour, by token, with a failure every three minutes. It needs root and PyTorch.
 
 The failures are drawn from kill, SIGTERM, a cut of 30 s, and a reset of all connections. Each kind hits the server's host and another one.
 A host whose command has ended gets it again. With --calm nothing fails, which gives the loss to compare with.
@@ -12,14 +12,13 @@ from __future__ import annotations
 
 import argparse
 import random
-import signal
 import sys
 import time
 from pathlib import Path
 
-import network
-from failures import Hosts
-from terms import HOSTS, LINKS
+from failures import finish, race_job
+from job import Fault, again, cut, heal, kill, reset, sigterm, steps
+from letters.terms import HOSTS
 
 KINDS = "kill", "sigterm", "cut", "reset"
 CUT_SECONDS = 30
@@ -41,18 +40,13 @@ def draw(count: int, seed: int) -> list[tuple[str, int]]:
     return failures
 
 
-def inject(kind: str, host: int, hosts: Hosts) -> None:
-    if kind == "kill":
-        hosts.kill_and_start([host])
-    elif kind == "sigterm":
-        hosts.processes[host].send_signal(signal.SIGTERM)
-        hosts.start_again(list(range(HOSTS)) if host == 0 else [host])  # The server dismisses all members.
-    elif kind == "cut":
-        network.plug(host, connected=False)
-        time.sleep(CUT_SECONDS)
-        network.plug(host, connected=True)
-    else:
-        network.reset(host)
+def faults(kind: str, host: int) -> list[Fault]:
+    return {
+        "kill": [kill(host), again(host)],
+        "sigterm": [sigterm(host), again(*range(HOSTS)) if host == 0 else again(host)],
+        "cut": [cut(host), lambda _: time.sleep(CUT_SECONDS), heal(host)],
+        "reset": [reset(host)],
+    }[kind]
 
 
 def main() -> None:
@@ -65,21 +59,19 @@ def main() -> None:
     parser.add_argument("--steps", type=int, default=3500, help="of a second each (default: 3500)")
     parser.add_argument("--seed", type=int, default=1, help="of the failures (default: 1)")
     args = parser.parse_args()
-    with network.hosts():
-        network.limit(LINKS["2"])
-        hosts = Hosts(args.text, args.out, args.steps, STEP_SECONDS)
-        hosts.await_step(0)
+    with race_job(args.text, args.out, args.steps, STEP_SECONDS, "2") as job:
+        job.inject([steps(1)])
         began = time.monotonic()
         for k, (kind, host) in enumerate([] if args.calm else draw(args.failures, args.seed)):
             time.sleep(max(0, began + (k + 0.2) * args.every - time.monotonic()))
-            if any(process.poll() is not None for process in hosts.processes):
+            if not all(machine.is_running for machine in job.machines):
                 break
-            usage = " | ".join(map(hosts.usage, range(HOSTS)))
-            print(f"{time.monotonic() - began:4.0f} s, step {hosts.steps()[-1][0]:4}: {usage} | {kind} of host {host}", flush=True)
-            inject(kind, host, hosts)
-        codes = hosts.exit_codes()
-    print(hosts.result(codes))
-    sys.exit(any(codes))
+            usage = " | ".join(machine.usage() for machine in job.machines)
+            print(f"{time.monotonic() - began:4.0f} s, step {job.first.steps()[-1].number:4}: {usage} | {kind} of host {host}", flush=True)
+            job.inject(faults(kind, host))
+        result = finish(job, args.steps)
+    print(result)
+    sys.exit(any(result.exit_codes))
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-"""Four hosts on a switch, as network namespaces. Their names have this process's id, so several runs can go at once."""
+"""Hosts on a switch, as network namespaces. Their names have this process's id, so several runs can go at once."""
 
 from __future__ import annotations
 
@@ -9,10 +9,8 @@ import signal
 import subprocess
 from collections.abc import Iterator
 
-from terms import HOSTS
-
 BURST, QUEUE = "4kb", "300kb"
-PREFIX = f"letters-{os.getpid()}"
+PREFIX = f"lab-{os.getpid()}"
 SWITCH = f"{PREFIX}-switch"
 
 
@@ -55,13 +53,13 @@ def _remove(name: str) -> None:
 
 
 @contextlib.contextmanager
-def hosts() -> Iterator[None]:
+def hosts(count: int) -> Iterator[None]:
     with contextlib.ExitStack() as stack:
-        for name in (SWITCH, *map(namespace, range(HOSTS))):
+        for name in (SWITCH, *map(namespace, range(count))):
             _call(f"ip netns add {name}")
             stack.callback(_remove, name)
         _call(f"ip -n {SWITCH} link add name bridge up type bridge")
-        for rank in range(HOSTS):
+        for rank in range(count):
             host = namespace(rank)
             _call(f"ip link add port-{rank} netns {SWITCH} type veth peer name eth0 netns {host}")
             _call(f"ip -n {SWITCH} link set port-{rank} master bridge up")
@@ -73,23 +71,23 @@ def hosts() -> Iterator[None]:
         yield
 
 
-def _link_ends() -> Iterator[tuple[str, str]]:
-    for rank in range(HOSTS):
+def _link_ends(count: int) -> Iterator[tuple[str, str]]:
+    for rank in range(count):
         yield namespace(rank), "eth0"
         yield SWITCH, f"port-{rank}"
 
 
-def limit(bits_a_second: int) -> None:
-    """Limits every link both ways."""
-    for name, device in _link_ends():
+def limit(count: int, bits_a_second: int) -> None:
+    """Limits the links of this many hosts, both ways."""
+    for name, device in _link_ends(count):
         _call(f"tc -n {name} qdisc replace dev {device} root tbf rate {bits_a_second}bit burst {BURST} limit {QUEUE}")
 
 
-def lift_limit() -> list[int]:
+def lift_limit(count: int) -> list[int]:
     """Returns the bytes that each host has sent under the limit, with all headers."""
     sent = [
-        json.loads(_call(f"tc -n {namespace(rank)} -s -j qdisc show dev eth0"))[0]["bytes"] for rank in range(HOSTS)
+        json.loads(_call(f"tc -n {namespace(rank)} -s -j qdisc show dev eth0"))[0]["bytes"] for rank in range(count)
     ]
-    for name, device in _link_ends():
+    for name, device in _link_ends(count):
         _call(f"tc -n {name} qdisc del dev {device} root")
     return sent

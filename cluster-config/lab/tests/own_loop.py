@@ -1,0 +1,25 @@
+"""The README's form of a script, with a schedule. Its argument: the epochs."""
+
+import sys
+
+import laconic
+import task
+import torch
+import witness
+
+model = task.Model()
+optimizer = torch.optim.AdamW(model.parameters(), 0.002)
+loader = torch.utils.data.DataLoader(range(task.ROWS), task.BATCH, shuffle=True)
+epochs = int(sys.argv[1])
+with laconic.sync(model, optimizer) as run:
+    total = epochs * len(run.shard(loader))
+    schedule = torch.optim.lr_scheduler.LambdaLR(optimizer, lambda step: 1 - step / total)
+    for epoch in run.epochs(epochs):
+        for rows in run.shard(loader):
+            assert schedule.last_epoch == run.step, "the schedule has lost its place"
+            witness.step(run.step, epoch, rows.tolist())
+            optimizer.zero_grad()
+            model(rows)["loss"].backward()
+            optimizer.step()
+            schedule.step()
+witness.final(model, model.test_loss())
