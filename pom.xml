@@ -30,6 +30,9 @@
     <jvm.unsafe></jvm.unsafe>
     <!-- Surefire's: tests that are tagged "long" or "chaos" wait for the profile of that name. -->
     <excludedGroups>long,chaos</excludedGroups>
+    <!-- Surefire's: how many test classes run at a time, and where their reports go. -->
+    <forks>2</forks>
+    <reports>${project.build.directory}/surefire-reports</reports>
 
     <!-- 2.8.5 is the newest Akka whose Change Date (2026-09-20) has passed; see NOTICE before raising it. -->
     <akka.version>2.8.5</akka.version>
@@ -479,8 +482,8 @@
         <version>3.5.4</version>
         <configuration>
           <!-- Surefire hands -D options of the command line (golden.dir) to the tests' JVM as system properties. -->
-          <!-- Two classes at a time. The longest of all is the last in Surefire's order, so its mutants take both cores then. -->
-          <forkCount>2</forkCount>
+          <forkCount>${forks}</forkCount>
+          <reportsDirectory>${reports}</reportsDirectory>
           <!-- Most classes are over before the second compiler would have paid. -->
           <argLine>-Xmx2g -XX:TieredStopAtLevel=1 ${jvm.unsafe}</argLine>
           <properties>
@@ -624,6 +627,8 @@
       <id>long</id>
       <properties>
         <groups>long</groups>
+        <!-- Many of them wait for a cluster. -->
+        <forks>3</forks>
         <excludedGroups></excludedGroups>
       </properties>
     </profile>

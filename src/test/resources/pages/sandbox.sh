@@ -31,7 +31,7 @@ commands=$(<"$1")
 [[ -n $commands ]] || exit 77
 
 curl() { command curl --no-progress-meter --fail "$@"; }
-python() { PYTHONPATH=$PROJECT/src/main/python "${LACONIC_PYTHON:-python3}" "$@"; }
+python() { PYTHONPATH=$PROJECT/src/main/python ${LACONIC_PYTHON:-python3} "$@"; }
 token() { grep --max-count=1 --only-matching 'lac1_\S*' <(tail --quiet --lines=+1 -F invited 2>/dev/null); }
 number() { curl http://127.0.0.1:2580/runs | grep -o '[0-9a-f]\{16\}'; }
 

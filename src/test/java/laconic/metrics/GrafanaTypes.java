@@ -13,7 +13,7 @@ import laconic.ChildProcess;
 
 /**
  * Type-checks dashboards against npm's {@code @grafana/schema} with the TypeScript compiler. Tests skip where the two packages are in
- * neither {@code target/tools/node_modules} (see {@code .ci/tools}) nor the directory of the system property {@code grafana.modules}.
+ * neither a {@code node_modules} beside a folder of the PATH (see {@code .ci/tools}) nor the directory of the system property {@code grafana.modules}.
  */
 final class GrafanaTypes {
 
@@ -37,14 +37,15 @@ final class GrafanaTypes {
     /** What the compiler says; empty where the dashboards, by name, and their panels' options are of their types. */
     static String complaints(Map<String, String> dashboards, List<String> series, List<String> stats)
             throws IOException, InterruptedException {
-        Path modules = Stream.of(System.getProperty("grafana.modules"), "target/tools/node_modules")
-                .filter(directory -> directory != null)
-                .map(Path::of)
+        Path modules = Stream.concat(
+                        Stream.ofNullable(System.getProperty("grafana.modules")).map(Path::of),
+                        Stream.of(System.getenv().getOrDefault("PATH", "").split(":"))
+                                .map(directory -> Path.of(directory, "..", "node_modules")))
                 .filter(directory -> Files.isExecutable(directory.resolve(".bin/tsc"))
                         && Files.isDirectory(directory.resolve("@grafana/schema")))
                 .findFirst()
                 .orElse(null);
-        assumeTrue(modules != null, "no typescript and @grafana/schema in target/tools/node_modules: see .ci/tools");
+        assumeTrue(modules != null, "no typescript and @grafana/schema beside a folder of the PATH: see .ci/tools");
         Path directory = Files.createTempDirectory("grafana");
         try {
             StringBuilder text = new StringBuilder(HEAD);
