@@ -56,6 +56,9 @@ public final class Swarm {
     /** Whether workers of the upper half come after the start, as with a range of members. */
     private final boolean comeLate;
 
+    /** Whether the server and all workers crash at one moment, in place of other crashes. */
+    private final boolean powerCut;
+
     private final String lost;
 
     public Swarm(long seed, Abilities method) {
@@ -67,6 +70,7 @@ public final class Swarm {
         barrier = !method.asynchronous || sliced || seed % 3 != 0;
         dying = method.survives;
         comeLate = sliced && seed % 3 == 1;
+        powerCut = fragmented && sliced && seed % 4 == 2;
         lost = "lost = " + (method.leaving && seed / 2 % 2 == 0 ? "leave" : "stand-in");
     }
 
@@ -151,6 +155,9 @@ public final class Swarm {
             crashes("worker-" + i, comeLate && 2 * i >= n, dying ? random.nextInt(1 + CRASHES_MAX) : 0, crashes);
         }
         crashes("server", false, !gossips && random.nextInt(3) == 0 ? 1 + random.nextInt(2) : 0, crashes);
+        if (powerCut) {
+            crashes = powerCut(n, random.nextDouble(untilMs));
+        }
         List<String> cuts = new ArrayList<>();
         for (int k = random.nextInt(3); k > 0; k--) {
             double at = random.nextDouble(untilMs);
@@ -204,6 +211,15 @@ public final class Swarm {
             into.add(String.format(Locale.ROOT, "{ node = %s, at = %.6fms, back = %.6fms }", node, at, back));
             at = back + 1e-3;
         }
+    }
+
+    private List<String> powerCut(int n, double at) {
+        List<String> crashes = new ArrayList<>();
+        for (int i = 0; i <= n; i++) {
+            String node = i < n ? "worker-" + i : "server";
+            crashes.add(String.format(Locale.ROOT, "{ node = %s, at = %.6fms, back = %.6fms }", node, at, at + away()));
+        }
+        return crashes;
     }
 
     private String limit(int n, double untilMs) {

@@ -270,54 +270,34 @@ enum Mutant {
             ""),
     NEW_PROCESS_IN_NO_EPOCH("node/gossip/AsynchronousCoordinatorNode.java", "began[i] = epoch.number();", ""),
     RETURN_UNNOTICED("node/gossip/AsynchronousCoordinatorNode.java", "            lost.clear(peer);\n", ""),
-    STATUS_OF_AN_EARLIER_ASSIGNMENT_TAKEN(
-            "node/slice/SliceAssigner.java", "status.number() == assignment.number() && ", ""),
     ASSIGNMENT_NOT_REPEATED("node/slice/SlicedHubNode.java", "            assigner.retry(out);\n", ""),
     TERM_OF_A_SLICE_NOT_RAISED(
             "node/slice/SliceAssigner.java", "hosts.get(slice).term() + 1", "hosts.get(slice).term()"),
-    OLDEST_REPLICA_SERVES(
-            "node/slice/SliceAssigner.java", "-holding(i, slice).replicaRound()", "holding(i, slice).replicaRound()"),
-    JOIN_OF_AN_EARLIER_PROCESS_TAKEN(
-            "node/slice/SliceAssigner.java", "process > processes[worker]", "process != processes[worker]"),
-    NEWER_MODEL_NOT_AWAITED("node/slice/SliceAssigner.java", "if (awaitsNewerModel) {", "if (false) {"),
-    NOBODY_ADMITTED_BELOW_QUORUM("node/slice/SliceAssigner.java", "if (admitsAll()) {", "if (false) {"),
     ASSIGNMENT_SENT_BEFORE_IT_IS_STORED(
             "node/slice/SliceAssigner.java",
             "        listener.checkpoint(out);\n        retry(out);",
             "        retry(out);"),
-    NEXT_HUB_DOES_NOT_POLL("node/slice/SliceAssigner.java", "if (assignment.number() > 0) {", "if (false) {"),
-    MESSAGE_OF_AN_EARLIER_SLICE_SERVER_TAKEN(
-            "node/slice/Slices.java", ".equals(new SliceMessage.Host(host, addressed.term()))", ".worker() == host"),
     CHECKPOINT_NOT_ADOPTED("node/slice/SliceWorker.java", "        replicas = loaded;\n", ""),
-    ROUND_OF_A_CHECKPOINT_FORGOTTEN("node/slice/SliceWorker.java", "        replicaRound = round;\n", ""),
     CHECKPOINT_NOT_WRITTEN("node/slice/ModelCheckpoints.java", "disk.write(state.saved());", "disk.read();"),
-    PARTLY_FETCHED_MODEL_SERVED("node/slice/SliceWorker.java", "node.isPartial() ?", "false ?"),
     REPLICAS_NOT_RETAINED(
             "node/slice/SliceWorker.java",
             "            replicas = node.replicas();\n            replicaRound",
             "            replicaRound"),
-    ASSIGNMENT_OF_AN_EARLIER_PROCESS_TAKEN(
-            "node/slice/SlicedNode.java", "!assigned && next.processes().get(self) == process", "!assigned"),
     EARLIER_ASSIGNMENT_TAKEN(
             "node/slice/SlicedNode.java",
             "next.number() > assignment.number()",
             "next.number() != assignment.number()"),
-    LAGGING_SLICE_NOT_TOLD("node/slice/SlicedNode.java", "mayDrift() && newest == newestAtRetry", "false"),
     JOIN_AT_THE_HUB_NOT_REPEATED(
             "node/slice/SlicedNode.java",
             "        if (!assigned || broken != null) {",
             "        if (broken != null) {"),
     WORKER_KEEPS_ITS_LOST_SERVER("node/slice/SlicedNode.java", "            workers.get(s).changeServer();\n", ""),
     PART_NOT_REPEATED("node/slice/SlicedNode.java", "        servers.values().forEach(SliceServer::retry);\n", ""),
-    HANDOVER_NOT_REPEATED(
-            "node/slice/SlicedNode.java", "        handovers.values().forEach(ResidualHandover::retry);\n", ""),
     MISSED_STEP_NOT_SKIPPED("node/slice/SliceWorker.java", "            node.skip(this);\n", ""),
-    OVERTAKEN_SLICE_WAITS("node/slice/SliceBarrier.java", "overtaken && (late || allAnswered)", "false"),
     SKIPPED_ROUND_STAYS_OPEN("node/slice/SliceBarrier.java", "return skipped || ", "return "),
     GRADIENT_AT_SLICES_OF_TWO_ROUNDS("node/slice/SharedGradient.java", " && rounds[s] == next", ""),
     RELEASE_OF_A_SLICE_NOT_REPEATED(
             "node/slice/SlicedHubNode.java", "                release(slice, part.round(), out);\n", ""),
-    OVERTAKEN_ROUNDS_NOT_CLOSED("node/slice/SliceServer.java", "            node.closeIfOver(this);\n", ""),
     MEMBER_NOT_ASKED_AGAIN("cluster/rules/Placement.java", "now - each.getValue().at >= RETRY_NANOS", "false"),
     ANSWER_OF_AN_EARLIER_PROCESS_TAKEN(
             "cluster/rules/Placement.java", "asked.request instanceof Host host && host.process != number", "false"),

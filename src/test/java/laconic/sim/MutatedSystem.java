@@ -53,8 +53,7 @@ final class MutatedSystem extends ClassLoader {
                 .map(source -> new Text(source.getKey(), source.getValue()))
                 .toList();
         StringWriter errors = new StringWriter();
-        List<String> options = List.of(
-                "-proc:none", "-nowarn", "--release", "17", "-classpath", System.getProperty("java.class.path"));
+        List<String> options = List.of("-proc:none", "-nowarn", "-classpath", System.getProperty("java.class.path"));
         JavaFileManager files = new Memory(compiler.getStandardFileManager(null, null, null));
         if (!compiler.getTask(errors, files, null, options, null, units).call()) {
             throw new IllegalArgumentException("the mutant does not compile: " + errors);
