@@ -8,7 +8,7 @@ import torch
 import witness
 
 model = task.Model()
-optimizer = torch.optim.AdamW(model.parameters(), 0.002)
+optimizer = torch.optim.AdamW(model.parameters(), 0.01)
 loader = torch.utils.data.DataLoader(range(task.ROWS), task.BATCH, shuffle=True)
 epochs = int(sys.argv[1])
 with laconic.sync(model, optimizer) as run:

@@ -14,9 +14,8 @@ import laconic.ChildProcess;
 import laconic.process.PythonScripts;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that docs/examples/gpt2.py trains a 12-million-parameter GPT-2 on two workers, and that {@code from_pretrained} loads it. */
 @Tag("long")
@@ -69,10 +68,19 @@ class Gpt2ExampleTest {
         Files.writeString(directory.resolve("held-out.txt"), sentences(random, 10));
     }
 
+    @Test
+    @Tag("slow")
+    void averaging() throws Exception {
+        perplexityFallsAndTheResultLoads("gpt2-average.conf", "float32", 0.1);
+    }
+
     /** In two rounds Top-k moves at most 4 % of the parameters, so it gains less. */
-    @ParameterizedTest
-    @CsvSource({"gpt2-average.conf, float32, 0.1", "gpt2-top-k.conf, bfloat16, 0.9"})
-    void perplexityFallsAndTheResultLoads(String experiment, String dtype, double factor) throws Exception {
+    @Test
+    void topKInBfloat16() throws Exception {
+        perplexityFallsAndTheResultLoads("gpt2-top-k.conf", "bfloat16", 0.9);
+    }
+
+    private void perplexityFallsAndTheResultLoads(String experiment, String dtype, double factor) throws Exception {
         Path run = directory.resolve(dtype);
         List<Object> words = new ArrayList<>(List.of("run", EXAMPLES.resolve(experiment), "--out", run));
         words.addAll(List.of("--set", "local.steps=2", "--"));

@@ -55,9 +55,8 @@ class JoinByTokenTest {
     }
 
     private void join(int node, String token, String... words) throws IOException {
-        List<String> command = new ArrayList<>(
-                List.of("ip", "netns", "exec", "laconic-" + node, ChildProcess.java(), "-XX:TieredStopAtLevel=1"));
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName(), "join"));
+        List<String> command = new ArrayList<>(List.of("ip", "netns", "exec", "laconic-" + node));
+        command.addAll(ChildProcess.laconic("join"));
         command.addAll(List.of(words));
         command.add("mine.conf");
         ProcessBuilder program = new ProcessBuilder(command)
@@ -153,6 +152,7 @@ class JoinByTokenTest {
 
     /** Every round needs all workers, so the run can end only if the member that was cut off has returned. */
     @Test
+    @Tag("slow")
     void aMemberThatWasCutOffReturnsByItself() throws Exception {
         String token = begin("participation.quorum = 1, stop.rounds = 200");
 

@@ -89,17 +89,7 @@ class JoinRecoveryTest {
     }
 
     private Process join(String name, Map<String, String> variables, String... words) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                ChildProcess.java(),
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Main.class.getName(),
-                "join",
-                "--server",
-                "127.0.0.1:" + port,
-                "--members",
-                members));
+        List<String> command = ChildProcess.laconic("join", "--server", "127.0.0.1:" + port, "--members", members);
         command.addAll(List.of(words));
         ProcessBuilder program = new ProcessBuilder(command)
                 .directory(directory.toFile())

@@ -70,10 +70,7 @@ class JoinTest {
         port = Ports.handOver(Ports.reserve());
         Path bin = Files.createDirectory(directory.resolve("bin"));
         program(bin.resolve("srun"), SRUN);
-        program(
-                bin.resolve("laconic"),
-                "#!/bin/sh\nexec " + ChildProcess.java() + " -XX:TieredStopAtLevel=1 -cp '"
-                        + System.getProperty("java.class.path") + "' laconic.app.Main \"$@\"\n");
+        program(bin.resolve("laconic"), "#!/bin/sh\nexec " + ChildProcess.laconicInShell() + " \"$@\"\n");
     }
 
     private static void program(Path file, String text) throws IOException {

@@ -158,23 +158,15 @@ class LoopRunTest {
                 .replace("        optimizer.step()\n", """
                                 optimizer.step()
                                 if epoch == 20 and os.environ["RANK"] == "0" and os.path.exists("interrupt"):
+                                    os.kill(int(open("interrupt").read()), signal.SIGTERM)
                                     os.remove("interrupt")
-                                    os.kill(os.getppid(), signal.SIGTERM)
                         """);
         assertThat(run(script, TEXT).code()).isZero();
         Path whole = Files.move(run, directory.resolve("whole"));
-        Files.createFile(directory.resolve("interrupt"));
-        Process process = new ProcessBuilder(
-                        ChildProcess.java(),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        "laconic.app.Main",
-                        "run",
-                        directory.resolve("mine.conf").toString(),
-                        "--out",
-                        run.toString())
+        Process process = new ProcessBuilder(ChildProcess.laconic("run", directory.resolve("mine.conf"), "--out", run))
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .start();
+        Files.writeString(directory.resolve("interrupt"), Long.toString(process.pid()));
         try (BufferedReader err = process.errorReader()) {
             assertThat(err.lines().toList())
                     .last()

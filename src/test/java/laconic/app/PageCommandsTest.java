@@ -30,6 +30,7 @@ class PageCommandsTest {
 
     private static final Path SANDBOX = Path.of("src", "test", "resources", "pages", "sandbox.sh");
     private static final int LEFT_OUT = 77;
+    private static final int FIRST_BLOCKS = 4;
     private static final Pattern OF_PYTORCH = Pattern.compile("\\b(train|served|devices)\\.");
     private static final Pattern LONG = Pattern.compile("^laconic ((run|join) .*\\btrain\\.|reproduce )");
 
@@ -43,7 +44,7 @@ class PageCommandsTest {
     }
 
     /** A page does not repeat the long lines of earlier pages, nor the example that {@link LoopExamplesTest} trains. */
-    static List<Block> blocks() throws IOException {
+    private static List<Block> blocks() throws IOException {
         List<Block> blocks = new ArrayList<>();
         Set<String> known = new HashSet<>();
         for (Page page : Page.all()) {
@@ -78,8 +79,24 @@ class PageCommandsTest {
         }
     }
 
+    /** The README's first commands: the quick start, a script, and a script on several machines. */
+    static List<Block> firstBlocks() throws IOException {
+        return blocks().subList(0, FIRST_BLOCKS);
+    }
+
+    static List<Block> otherBlocks() throws IOException {
+        return blocks().stream().skip(FIRST_BLOCKS).toList();
+    }
+
     @ParameterizedTest
-    @MethodSource("blocks")
+    @MethodSource("firstBlocks")
+    void runFirst(Block block, @TempDir Path directory) throws IOException, InterruptedException {
+        run(block, directory);
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @MethodSource("otherBlocks")
     void run(Block block, @TempDir Path directory) throws IOException, InterruptedException {
         if (OF_PYTORCH.matcher(block.commands()).find()) {
             PythonScripts.assumePython("torch");

@@ -42,11 +42,7 @@ class PythonPageExampleTest {
                         "PYTHONPATH",
                         Path.of("src", "main", "python").toAbsolutePath().toString());
         python.environment().put("PYTHONDONTWRITEBYTECODE", "1");
-        python.environment()
-                .put(
-                        "LACONIC",
-                        ChildProcess.java() + " -XX:TieredStopAtLevel=1 -cp '" + System.getProperty("java.class.path")
-                                + "' laconic.app.Main");
+        python.environment().put("LACONIC", ChildProcess.laconicInShell());
         ChildProcess ran = ChildProcess.run(python);
 
         assertThat(ran.code()).as(ran.stdout()).isZero();

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import laconic.ChildProcess;
 import laconic.Laconic;
 import laconic.cluster.host.EmbeddedRun;
 import laconic.cluster.member.Members;
@@ -266,17 +267,7 @@ class ScriptRunTest {
     void aRunWhoseJvmWasKilledContinues() throws Exception {
         Files.createFile(directory.resolve("kill"));
         Path run = directory.resolve("run");
-        Process jvm = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Main.class.getName(),
-                        "run",
-                        file.toString(),
-                        "--out",
-                        run.toString(),
-                        "--quiet")
+        Process jvm = new ProcessBuilder(ChildProcess.laconic("run", file, "--out", run, "--quiet"))
                 .inheritIO()
                 .start();
         assertThat(jvm.waitFor()).isEqualTo(128 + 9);

@@ -112,18 +112,8 @@ class StoredRunsTest {
         Path run = home.resolve("runs/train-20261226-194333");
         replacePorts(run.resolve("checkpoint/server/members"));
         Path log = directory.resolve("members.log");
-        ProcessBuilder join = new ProcessBuilder(
-                        ChildProcess.java(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Main.class.getName(),
-                        "join",
-                        "--server",
-                        "127.0.0.1:" + Ports.handOver(Ports.reserve()),
-                        "--members",
-                        "2",
-                        "train.py")
+        ProcessBuilder join = new ProcessBuilder(ChildProcess.laconic(
+                        "join", "--server", "127.0.0.1:" + Ports.handOver(Ports.reserve()), "--members", 2, "train.py"))
                 .directory(home.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
