@@ -20,6 +20,38 @@ tests:
               summary: A run makes no progress.
               description: No round has closed at s:9551 for ten minutes, and no answer is missing. The server itself is at it, or waits for members.
 
+  - name: a script is judged by its steps, although its rounds are reported rarely
+    interval: 15s
+    input_series:
+      - { series: 'laconic_run_active{job="laconic", instance="s:9551"}', values: "1x140" }
+      - { series: 'laconic_rounds_total{job="laconic", instance="s:9551"}', values: "0x140" }
+      - { series: 'laconic_script_step{job="laconic", instance="s:9551"}', values: "0+10x80 800x60" }
+    alert_rule_test:
+      - { eval_time: 19m, alertname: LaconicNoProgress }
+      - { eval_time: 29m, alertname: LaconicNoSteps }
+      - eval_time: 31m
+        alertname: LaconicNoSteps
+        exp_alerts:
+          - exp_labels: { severity: critical, job: laconic, instance: "s:9551" }
+            exp_annotations:
+              summary: A run takes no steps.
+              description: The training loops of the run at s:9551 have taken no step for ten minutes.
+
+  - name: a lost worker is reported after a minute, and until it is back
+    interval: 15s
+    input_series:
+      - { series: 'laconic_workers_lost{job="laconic", instance="s:9551"}', values: "0x8 1x2 0x8 2x20 0x20" }
+    alert_rule_test:
+      - { eval_time: 3m, alertname: LaconicWorkerLost }
+      - eval_time: 7m
+        alertname: LaconicWorkerLost
+        exp_alerts:
+          - exp_labels: { severity: warning, job: laconic, instance: "s:9551" }
+            exp_annotations:
+              summary: A worker is lost.
+              description: The run at s:9551 lacks 2 of its workers.
+      - { eval_time: 12m, alertname: LaconicWorkerLost }
+
   - name: a run that waits for answers is reported by that name only
     interval: 15s
     input_series:

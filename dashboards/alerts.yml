@@ -4,19 +4,36 @@ groups:
   - name: laconic
     rules:
       - alert: LaconicNoProgress
-        expr: laconic_run_active == 1 and on (instance) rate(laconic_rounds_total[5m]) == 0 unless on (instance) increase(laconic_incidents_total{kind="asked_again"}[15m]) > 0
+        expr: laconic_run_active == 1 and on (instance) rate(laconic_rounds_total[5m]) == 0 unless on (instance) increase(laconic_incidents_total{kind="asked_again"}[15m]) > 0 unless on (instance) laconic_script_step
         for: 5m
         labels: { severity: critical }
         annotations:
           summary: A run makes no progress.
           description: No round has closed at {{ $labels.instance }} for ten minutes, and no answer is missing. The server itself is at it, or waits for members.
       - alert: LaconicAnswersMissing
-        expr: laconic_run_active == 1 and on (instance) rate(laconic_rounds_total[5m]) == 0 and on (instance) increase(laconic_incidents_total{kind="asked_again"}[15m]) > 0
+        expr: laconic_run_active == 1 and on (instance) rate(laconic_rounds_total[5m]) == 0 and on (instance) increase(laconic_incidents_total{kind="asked_again"}[15m]) > 0 unless on (instance) laconic_script_step
         for: 5m
         labels: { severity: critical }
         annotations:
           summary: A run waits for answers.
           description: "No round has closed at {{ $labels.instance }} for ten minutes: too few workers or peers answer."
+      # Slices and gossip report their rounds only at evaluations, so a script is judged by its steps.
+      - alert: LaconicNoSteps
+        expr: laconic_run_active == 1 and on (instance) changes(laconic_script_step[5m]) == 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: A run takes no steps.
+          description: The training loops of the run at {{ $labels.instance }} have taken no step for ten minutes.
+
+      - alert: LaconicWorkerLost
+        expr: laconic_workers_lost > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: A worker is lost.
+          description: The run at {{ $labels.instance }} lacks {{ $value }} of its workers.
+
       - alert: LaconicGradientsDeclined
         expr: increase(laconic_incidents_total{kind="declined"}[10m]) > 0
         labels: { severity: warning }

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
  * The catalogue of Laconic's Prometheus metrics: names, units, tags and meaning. {@code docs/metrics.md} is made of this.
  *
  * <p>A name is in Micrometer's form. Prometheus sees underscores for dots, then the unit, then {@code _total} for counters. Counters count
- * over all runs of a process and never fall; gauges show the newest value of the newest run, and NaN where there is none.
+ * over all runs of a process and never fall; gauges show the newest value of the newest run, and have no sample where there is none.
  */
 public enum Metric {
     // Of every member of the cluster.
@@ -46,7 +46,7 @@ public enum Metric {
             "cause = queue, oversized, undecodable, transport, injected"),
     CONNECTIONS_REFUSED(
             "connections.refused", "", "Connections with an untrusted certificate or a wrong key; the log says why"),
-    CERTIFICATE_LEFT("certificate.left", "seconds", "Time until this member's certificate expires; NaN without TLS"),
+    CERTIFICATE_LEFT("certificate.left", "seconds", "Time until this member's certificate expires; absent without TLS"),
     BOUNDS_REACHED(
             "bounds.reached",
             "",
@@ -63,9 +63,12 @@ public enum Metric {
             "payoff.ratio",
             "",
             "Transfer time saved by compression on a link of metrics.link, divided by the time for compress "
-                    + "and encode. Above 1 compression pays; NaN before the first step"),
-    CHECKPOINT_AGE("checkpoint.age", "seconds", "Time since the newest checkpoint; NaN without one or without a run"),
-    CHECKPOINT_SIZE("checkpoint.size", "bytes", "Size of the newest checkpoint; NaN without one"),
+                    + "and encode. Above 1 compression pays; absent before the first step"),
+    CHECKPOINT_AGE(
+            "checkpoint.age",
+            "seconds",
+            "Time since the newest checkpoint. For a script with slices or gossip that is any worker's, and before the first one the run's start; absent without one or without a run"),
+    CHECKPOINT_SIZE("checkpoint.size", "bytes", "Size of the newest checkpoint; absent without one"),
 
     // Of the server, about its runs.
     RUN_ACTIVE("run.active", "", "1 during a run, else 0"),
@@ -73,14 +76,14 @@ public enum Metric {
     ROUNDS("rounds", "", "Closed rounds or ticks"),
     ROUND("round", "seconds", "Time between closed rounds"),
     LOSS("loss", "", "Loss of the method's model at the newest evaluation"),
-    GAP("gap", "", "Loss minus optimum; NaN if the optimum is unknown"),
+    GAP("gap", "", "Loss minus optimum; absent if the optimum is unknown"),
     GRADIENT_NORM("gradient.norm.squared", "", "‖∇f‖² at the newest evaluation"),
-    ACCURACY("accuracy", "", "Share of correct answers on the test set, in [0, 1]; NaN without a test set"),
-    CONSENSUS_DISTANCE("consensus.distance", "", "(1/n) Σ ‖x_i − x̄‖² of gossip methods; NaN for others"),
+    ACCURACY("accuracy", "", "Share of correct answers on the test set, in [0, 1]; absent without a test set"),
+    CONSENSUS_DISTANCE("consensus.distance", "", "(1/n) Σ ‖x_i − x̄‖² of gossip methods; absent for others"),
     SPECTRAL_GAP(
             "spectral.gap",
             "",
-            "1 − |λ₂| of the mixing matrix, or of its mean over a period; NaN with a server or above 512 peers"),
+            "1 − |λ₂| of the mixing matrix, or of its mean over a period; absent with a server or above 512 peers"),
     PAYLOAD(
             "payload",
             "bytes",
@@ -95,7 +98,12 @@ public enum Metric {
             "Bits of the same rounds with uncompressed vectors, divided by the run's payload bits"),
     PARTICIPANTS("participants", "", "Workers sampled in the newest round"),
     RESPONDERS("responders", "", "Workers whose uplink counted in the newest round"),
-    RESPONSE_RATE("response.rate", "", "Responders / participants, averaged over about 50 rounds; NaN without a run"),
+    WORKERS_LOST(
+            "workers.lost",
+            "",
+            "Workers or peers of the active run whose machines are lost or have left, and are not back"),
+    RESPONSE_RATE(
+            "response.rate", "", "Responders / participants, averaged over about 50 rounds; absent without a run"),
     STALENESS("staleness.max", "", "Largest age of a counted uplink, in rounds"),
     RESYNCS(
             "resyncs",
@@ -126,12 +134,12 @@ public enum Metric {
     NODE_LINK(
             "node.link.busy.share",
             "",
-            "Share of the time in which a training loop's messages are under way; NaN in gossip",
+            "Share of the time in which a training loop's messages are under way; absent in gossip",
             "node = 0 … metrics.nodes-max − 1"),
     SCRIPT_STEP("script.step", "", "Optimizer steps of the training loop that is furthest behind"),
     SCRIPT_EPOCH("script.epoch", "", "Epochs that this loop has done"),
     SCRIPT_LOSS("script.loss", "", "Mean training loss that the loops have logged last"),
-    SCRIPT_LEFT("script.left", "seconds", "Time until the loops end; NaN if the script does not say its length"),
+    SCRIPT_LEFT("script.left", "seconds", "Time until the loops end; absent if the script does not say its length"),
     SCRIPT_SAMPLES("script.samples.per.second", "", "Samples that all loops together train on"),
     SCRIPT_TOKENS("script.tokens.per.second", "", "Tokens that all loops together train on");
 

@@ -60,7 +60,7 @@ public final class NodeMetrics implements AutoCloseable {
     private volatile Supplier<Instant> certificate = () -> null;
     private volatile Checkpoint checkpoint;
 
-    private record Checkpoint(long nanos, long bytes) {}
+    private record Checkpoint(long nanos, double bytes) {}
 
     /**
      * @param role server, worker or peer
@@ -201,6 +201,11 @@ public final class NodeMetrics implements AutoCloseable {
         checkpoint = new Checkpoint(System.nanoTime(), bytes);
     }
 
+    /** In a run whose workers store the model: a worker's checkpoint is durable now. */
+    public void checkpointedByWorker() {
+        checkpoint = new Checkpoint(System.nanoTime(), Double.NaN);
+    }
+
     /** The run whose checkpoints were reported has ended. */
     public void checkpointsEnd() {
         checkpoint = null;
@@ -210,9 +215,9 @@ public final class NodeMetrics implements AutoCloseable {
         return hosted;
     }
 
-    /** All meters in Prometheus' text format. */
+    /** All meters in Prometheus' text format. A gauge without a value has no sample: NaN would spoil each sum and mean of a query. */
     public String scrape() {
-        return registry.scrape();
+        return registry.scrape().replaceAll("(?m)^[^#\\n]* NaN\\n", "");
     }
 
     @Override

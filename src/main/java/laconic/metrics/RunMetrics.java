@@ -89,6 +89,7 @@ public final class RunMetrics implements Consumer<Report> {
     private volatile long newestRound;
     private volatile int participants;
     private volatile int responders;
+    private volatile int lost;
     private volatile double responseRate = Double.NaN;
     private volatile double compressionRatio = Double.NaN;
     private volatile long incarnation;
@@ -132,6 +133,7 @@ public final class RunMetrics implements Consumer<Report> {
         gauge(Metric.COMPRESSION_RATIO, it -> it.compressionRatio);
         gauge(Metric.PARTICIPANTS, it -> it.participants);
         gauge(Metric.RESPONDERS, it -> it.responders);
+        gauge(Metric.WORKERS_LOST, it -> it.active ? it.lost : 0);
         gauge(Metric.RESPONSE_RATE, it -> it.active ? it.responseRate : Double.NaN);
         gauge(Metric.STALENESS, it -> it.row.stalenessMax());
         gauge(Metric.EPOCH, it -> Math.max(0, it.row.count(Column.EPOCH)));
@@ -185,6 +187,11 @@ public final class RunMetrics implements Consumer<Report> {
         (finished.cancelled() ? cancelled : runs.get(finished.outcome())).increment();
     }
 
+    /** This many workers or peers of a run are on no member now. */
+    public synchronized void lost(RunOutline of, int count) {
+        lost = of == outline ? count : lost;
+    }
+
     /** A run is about to begin. */
     public synchronized void begins(RunOutline of) {
         outline = of;
@@ -194,6 +201,7 @@ public final class RunMetrics implements Consumer<Report> {
         newestRound = 0;
         participants = 0;
         responders = 0;
+        lost = 0;
         responseRate = Double.NaN;
         compressionRatio = Double.NaN;
         incarnation = 0;

@@ -51,8 +51,9 @@ class PrometheusTest {
     /** What a comparison of an alert is about, however it comes out: {@code a > b} becomes {@code a > bool b}. */
     private static final Pattern COMPARISON = Pattern.compile("(==|<|>) ([0-9.]+)(?= and |$)");
 
-    /** Meters without a number in these runs: there is no test set, and nothing is written to disk. */
-    private static final Pattern NUMBERLESS = Pattern.compile("laconic_(accuracy|checkpoint_age|checkpoint_size).*");
+    /** Meters without a number in these runs: there is no test set and no certificate, and nothing is written to disk. */
+    private static final Pattern NUMBERLESS =
+            Pattern.compile("laconic_(accuracy|certificate_left|checkpoint_age|checkpoint_size)");
 
     private static final String WITH_A_SERVER = """
             name = with-a-server, seed = 1, workers = 6
@@ -173,13 +174,10 @@ class PrometheusTest {
     }
 
     private boolean hasData(int port, String expression) throws Exception {
-        boolean numberless = NUMBERLESS
-                .matcher(expression.replaceAll("^max( by \\(instance\\))? ?\\(", ""))
-                .matches();
         JsonNode result = get(port, "/api/v1/query?query=" + URLEncoder.encode(expression, StandardCharsets.UTF_8))
                 .at("/data/result");
         for (JsonNode sample : result) {
-            if (numberless || !sample.at("/value/1").asText().equals("NaN")) {
+            if (!sample.at("/value/1").asText().equals("NaN")) {
                 return true;
             }
         }
@@ -194,7 +192,7 @@ class PrometheusTest {
         return JSON.readTree(response.body());
     }
 
-    /** All expressions by location, except those about certificates, which this cluster lacks, and those that exclude data. */
+    /** All expressions by location, except those of meters without a number, and the parts that exclude data. */
     private static Map<String, String> expressions() throws Exception {
         Map<String, String> expressions = new TreeMap<>();
         try (Stream<Path> files = Files.list(Path.of("dashboards"))) {
@@ -223,7 +221,7 @@ class PrometheusTest {
                                 .replaceAll("$1 bool $2"));
             }
         }
-        expressions.values().removeIf(it -> it.contains("laconic_certificate_left_seconds"));
+        expressions.values().removeIf(it -> NUMBERLESS.matcher(it).find());
         return expressions;
     }
 

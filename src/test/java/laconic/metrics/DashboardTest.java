@@ -133,6 +133,10 @@ class DashboardTest {
         Set<String> exported = RunMetricsTest.values(scrape).keySet().stream()
                 .map(line -> line.replaceAll("\\{.*", ""))
                 .collect(Collectors.toSet());
+        // A gauge without a value has only its type.
+        scrape.lines()
+                .filter(line -> line.matches("# TYPE \\S+ gauge"))
+                .forEach(line -> exported.add(line.split(" ")[2]));
         // A JVM that has not collected garbage yet has no pauses.
         exported.add("jvm_gc_pause_seconds_sum");
         Set<String> used = used(expressions());

@@ -124,7 +124,9 @@ final class Dashboards {
                         "asked",
                         "max(laconic_participants)",
                         "answered",
-                        "max(laconic_responders)")
+                        "max(laconic_responders)",
+                        "lost",
+                        "max(laconic_workers_lost)")
                 .series(
                         "Response rate and staleness",
                         "Share of the asked that answered lately; the most rounds that a counted answer was behind.",

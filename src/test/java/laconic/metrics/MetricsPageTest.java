@@ -16,8 +16,8 @@ class MetricsPageTest {
 
     private static final Path FILE = Path.of("docs", "metrics.md");
 
-    /** The page says once that a gauge without a value is NaN. */
-    private static final String NO_VALUE = "; NaN (without|before|for others|if the optimum).*";
+    /** The page says once that a gauge without a value is absent. */
+    private static final String NO_VALUE = "; absent (without|before|for others|if the optimum).*";
 
     @Test
     void pageListsEveryMeter() throws IOException {
