@@ -1,4 +1,4 @@
-"""Keeps a script alive after SIGTERM. A shutdown sends the signal to all processes, and the JVM still needs the script's last steps."""
+"""Keeps a script alive after SIGTERM or Ctrl-C. These reach all processes, and the JVM still needs the script's last steps and its state."""
 
 from __future__ import annotations
 
@@ -15,6 +15,7 @@ def postpone() -> None:
     """Call it before the script begins, so that the script's own handler replaces this one."""
     if os.environ.get("LACONIC_DEPARTS"):
         signal.signal(signal.SIGTERM, _on_signal)
+        signal.signal(signal.SIGINT, signal.SIG_IGN)  # A terminal sends Ctrl-C to the script, too. The JVM ends the script.
         os.register_at_fork(after_in_child=_restore_default)  # A pool of processes ends its members by SIGTERM.
 
 

@@ -8,6 +8,7 @@ import os
 import time
 import warnings
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import Any, Callable
 
@@ -30,6 +31,9 @@ and the random generators' states as `drawn`. Beside a checkpoint `followers_dra
 With a delay also the steps `taken` in that round, the fragments that are `unsent`, the `surplus` of `Level`, and beside a checkpoint
 the worker's own `model`.
 """
+
+WITHOUT_RANK: SavedState = {"drawn": None, "followers_drawn": [], "model": None}
+"""Replaces what only the worker that has saved a state can use."""
 
 
 @dataclass
@@ -110,30 +114,56 @@ def finish_schedules(schedulers: list[Any], position: Position) -> None:
                 scheduler.step()
 
 
+def _beside_checkpoints(path: str) -> dict[int, str]:
+    return {int(each.rpartition("-")[2]): each for each in glob.glob(f"{glob.escape(path)}-*")}
+
+
+def _nearness(saved: SavedState, round: int) -> tuple[bool, int]:
+    """Orders states by how well they fit a round. An earlier state is better than a later one, whose steps the model lacks."""
+    return saved["round"] <= round, -abs(saved["round"] - round)
+
+
 class StateFiles:
     """A worker's saved states: the newest periodic one, and one beside each of the run's last two checkpoints."""
 
-    def __init__(self, path: str | None, warn: Callable[[str], None]) -> None:
-        """path: the file of the periodic state; None to save nothing."""
-        self._path, self._warn = path, warn
+    def __init__(self, path: str | None, warn: Callable[[str], None], any_rank: bool = False) -> None:
+        """path: the file of the periodic state; None to save nothing. any_rank: whether the folder's other states may be read."""
+        self._path, self._warn, self._any_rank = path, warn, any_rank
         self._next = time.monotonic() + EVERY_SECONDS
         self._seconds = 0.0  # the duration of the last periodic save
 
     def newest(self, round: int, devices: Sequence[torch.device]) -> SavedState | None:
-        """The newest checkpoint state up to a round, else the periodic state. Deletes the states of later, lost rounds."""
+        """The folder's newest state up to a round, else a periodic state of a later round. Deletes this worker's states of lost rounds.
+
+        A machine may have had another rank before. So any worker's state serves, but this worker's own is preferred.
+        """
         if not self._path:
             return None
-        beside = self._beside_checkpoints()
-        for later in [beside.pop(each) for each in sorted(beside) if each > round]:
+        for later in [path for each, path in _beside_checkpoints(self._path).items() if each > round]:
             if not group.current.process:
                 os.remove(later)
-        found: SavedState | None = _device.load(self._path, devices) if os.path.exists(self._path) else None
+        found = self._newest_of(self._path, round, devices)
+        for other in self._other_workers():
+            if found and found["round"] == round:
+                break
+            with suppress(FileNotFoundError):  # Its worker shares this folder, and has just replaced the file.
+                state = self._newest_of(other, round, devices)
+                if state and (not found or _nearness(state, round) > _nearness(found, round)):
+                    found = {**state, **WITHOUT_RANK}
+        return found
+
+    @staticmethod
+    def _newest_of(path: str, round: int, devices: Sequence[torch.device]) -> SavedState | None:
+        beside = {each: file for each, file in _beside_checkpoints(path).items() if each <= round}
+        found: SavedState | None = _device.load(path, devices) if round not in beside and os.path.exists(path) else None
         if beside and not (found and max(beside) < found["round"] <= round):
             found = _device.load(beside[max(beside)], devices)
         return found
 
-    def _beside_checkpoints(self) -> dict[int, str]:
-        return {int(each.rpartition("-")[2]): each for each in glob.glob(f"{glob.escape(str(self._path))}-*")}
+    def _other_workers(self) -> list[str]:
+        """The paths of the other ranks that have states in a cluster's folder."""
+        files = glob.glob(os.path.join(glob.escape(os.path.dirname(str(self._path))), "worker-*.state*")) if self._any_rank else []
+        return sorted({file.rpartition(".state")[0] + ".state" for file in files} - {str(self._path)})
 
     def is_due(self) -> bool:
         """Whether it is time for a periodic save."""
@@ -152,13 +182,26 @@ class StateFiles:
         """Schedules the next periodic save as if the last one had taken this many seconds."""
         self._seconds, self._next = seconds, time.monotonic() + max(EVERY_SECONDS, COST * seconds)
 
-    def save_beside_checkpoint(self, saved: SavedState) -> None:
-        """Retains the previous file too, because the run's new checkpoint is not complete yet."""
+    def save_beside_checkpoint(self, saved: SavedState) -> bool:
+        """Retains the previous file too, because the run's new checkpoint is not complete yet. Returns whether the state is on the disk."""
         if self._path:
             self._write(saved, f"{self._path}-{saved['round']}")
-            beside = self._beside_checkpoints()
-            for old in sorted(beside)[:-2]:
-                os.remove(beside[old])
+        if not self._path:
+            return False
+        beside = _beside_checkpoints(self._path)
+        for old in sorted(beside)[:-2]:
+            os.remove(beside[old])
+        if len(beside) > 2:
+            self._remove_former_ranks(min(beside))
+        return True
+
+    def _remove_former_ranks(self, round: int) -> None:
+        """Deletes the states of ranks that have saved nothing beside a checkpoint since this round."""
+        for other in self._other_workers():
+            beside = _beside_checkpoints(other)
+            for file in [other, *beside.values()] if beside and max(beside) < round else ():
+                with suppress(FileNotFoundError):
+                    os.remove(file)
 
     def _write(self, saved: SavedState, path: str) -> None:
         """Writes atomically. After a failure it warns and stops saving, and the training continues."""

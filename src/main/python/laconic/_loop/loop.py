@@ -83,6 +83,7 @@ class Loop:
         self.peers, self.position = Peers(connection), Position()
         self.logged, self.status = LoggedMetrics(), Status()
         self.left_by: str | None = None  # the exception that has left the block of laconic.sync
+        self.why_no_return: str | None = None  # for a script that cannot continue at a later step; set it before `start`
         self.mirrors: dict[str, Mirror] = {}
         self._final_weights: Weights | None = None
         with self.reporting_errors():
@@ -160,6 +161,7 @@ class Loop:
         self.recovery = Recovery(
             connection, peers, rounds, self._meetings, self.position, self.objects, buffers, self._buffer_rounds, exchange.copies
         )
+        self.recovery.why_no_return = self.why_no_return
         self.common = CommonModel(connection, rounds, exchange, self.model, buffers, self._evaluate)
         self.common.final_weights = lambda: self._final_weights() if self._final_weights else None
         self._start = StartComparison(connection, peers, buffers)

@@ -27,6 +27,7 @@ from laconic._loop.peers import Peers
 from laconic._loop.rounds import Rounds
 from laconic._loop.saved_objects import SavedObjects
 from laconic._loop.script_checks import short_list
+from laconic.errors import UsageError
 
 RECENT_ROUNDS = 50
 """The greatest age at which a worker reuses its own optimizer moments instead of copying a peer's."""
@@ -63,6 +64,7 @@ class Recovery:
         self._prepared: tuple[Mapping[str, Any], str] | None = None  # the moments that `prepare` has chosen, and whose they are
         self.skipped = 0  # the steps that this process has left out to catch up
         self.needs_restart = False  # whether the script can catch up only as a new process, as with a trainer
+        self.why_no_return: str | None = None  # for a script that cannot continue at a later step
         peers.topics["moments"] = self._state_for_peer
 
     def _saved(self) -> SavedState:
@@ -110,14 +112,18 @@ class Recovery:
             self._files.save_periodically(self._saved)
 
     def save_beside_checkpoint(self, with_model: bool = True) -> None:
-        """with_model: false if the checkpoint has only the common model."""
+        """with_model: false if the checkpoint has only the common model. The JVM then learns when the checkpoint is complete."""
         drawn = group.current.gather(pickle.dumps(self.rng_states or generators.states()))  # A pipe would share a tensor's memory.
         if self.consolidate():
             model = self._rounds.saved() if with_model else None
             waiting = {"averaging": self._meetings.is_averaging, "unfrozen": self._buffer_rounds.unfrozen}
             own = {"round": self._connection.round, "model": model and {**model, **waiting}, "followers_drawn": drawn[1:]}
-            self._files.save_beside_checkpoint({**self._saved(), **own})
+            if self._files.save_beside_checkpoint({**self._saved(), **own}) and not with_model:
+                self._tell_kept(self._connection.round)
             self._save_again = own if self._position.unfinished == "epoch" else None
+
+    def _tell_kept(self, round: int) -> None:
+        self._connection.tell({"kept": round, "kept_step": self._position.step})
 
     def keep(self) -> None:
         """The JVM has written a checkpoint of the open round's common model."""
@@ -130,8 +136,8 @@ class Recovery:
             return
         if not self.target:
             self.save_beside_checkpoint(with_model=False)
-        elif not group.current.process:
-            self._files.save_beside_checkpoint({**self._restored, "round": self._kept_round, "model": None})
+        elif not group.current.process and self._files.save_beside_checkpoint({**self._restored, "round": self._kept_round, "model": None}):
+            self._tell_kept(self._kept_round)
         if self.target or not self._connection.missed:
             self._kept_round = None
 
@@ -146,7 +152,7 @@ class Recovery:
         resuming = self.target and self._restored["round"] == self._connection.round  # as when all workers restart
         if self._connection.left or self._connection.departing or not (self._has_current_state() or resuming):
             return {"left": True} if self._connection.left else None
-        saved: SavedState = {**(self._restored if resuming else self._saved()), "drawn": None, "followers_drawn": [], "model": None}
+        saved: SavedState = {**(self._restored if resuming else self._saved()), **checkpoint.WITHOUT_RANK}
         if not request["moments"] and not saved.get("copies"):  # Copies of the weights are in the moments.
             saved["without_moments"] = names = [name for name in self._objects.optimizers if name in saved["states"]]
             saved["states"] = {**saved["states"], **{name: {**saved["states"][name], "state": {}} for name in names}}
@@ -164,6 +170,7 @@ class Recovery:
         connection.sharing = connection.sharing._replace(worker=request["worker"])
         if connection.left or connection.failed or round <= request.get("first", 0):
             return {}
+        self._check_return(round)
         if connection.joined:
             own, is_recent = None, round - connection.round <= RECENT_ROUNDS
             if self.needs_restart and round - connection.round > self._rounds.fragments:
@@ -181,10 +188,14 @@ class Recovery:
                 break
         return {}
 
+    def _check_return(self, round: int) -> None:
+        if self.why_no_return and round > self._connection.first_round:
+            raise UsageError(f"worker {self._connection.sharing.worker} cannot continue the run in round {round}: {self.why_no_return}")
+
     def _use_folder(self, folder: str | None) -> None:
         worker, warn = self._connection.sharing.worker, self._connection.warn
         if folder and os.access(folder, os.W_OK):
-            self._files = StateFiles(os.path.join(folder, f"worker-{worker}.state"), warn)
+            self._files = StateFiles(os.path.join(folder, f"worker-{worker}.state"), warn, any_rank=True)
         elif folder:
             warn(f"Worker {worker} cannot write to {folder}, so its state ends with its member. LACONIC_STATE can name another folder.")
 
@@ -195,6 +206,7 @@ class Recovery:
         """
         connection, rounds = self._connection, self._rounds
         worker, round = connection.sharing.worker, connection.round
+        self._check_return(round)
         self._use_folder(folder)
         if self._read:  # A large save right after the return would stop the others.
             self._files.pause_after(sum(p.numel() for p in self._objects.tensors if p.requires_grad) / SAVED_PER_SECOND)
@@ -217,6 +229,8 @@ class Recovery:
                 if own
                 else f"Worker {worker} begins its training loop anew in round {round}: it has no saved state."
             )
+        if worker == 0 and self.target and not self._read:
+            connection.tell({"understood": f"The run goes on from step {self._position.step}, in round {round}."})
         connection.joined, self._read, self._prepared = True, None, None
         if own and own["round"] == round:
             rounds.taken, rounds.unsent = own.get("taken", 0), own.get("unsent", 0)

@@ -22,6 +22,10 @@ from laconic.errors import UsageError
 MEETINGS_IN_A_ROW = 20
 """The user gets a warning after meetings at this many consecutive steps."""
 
+NO_RETURN = (
+    f"Laconic cannot restore the counters of a script with {INTERFACE}(accelerator);"
+    " start a new run, or use laconic.sync, which continues after a crash"
+)
 PREPARE_FIRST = "give accelerator.prepare all models and optimizers before the first batch"
 
 
@@ -70,12 +74,10 @@ class AccelerateMeetings(TrainerLoop):
         if self._trained_models() != self._models:
             self.refuse("give accelerator.prepare all models and optimizers before the script takes the length of a loader")
         self._add_mirrors()
+        loop.why_no_return = NO_RETURN
         self.enter_run(None, {})
-        if loop.ended or loop.connection.round > loop.connection.first_round:
-            self.refuse(
-                f"worker {loop.sharing.worker} would begin in round {loop.connection.round}, and Laconic cannot restore the counters of a"
-                f" script with {INTERFACE}(accelerator): start a new run, or use laconic.sync, which continues after a crash"
-            )
+        if loop.ended:
+            self.refuse(f"worker {loop.sharing.worker} has come after the run's end: {NO_RETURN}")
         absent = [worker for worker, each in enumerate(loop.peers.gathered("start")) if not each] if loop.peers.others else []
         if absent:
             self.refuse(
