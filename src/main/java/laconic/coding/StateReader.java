@@ -32,6 +32,11 @@ public final class StateReader {
         return format < other;
     }
 
+    /** Whether anything is left to read. A field at the end may be missing in an earlier release's state. */
+    public boolean hasMore() {
+        return left() > 0;
+    }
+
     private long left() {
         return part.remaining() + behind;
     }

@@ -3,11 +3,13 @@ package laconic.experiment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import laconic.compress.Compressor;
 import laconic.compress.Wire;
 import laconic.math.SeededRandomness;
@@ -152,9 +154,16 @@ public final class ProcessProblem {
             }
             String digest = digest(model, model.start());
             String configured = s.get(SampleKeys.DATA_DIGEST);
-            if (loop && !given.scripts().workers().isEmpty() && configured != null && !configured.equals(digest)) {
-                processes.requireStart(start -> digest(model, start).equals(configured));
-                digest = configured;
+            checkLayers(s, model.layers().stream().map(ProcessProblem::text).toList());
+            if (loop && configured != null && !configured.equals(digest)) {
+                Predicate<StoredVector> isRunsStart =
+                        start -> digest(model, start).equals(configured);
+                if (!given.scripts().workers().isEmpty()) {
+                    processes.requireStart(isRunsStart);
+                    digest = configured;
+                } else if (processes.restoreStart(isRunsStart)) {
+                    digest = configured;
+                }
             }
             Settings found = s.with(SCRIPT, name, null)
                     .with(LOOP, loop ? true : null, null)
@@ -165,7 +174,6 @@ public final class ProcessProblem {
                             null)
                     .with(SampleKeys.DATA_DIGEST, digest, about(model));
             check(SampleKeys.DATA_DIGEST, s, found);
-            check(LAYERS, s, found);
             if (group > 1 && !(model.loop() && Files.isRegularFile(script.file()))) {
                 throw s.place(PROCESSES_PER_WORKER)
                         .refuse("is for a script with laconic.sync or laconic.prepare that Laconic starts");
@@ -248,6 +256,20 @@ public final class ProcessProblem {
                 : model.software() + ", "
                         + model.rows().stream().mapToInt(Integer::intValue).sum() + " samples to train on and "
                         + model.test() + " to test";
+    }
+
+    /** Names the first layer that differs from the run's. */
+    private static void checkLayers(Settings configured, List<String> found) {
+        List<String> known = configured.get(LAYERS);
+        int first = known == null ? -1 : Arrays.mismatch(known.toArray(), found.toArray());
+        if (first >= 0) {
+            throw configured
+                    .place(LAYERS)
+                    .refuse("has " + (first < known.size() ? known.get(first) : "nothing more")
+                            + ", but the script here has "
+                            + (first < found.size() ? found.get(first) : "nothing more")
+                            + ": this is another model, which needs a new run");
+        }
     }
 
     private static void check(Key<?> key, Settings configured, Settings found) {

@@ -79,6 +79,11 @@ public interface Gradients extends NodeFuture {
         return true;
     }
 
+    /** Whether the node is to write a checkpoint before this round's gradient, because the run is being stopped. */
+    default boolean wantsCheckpoint(long round) {
+        return false;
+    }
+
     /** The node has written a checkpoint of its model before the next gradient. A training loop then saves its own state, too. */
     default void checkpointed() {}
 

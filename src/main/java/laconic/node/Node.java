@@ -42,6 +42,12 @@ public interface Node {
     /** Gives a resumed hub the rows reported so far, after {@link #restore}. The hub skips those of rounds that it will repeat. */
     default void recall(List<Row> rows) {}
 
+    /** For a hub of slices: the workers have had a checkpoint, so the run must never return to its start. */
+    default void expectCheckpoint() {}
+
+    /** For a hub that runs: a worker or peer has written a checkpoint of this round. It implies {@link #expectCheckpoint}. */
+    default void onCheckpoint(long round, Outbox out) {}
+
     /** For a resumed hub: the nodes that were lost when its state was stored. */
     default BitSet lost() {
         return new BitSet();

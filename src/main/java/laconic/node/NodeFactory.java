@@ -23,6 +23,11 @@ public interface NodeFactory extends AutoCloseable {
         return ModelRetention.NOTHING;
     }
 
+    /** Whether training loops and their nodes store the run's model on the workers' machines, and report each checkpoint. */
+    default boolean hasLoopCheckpoints() {
+        return false;
+    }
+
     /** Asks the hub to cancel the run after the current round, with a last model file. Returns false if the run needs no such end. */
     default boolean cancelSoon() {
         return false;

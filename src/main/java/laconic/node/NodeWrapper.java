@@ -52,6 +52,16 @@ public abstract class NodeWrapper extends ForwardingOutbox implements Node {
     }
 
     @Override
+    public void expectCheckpoint() {
+        node.expectCheckpoint();
+    }
+
+    @Override
+    public void onCheckpoint(long round, Outbox out) {
+        on(out, () -> node.onCheckpoint(round, this));
+    }
+
+    @Override
     public SavedState save() {
         return node.save();
     }

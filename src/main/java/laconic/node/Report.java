@@ -43,6 +43,9 @@ public sealed interface Report {
         }
     }
 
+    /** A worker or peer has a checkpoint of its model and its training loop. This report stays in the server's process. */
+    record Checkpointed(long round) implements Report {}
+
     /** A round was evaluated. */
     record Evaluated(Row row) implements Report {}
 
@@ -168,9 +171,9 @@ public sealed interface Report {
         /** Follows the name of what was lost, in a warning that the run's summary is also made from. */
         public static final String RUN_RETURNS = " lost. The run returns to ";
 
-        /** Whether the text says that a late worker takes part from now on. */
+        /** Whether the text says that a late worker takes part from now on, or at which step a stopped run goes on. */
         public boolean namesArrival() {
-            return kind == Kind.UNDERSTOOD && text.startsWith("Worker ");
+            return kind == Kind.UNDERSTOOD && (text.startsWith("Worker ") || text.startsWith("The run goes on "));
         }
 
         /** Begins the {@link Kind#UNDERSTOOD} text that names the worker for which the others wait. */
@@ -228,6 +231,11 @@ public sealed interface Report {
         /** The reason of a cancelled run, whose outcome is {@link Outcome#FAILED}. */
         public static final String CANCELLED = "it was cancelled";
 
+        /** The reason of a run with slices that could only start over. */
+        public static final String NO_CHECKPOINT =
+                "it has had a checkpoint, but no machine has one in the folder workers of its LACONIC_STATE"
+                        + " (nothing was deleted: bring back a machine or a folder that has one, or start over with --new)";
+
         /** Separates who left from why, in the reason of a run that cannot continue without those nodes. */
         public static final String LEFT = " left: ";
 
@@ -280,6 +288,15 @@ public sealed interface Report {
                 case DIVERGED -> "diverged: " + reason;
                 case FAILED -> "failed: " + reason;
             };
+        }
+
+        /** Whether the run has failed without being cancelled. */
+        public boolean hasFailed() {
+            return outcome == Outcome.FAILED && !cancelled();
+        }
+
+        public boolean lacksCheckpoint() {
+            return outcome == Outcome.FAILED && reason.equals(NO_CHECKPOINT);
         }
 
         /** Whether the run was cancelled. */

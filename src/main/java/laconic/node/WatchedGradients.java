@@ -52,6 +52,11 @@ public interface WatchedGradients extends Gradients {
     }
 
     @Override
+    default boolean wantsCheckpoint(long round) {
+        return source().wantsCheckpoint(round);
+    }
+
+    @Override
     default void checkpointed() {
         source().checkpointed();
     }

@@ -18,7 +18,7 @@ public interface WorkerDisk {
     /** Replaces the checkpoint. After a failure the previous one remains. */
     void write(SavedState checkpoint) throws Failure;
 
-    /** Null if there is no checkpoint. */
+    /** The newest checkpoint on this machine, which may be of another rank; null if there is none. */
     SavedState read() throws Failure;
 
     /** The disk is full, or the file is damaged. */

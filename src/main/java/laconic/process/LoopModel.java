@@ -1,5 +1,6 @@
 package laconic.process;
 
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +48,10 @@ final class LoopModel extends WorkerModel<LoopModel.Result> {
             }
         }
         prepared = null;
+        Path folder = processes.loop(worker).folder();
+        if (folder != null) {
+            processes.storeStart(folder);
+        }
         Map<String, Object> fields = new HashMap<>(vector.prepare(round, x, z));
         fields.put("delay", plan.delay());
         if (checkpointed) {
@@ -95,7 +100,7 @@ final class LoopModel extends WorkerModel<LoopModel.Result> {
         if (prepared == null) {
             prepared = processes.loop(worker).prepareReturn(Math.max(0, round));
         }
-        return prepared.isDone();
+        return prepared.isDone() && processes.loop(worker).refusalOfReturn() == null;
     }
 
     @Override
@@ -106,6 +111,11 @@ final class LoopModel extends WorkerModel<LoopModel.Result> {
     @Override
     public void beforeChange(int offset, double[] x, Span span, Payload counted) {
         vector.beforeChange(offset, x, span, counted);
+    }
+
+    @Override
+    public boolean wantsCheckpoint(long round) {
+        return processes.loop(worker).checkpoints().isWanted(round);
     }
 
     @Override

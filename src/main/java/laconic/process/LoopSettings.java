@@ -11,6 +11,7 @@ import java.nio.file.Path;
  * @param firstRound 0, or -1 for a method with a dense start
  * @param checkpointsAtEnd whether the finished run can be continued with more rounds
  * @param sliced whether the server is sliced, so that the hub may have no model
+ * @param hasCheckpoints whether the workers store the model, because the hub does not
  * @param folder stores state for the loop's next process, and survives a member's restart; null for none
  */
 public record LoopSettings(
@@ -20,4 +21,5 @@ public record LoopSettings(
         int firstRound,
         boolean checkpointsAtEnd,
         boolean sliced,
+        boolean hasCheckpoints,
         Path folder) {}

@@ -304,6 +304,11 @@ public final class ModelProcess implements AutoCloseable {
         return returning ? null : errors.refusal();
     }
 
+    /** As {@link #refusal}, also for a returning worker. */
+    String refusalOfScript() {
+        return errors.refusal();
+    }
+
     /** The training loop's errors so far. */
     ScriptExit exitStatus() {
         return errors.toExit();

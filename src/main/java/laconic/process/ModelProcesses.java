@@ -2,11 +2,13 @@ package laconic.process;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -48,6 +50,7 @@ public final class ModelProcesses implements AutoCloseable {
     private volatile StoredVector runStart;
 
     private CompletableFuture<Void> start;
+    private CompletableFuture<Void> storedStart;
     private boolean failedStart;
     private boolean closed;
 
@@ -116,6 +119,28 @@ public final class ModelProcesses implements AutoCloseable {
                     : CompletableFuture.completedFuture(null);
         }
         saved.handle((done, e) -> done).join();
+        if (launcher.script().output() != null && Files.isDirectory(launcher.states())) {
+            storeStart(launcher.states()).join();
+        }
+    }
+
+    /** Writes the run's x⁰ into a folder, once. Call it when {@link #start} has completed. */
+    synchronized CompletableFuture<Void> storeStart(Path folder) {
+        if (storedStart == null) {
+            storedStart = CompletableFuture.runAsync(() -> startIn(folder).write(runStart()), LoopProcesses.THREADS);
+        }
+        return storedStart;
+    }
+
+    private StoredStart startIn(Path folder) {
+        return new StoredStart(folder, first.begun().join(), range());
+    }
+
+    /** For a run in one JVM whose script builds another x⁰ than before: takes the stored one. Returns whether that is the run's. */
+    public synchronized boolean restoreStart(Predicate<StoredVector> isRunsStart) {
+        StoredVector stored = startIn(launcher.states()).read();
+        runStart = stored != null && isRunsStart.test(stored) ? stored : null;
+        return runStart != null;
     }
 
     private synchronized Backend kind() throws IOException {
@@ -128,7 +153,7 @@ public final class ModelProcesses implements AutoCloseable {
                     ? new LoopProcesses(launcher, first, workers, this::prepareVectors, automatic)
                     : new ServingProcesses(launcher, first, launcher.maxProcesses(model, workers.size(), maxProcesses));
             if (isStart == null) {
-                setStart(model.start());
+                setStart(runStart());
             }
         }
         return kind;
@@ -171,7 +196,7 @@ public final class ModelProcesses implements AutoCloseable {
         if (start == null || start.isCompletedExceptionally() && failedStart) {
             start = isStart == null
                     ? CompletableFuture.completedFuture(null)
-                    : loop(worker).start().thenAccept(this::takeStart);
+                    : findStart(loop(worker)).thenAccept(this::takeStart);
         }
         failedStart = start.isCompletedExceptionally(); // Once a caller has seen the failure, the next call retries it.
         return start;
@@ -183,6 +208,18 @@ public final class ModelProcesses implements AutoCloseable {
                 ? start(worker)
                 : CompletableFuture.allOf(
                         start(worker), CompletableFuture.runAsync(vector::memory, LoopProcesses.THREADS));
+    }
+
+    /** From this machine's disk, or else from another worker. */
+    private CompletableFuture<StoredVector> findStart(TrainingLoop loop) {
+        return CompletableFuture.supplyAsync(
+                        () -> loop.folder() == null
+                                ? null
+                                : startIn(loop.folder()).read(),
+                        LoopProcesses.THREADS)
+                .thenCompose(stored -> stored != null && isStart.test(stored)
+                        ? CompletableFuture.completedFuture(stored)
+                        : loop.start());
     }
 
     private void takeStart(StoredVector copy) {
@@ -215,6 +252,29 @@ public final class ModelProcesses implements AutoCloseable {
         return kind instanceof LoopProcesses all
                 ? all.loop(workers.first()).newestModel(after)
                 : CompletableFuture.completedFuture(null);
+    }
+
+    /** As {@link TrainingLoop#checkpoint}, through the first local training loop. Null if this JVM has trained nothing. */
+    public String checkpoint(Duration limit) {
+        return kind instanceof LoopProcesses all ? all.loops().iterator().next().checkpoint(limit) : null;
+    }
+
+    /** As {@link TrainingLoop#onServerLost}, for all local training loops. */
+    public void onServerLost() {
+        if (kind instanceof LoopProcesses all) {
+            all.loops().forEach(TrainingLoop::onServerLost);
+        }
+    }
+
+    /** As {@link TrainingLoop#refusalOfReturn}, of any local training loop. */
+    public String refusalOfReturn() {
+        return kind instanceof LoopProcesses all
+                ? all.loops().stream()
+                        .map(TrainingLoop::refusalOfReturn)
+                        .filter(Objects::nonNull)
+                        .findFirst()
+                        .orElse(null)
+                : null;
     }
 
     /** As {@link TrainingLoop#depart}, for all local training loops. */

@@ -50,15 +50,28 @@ final class PublishedState {
 
     private volatile TimeSpent position = TimeSpent.NONE;
 
+    private volatile long step;
+    private final LoopCheckpoints checkpoints = new LoopCheckpoints();
+
+    LoopCheckpoints checkpoints() {
+        return checkpoints;
+    }
+
     /** The loop's last reported position, such as step and epoch. */
     TimeSpent position() {
         return position;
+    }
+
+    /** The loop's steps at its last report. */
+    long step() {
+        return step;
     }
 
     /** Records a progress line of the loop. */
     void onProgress(JsonChannel.Line line) {
         JsonNode fields = line.fields();
         position = fields.has("step") ? TimeSpent.at(fields) : position;
+        step = fields.path("step").asLong(step);
         if (fields.has("level")) {
             post.set(fields.get("level").toString().getBytes(StandardCharsets.UTF_8));
         }
@@ -78,6 +91,9 @@ final class PublishedState {
                     fields.get("waited").doubleValue(),
                     fields.path("copied").doubleValue(),
                     TimeSpent.statusOf(fields)));
+        } else if (fields.has("kept")) {
+            checkpoints.onKept(new LoopCheckpoints.Kept(
+                    fields.get("kept").longValue(), fields.get("kept_step").longValue()));
         } else if (fields.has("understood")) {
             addNotice(Report.Script.Kind.UNDERSTOOD, fields.get("understood").textValue());
         } else if (fields.has("warning") || fields.has("note")) { // Release 467f363 sends "note".

@@ -21,7 +21,7 @@ import laconic.process.channel.JsonChannel;
  * Remote procedure calls between the nodes of a run with training loops, independent of rounds. The hub relays calls between workers.
  *
  * <p>A caller retries its {@link Message.Call} until the {@link Message.Reply} arrives, and fetches a long result in pieces. The result is
- * null if the callee has none, is unreachable, or is silent for two minutes. Other threads than the node's may use only {@link #call}.
+ * null if the callee has none, is unreachable, or is silent for two minutes. Other threads than the node's may use only {@link #call} and {@link #cutOff}.
  */
 public final class RemoteCalls {
 
@@ -85,6 +85,7 @@ public final class RemoteCalls {
     private final BitSet reachable = new BitSet();
 
     private volatile Runnable wake = () -> {};
+    private volatile boolean isCutOff;
     private long nextId;
     private boolean retryScheduled;
 
@@ -106,6 +107,12 @@ public final class RemoteCalls {
         wake.run();
     }
 
+    /** Completes all open and later calls with null. Any thread may call this. */
+    void cutOff() {
+        isCutOff = true;
+        wake();
+    }
+
     /** Calls a node. The future completes on this node's thread. */
     public CompletableFuture<byte[]> call(int node, String topic, byte[] argument) {
         Outgoing call = new Outgoing(node, topic, argument);
@@ -116,6 +123,9 @@ public final class RemoteCalls {
 
     /** Sends queued calls and finished results. */
     public void flush(Outbox out) {
+        if (isCutOff) {
+            onPeers(new BitSet());
+        }
         for (Outgoing call = unsent.poll(); call != null; call = unsent.poll()) {
             if (reachable.get(call.callee)) {
                 call.lastReplyNanos = out.nanos();

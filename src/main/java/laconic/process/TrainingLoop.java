@@ -3,6 +3,8 @@ package laconic.process;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -46,6 +48,12 @@ public final class TrainingLoop implements RoundSettings.Worker {
     /** Call to a worker: returns a piece of its optimizer's moments, even during a step. */
     private static final String MOMENTS = "moments";
 
+    /** Call to a worker: writes a checkpoint in the given round, or in the next one that it takes part in. The result is empty. */
+    private static final String CHECKPOINT = "checkpoint";
+
+    /** If a round is quicker, a requested checkpoint comes one round later, so that all workers hear of it in time. */
+    private static final long QUICK_ROUND_NANOS = TimeUnit.SECONDS.toNanos(3);
+
     /** How long an export waits for a worker that is between two rounds. */
     private static final long NEXT_ROUND_SECONDS = 30;
 
@@ -77,7 +85,13 @@ public final class TrainingLoop implements RoundSettings.Worker {
     private final CompletableFuture<Void> left = new CompletableFuture<>();
     private volatile boolean leaving;
     private volatile RemoteCalls calls;
+    private volatile LoopSettings settings;
     private volatile Newest newest;
+
+    /** When the last request for steps was sent, and how long the round before it took, by {@code System.nanoTime}. */
+    private volatile long askedNanos;
+
+    private volatile long roundNanos;
     /** The run's initial model x⁰; null until this JVM has it. */
     private volatile StoredVector start;
 
@@ -123,6 +137,7 @@ public final class TrainingLoop implements RoundSettings.Worker {
     /** Connects the loop to its node, through which it reaches other machines. Not called in a run of release 467f363. */
     public void joinRun(RemoteCalls of, LoopSettings settings) {
         calls = of;
+        this.settings = settings;
         process.joinRun(settings);
         if (automatic != null && settings.folder() != null) {
             automatic.readStored(settings.folder().resolve("worker-" + worker + ".choice"));
@@ -165,6 +180,58 @@ public final class TrainingLoop implements RoundSettings.Worker {
         return left.copy();
     }
 
+    /** This machine's folder of the run's states; null for none. */
+    Path folder() {
+        return settings == null ? null : settings.folder();
+    }
+
+    LoopCheckpoints checkpoints() {
+        return published.checkpoints();
+    }
+
+    /** Removes and returns the round of a checkpoint that the hub does not know yet; null for none. */
+    public Long takeCheckpoint() {
+        LoopCheckpoints.Kept kept = checkpoints().takeUnreported();
+        return kept == null ? null : kept.round();
+    }
+
+    /**
+     * Makes all workers or peers write a checkpoint, before the run is stopped.
+     *
+     * @return a sentence on what the stop costs; null if the run has no such checkpoints, or this loop has not trained
+     */
+    String checkpoint(Duration limit) {
+        Newest last = newest;
+        if (last == null || folder() == null || !settings.hasCheckpoints()) {
+            return null;
+        }
+        long round = last.round + (roundNanos < QUICK_ROUND_NANOS ? 2 : 1);
+        callAll(CHECKPOINT + " " + round)
+                .completeOnTimeout(null, limit.toNanos(), TimeUnit.NANOSECONDS)
+                .join();
+        LoopCheckpoints.Kept kept = checkpoints().newest();
+        if (kept != null && kept.round() >= round) {
+            return "the checkpoint of step " + kept.step() + " is written";
+        }
+        long step = published.step();
+        return "there was no time for a checkpoint, so "
+                + (kept == null
+                        ? "the steps since the run's last one are lost; this command has trained up to step " + step
+                        : Math.max(0, step - kept.step()) + " steps are lost: the last one is of step " + kept.step());
+    }
+
+    /** The server is gone for good. Calls to other machines fail at once, so that the script can still write its model. */
+    void onServerLost() {
+        if (calls != null) {
+            calls.cutOff();
+        }
+    }
+
+    /** Why the script cannot take part in a run that has begun without this machine; null if it can. */
+    String refusalOfReturn() {
+        return settings != null && settings.returning() ? process.refusalOfScript() : null;
+    }
+
     /** Whether the node is to leave, and has not finished that. */
     public boolean isLeaving() {
         return leaving && !left.isDone();
@@ -193,6 +260,9 @@ public final class TrainingLoop implements RoundSettings.Worker {
     CompletableFuture<Map<String, Double>> ask(ScriptRequest scriptRequest, Parameters x, float[] state, float[] into) {
         if (scriptRequest instanceof ScriptRequest.Steps steps) {
             published.setAway(false);
+            long now = System.nanoTime();
+            roundNanos = now - askedNanos;
+            askedNanos = now;
             Newest before = newest;
             newest = new Newest(steps.round(), x, new CompletableFuture<>());
             if (before != null) {
@@ -357,6 +427,10 @@ public final class TrainingLoop implements RoundSettings.Worker {
                         .handle((model, e) ->
                                 model == null ? null : model.device().bytes());
             case MOMENTS -> process.moments(argument);
+            case CHECKPOINT ->
+                published.isAway()
+                        ? CompletableFuture.completedFuture(null)
+                        : checkpoints().request(Long.parseLong(words[1])).thenApply(kept -> JsonChannel.NO_BYTES);
             case "state" -> process.state(argument);
             case "stop" ->
                 CompletableFuture.completedFuture(JsonChannel.NO_BYTES).whenComplete((none, e) -> process.askToStop());

@@ -65,7 +65,7 @@ final class ScriptRecord {
             case UNDERSTOOD -> {
                 if (report.namesPace()) {
                     pace = report.text();
-                } else if (understood == null && !report.namesDevices()) {
+                } else if (understood == null && !report.namesDevices() && !report.namesArrival()) {
                     understood = report.text();
                 }
             }

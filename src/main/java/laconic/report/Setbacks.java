@@ -46,6 +46,7 @@ public record Setbacks(List<String> suffered, OptionalDouble rowsTrained) {
                 found(RETURN, warnings).stream()
                         .map(each ->
                                 each.group(1) == null ? "to its start" : "to the checkpoint of round " + each.group(1))
+                        .distinct()
                         .toList());
         add(
                 suffered,

@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -58,6 +59,11 @@ public final class Checkpoint implements Closeable {
     private volatile CompletableFuture<Void> committed = CompletableFuture.completedFuture(null);
     /** No snapshot begins before this time, by {@link System#nanoTime}. */
     private long notBefore = System.nanoTime();
+
+    /** When the last snapshot began, by {@link System#nanoTime}. */
+    private volatile long begunAt = System.nanoTime();
+
+    private volatile long intervalNanos = Long.MAX_VALUE;
 
     private Checkpoint(OwnedDirectory directory, String contract, int nodes) {
         this.directory = directory;
@@ -135,6 +141,7 @@ public final class Checkpoint implements Closeable {
         if (missing > 0 || broken || !isWanted() && System.nanoTime() - notBefore < 0) {
             return false;
         }
+        begunAt = System.nanoTime();
         committed = new CompletableFuture<>();
         missing = nodes;
         boolean next = wanted;
@@ -251,6 +258,22 @@ public final class Checkpoint implements Closeable {
         if (isNext) {
             awaitCommit(); // A large model's snapshot takes longer.
         }
+    }
+
+    /** Makes a snapshot {@link #isDue} at this interval, whatever the round. */
+    public void atLeastEvery(Duration interval) {
+        intervalNanos = interval.toNanos();
+    }
+
+    /** Whether the next round needs a snapshot in any case. */
+    public boolean isDue() {
+        return isWanted() || System.nanoTime() - begunAt >= intervalNanos;
+    }
+
+    /** As {@link #round}, after the pending writes. */
+    public long settledRound() {
+        CompletableFuture.runAsync(() -> {}, disk).join();
+        return round;
     }
 
     /** Whether a caller waits for the next snapshot. */

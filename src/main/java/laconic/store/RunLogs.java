@@ -118,4 +118,9 @@ public record RunLogs(Path directory) {
     static String name(long session) {
         return HexFormat.of().toHexDigits(session);
     }
+
+    /** Whether a server could continue this run. Call it when no server has the run open. */
+    public boolean hasState(long session) {
+        return Files.exists(directory.resolve(name(session)).resolve(RunRecords.LOG));
+    }
 }

@@ -8,7 +8,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
-import laconic.coding.SavedState;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
 import laconic.node.WorkerDisk;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,6 +29,8 @@ public record WorkerFolders(Path root) {
 
     /** Older folders are removed: a member that was away at a run's end leaves its folder behind. */
     private static final Duration ABANDONED = Duration.ofDays(30);
+
+    private static final String SESSION = "[0-9a-f]".repeat(16);
 
     private static final Logger LOG = LoggerFactory.getLogger("laconic.store");
 
@@ -45,7 +51,7 @@ public record WorkerFolders(Path root) {
         if (root == null) {
             return null;
         }
-        Path folder = root.resolve(RunLogs.name(session));
+        Path folder = path(session);
         try {
             Files.createDirectories(root.getParent());
             if (!Files.isDirectory(folder)) {
@@ -64,7 +70,7 @@ public record WorkerFolders(Path root) {
 
     private void removeAbandoned() throws IOException {
         long before = System.currentTimeMillis() - ABANDONED.toMillis();
-        try (DirectoryStream<Path> folders = Files.newDirectoryStream(root, "[0-9a-f]".repeat(16))) {
+        try (DirectoryStream<Path> folders = Files.newDirectoryStream(root, SESSION)) {
             for (Path each : folders) {
                 if (each.toFile().lastModified() < before) {
                     remove(each);
@@ -73,9 +79,14 @@ public record WorkerFolders(Path root) {
         }
     }
 
+    /** Gives a run's folder to the run that continues it. */
+    public void rename(long session, long next) throws IOException {
+        Files.move(path(session), path(next), StandardCopyOption.ATOMIC_MOVE);
+    }
+
     public void remove(long session) {
         if (root != null) {
-            remove(root.resolve(RunLogs.name(session)));
+            remove(path(session));
         }
     }
 
@@ -87,36 +98,38 @@ public record WorkerFolders(Path root) {
         }
     }
 
-    /** @param folder of a run; null for none */
-    public static WorkerDisk disk(Path folder, int worker) {
-        return folder == null ? WorkerDisk.NONE : new FileDisk(folder.resolve("worker-" + worker + ".model"));
+    /** The folder of a run, which need not exist; null if nothing is stored. */
+    public Path path(long session) {
+        return root == null ? null : root.resolve(RunLogs.name(session));
     }
 
-    private record FileDisk(Path file) implements WorkerDisk {
-
-        @Override
-        public void write(SavedState checkpoint) throws Failure {
-            Path aside = file.resolveSibling(file.getFileName() + ".new");
-            try (RecordFile out = RecordFile.create(aside)) {
-                out.append(checkpoint);
-                out.force();
-                Files.move(aside, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-            } catch (IOException e) {
-                aside.toFile().delete();
-                throw new Failure(e);
+    /** The runs of which this machine has a checkpoint of the model, the newest checkpoint first. */
+    public List<Long> withCheckpoints() throws IOException {
+        if (root == null || !Files.isDirectory(root)) {
+            return List.of();
+        }
+        Map<Long, Long> written = new HashMap<>();
+        try (DirectoryStream<Path> folders = Files.newDirectoryStream(root, SESSION)) {
+            for (Path each : folders) {
+                CheckpointFiles.in(each).stream()
+                        .findFirst()
+                        .ifPresent(file -> written.put(
+                                HexFormat.fromHexDigitsToLong(each.getFileName().toString()),
+                                file.toFile().lastModified()));
             }
         }
+        return written.keySet().stream()
+                .sorted(Comparator.<Long, Long>comparing(written::get).reversed())
+                .toList();
+    }
 
-        @Override
-        public SavedState read() throws Failure {
-            if (!Files.exists(file)) {
-                return null;
-            }
-            try (RecordFile in = RecordFile.read(file)) {
-                return in.next("a worker's checkpoint");
-            } catch (IOException e) {
-                throw new Failure(e);
-            }
-        }
+    /** Whether a run's folder has a checkpoint of the model. */
+    public static boolean hasCheckpoint(Path folder) {
+        return !CheckpointFiles.in(folder).isEmpty();
+    }
+
+    /** @param folder of a run; null for none */
+    public static WorkerDisk disk(Path folder, int worker) {
+        return folder == null ? WorkerDisk.NONE : new CheckpointFiles(folder, worker);
     }
 }

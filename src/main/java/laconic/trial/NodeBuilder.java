@@ -29,6 +29,7 @@ import laconic.node.WorkerDisk;
 import laconic.node.gossip.AsynchronousCoordinatorNode;
 import laconic.node.gossip.AsynchronousPeerNode;
 import laconic.node.gossip.CoordinatorNode;
+import laconic.node.gossip.Peer;
 import laconic.node.gossip.PeerNode;
 import laconic.node.server.Barrier;
 import laconic.node.server.BufferedRounds;
@@ -49,6 +50,9 @@ import laconic.topology.MixingMatrix;
 
 /** Creates the workers, peers and hub of a {@link Trial}, each with the wrappers that its problem needs. */
 final class NodeBuilder {
+
+    /** As with the automatic settings: a training loop's round has many steps. */
+    private static final long PEER_CHECKPOINT_EVERY = 20;
 
     private final Trial trial;
     private final Experiment experiment;
@@ -127,6 +131,7 @@ final class NodeBuilder {
                 method instanceof ServerMethod server ? server.firstRound() : 0,
                 trial.durability().keeps() && trial.keepsEnd(),
                 slices != null,
+                trial.hasLoopCheckpoints(),
                 trial.storage().folder().get());
         return new LoopNode(node, script.processes(), number, plan(), settings);
     }
@@ -141,7 +146,16 @@ final class NodeBuilder {
         } else if (method instanceof ServerMethod server) {
             node = new WorkerNode(server, plan(), number, data, process, returning);
         } else {
-            node = peer((GossipMethod) method, number, process, returning, data);
+            Peer<?> peer = peer((GossipMethod) method, number, process, returning, data);
+            WorkerDisk disk = experiment.hasLoop() ? trial.storage().disks().apply(number) : WorkerDisk.NONE;
+            if (disk != WorkerDisk.NONE) {
+                peer.storeOn(
+                        disk,
+                        Math.min(
+                                PEER_CHECKPOINT_EVERY,
+                                experiment.durability(Durable.Mode.RELAXED).every()));
+            }
+            node = peer;
         }
         return own instanceof AsyncEvaluator evaluator ? new EvaluatingNode(node, evaluator, plan()) : node;
     }
@@ -162,7 +176,7 @@ final class NodeBuilder {
                 : new CoordinatorNode(plan, schedule(), gossip, trial.mixing(), experiment.divided(), starts);
     }
 
-    Node peer(GossipMethod method, int number, long process, boolean returning, Gradients data) {
+    Peer<?> peer(GossipMethod method, int number, long process, boolean returning, Gradients data) {
         long which = returning ? process : Epoch.FIRST;
         return experiment.asynchronous()
                 ? new AsynchronousPeerNode(

@@ -2,6 +2,7 @@ package laconic.trial;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -38,6 +39,7 @@ import laconic.node.slice.Slices;
 import laconic.objective.Layer;
 import laconic.objective.Problem;
 import laconic.process.MachineResources;
+import laconic.process.ModelProcesses;
 import laconic.process.ScriptModel;
 import laconic.process.Scripts;
 import laconic.topology.Mixing;
@@ -341,6 +343,11 @@ public record Trial(
     }
 
     @Override
+    public boolean hasLoopCheckpoints() {
+        return experiment.hasLoop() && (slices != null || experiment.gossips());
+    }
+
+    @Override
     public boolean cancelSoon() {
         return !experiment.sendsModel() && !cancelled.getAndSet(true);
     }
@@ -362,6 +369,11 @@ public record Trial(
         return script == null
                 ? CompletableFuture.completedFuture(null)
                 : script.processes().depart();
+    }
+
+    /** The processes of this machine's scripts; empty if none runs here. */
+    public Optional<ModelProcesses> processes() {
+        return Optional.ofNullable(script).map(ScriptModel::processes);
     }
 
     @Override

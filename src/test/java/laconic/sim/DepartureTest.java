@@ -148,6 +148,20 @@ class DepartureTest {
         assertThat(end.absent()).extracting(Report.Absent::node).containsExactly(4);
     }
 
+    /** The returning peer comes when the others have been granted their last ticks. It has no model, and must not train on alone. */
+    @ParameterizedTest
+    @CsvSource({"synchronous, ''", "asynchronous, ''", "synchronous, ', back = 200ms'"})
+    void gossipEndsWithoutAPeerThatIsAway(String mode, String back) {
+        run(
+                "method { type = choco-sgd, step = 0.1, gossip { type = top-k, k = 2 } }, evaluate.every = 30, mode.type = "
+                        + mode + ", faults.crash = [{ node = worker-4, at = 60ms" + back + " }]",
+                1,
+                Map.of(0, 20L, 1, 20L, 2, 20L, 3, 20L));
+
+        assertThat(end.reason()).isEqualTo("all peers have left: " + WHY);
+        assertThat(end.absent()).extracting(Report.Absent::node).containsExactly(4);
+    }
+
     /** Loops that are as long as each other: nothing of what they have done is lost, and nobody has missed the end. */
     @ParameterizedTest
     @ValueSource(

@@ -43,11 +43,16 @@ abstract class Coordinator implements Node {
     private final BitSet left = new BitSet();
     /** The peers that the host can reach, including those that have left. */
     private final BitSet hosted = new BitSet();
-    /** The peers whose models count once all peers have left. */
+    /** The peers whose models count once no peer trains any more. */
     BitSet last = new BitSet();
+
+    private boolean isOver;
 
     /** Set when a peer leaves a method that needs all peers: why the run stops unless the others leave at the same tick. Otherwise null. */
     private String stopReason;
+
+    /** The reason of the last peer that has left. */
+    private String whyLeft;
 
     final double[] mean;
     Epoch epoch;
@@ -88,9 +93,9 @@ abstract class Coordinator implements Node {
         return live;
     }
 
-    /** The peers whose models count: the live ones or, if all have left, the last to leave. */
+    /** The peers whose models count: the live ones or, if the run is over, the last to leave. */
     final BitSet present() {
-        return left.cardinality() < plan.n() ? live() : last;
+        return isOver ? last : live();
     }
 
     /** The peers that can evaluate a model: the live ones or, if there are none, reachable ones that have left. */
@@ -136,6 +141,11 @@ abstract class Coordinator implements Node {
             statuses[i] = new PeerCounts().status(in.isBefore(3) ? rounds : in.count(), statuses[i].model(), 0);
         }
         hub.load(in, rounds);
+    }
+
+    @Override
+    public final void onCheckpoint(long round, Outbox out) {
+        out.report(new Report.Checkpointed(round));
     }
 
     @Override
@@ -217,7 +227,7 @@ abstract class Coordinator implements Node {
     /** Called after peers have joined, left, been lost or become reachable. */
     abstract void onMembershipChange(Outbox out);
 
-    /** Called when all peers have left: ends the run with their last reported state. */
+    /** Called when all live peers have left: ends the run with their last reported state. */
     abstract void end(Outbox out);
 
     /** The round number for incident reports. */
@@ -233,9 +243,9 @@ abstract class Coordinator implements Node {
         if (method.survives()) {
             lose(peer, "it has left: " + why, out);
         }
-        if (left.cardinality() == plan.n()) {
-            hub.end("all peers have" + Report.Finished.LEFT + why);
-            end(out);
+        whyLeft = why;
+        if (left.cardinality() == plan.n() || method.survives() && live().isEmpty()) {
+            endAsAllHaveLeft(out);
         } else if (method.survives()) {
             onMembershipChange(out);
         } else if (stopReason == null) {
@@ -243,6 +253,17 @@ abstract class Coordinator implements Node {
                     + " (this method needs all peers; choco-sgd and d-psgd do not)";
             out.wakeAfter(plan.timeoutNanos(), new Timer(Timer.Cause.DEADLINE, 0));
         }
+    }
+
+    /** Peers that are away, or still on their way back, have nobody left to gossip with. */
+    private void endAsAllHaveLeft(Outbox out) {
+        isOver = true;
+        BitSet finishers = (BitSet) last.clone();
+        finishers.or(epoch.returning());
+        finishers.and(left);
+        last = finishers.isEmpty() ? (BitSet) left.clone() : finishers;
+        hub.end("all peers have" + Report.Finished.LEFT + whyLeft);
+        end(out);
     }
 
     @Override
@@ -293,6 +314,7 @@ abstract class Coordinator implements Node {
         if (hub.finished() || !method.survives()) {
             return;
         }
+        int wereLive = live().cardinality();
         hosted.clear();
         hosted.or(now);
         hosted.clear(plan.n());
@@ -304,7 +326,14 @@ abstract class Coordinator implements Node {
                 lose(i, "it cannot be reached", out);
             }
         }
-        onMembershipChange(out);
+        if (isOver) {
+            hub.onPeers(evaluators(), out);
+        } else if (live().isEmpty()
+                && left.cardinality() >= Math.max(1, wereLive)) { // As with a server, the few do not go on alone.
+            endAsAllHaveLeft(out);
+        } else {
+            onMembershipChange(out);
+        }
     }
 
     private void lose(int peer, String why, Outbox out) {

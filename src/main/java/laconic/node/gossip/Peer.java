@@ -12,6 +12,8 @@ import laconic.node.Outbox;
 import laconic.node.Plan;
 import laconic.node.Report;
 import laconic.node.Timer;
+import laconic.node.WorkerDisk;
+import laconic.replica.CatchUp;
 import laconic.replica.Outlet;
 import laconic.replica.Replica;
 
@@ -45,6 +47,11 @@ public abstract class Peer<E extends Edge> implements Node {
     /** Why the peer has failed or left; null while it runs. */
     Message.NodeFailure broken;
 
+    private final Gradients data;
+
+    /** Null if the peer stores nothing. */
+    private PeerCheckpoints checkpoints;
+
     private boolean retryArmed;
 
     /** @param minRetained the least number of increments to retain for resending */
@@ -54,11 +61,17 @@ public abstract class Peer<E extends Edge> implements Node {
         this.peer = peer;
         this.process = process;
         this.edges = edges;
+        this.data = data;
         steps = new PeerSteps(method, plan, peer, minRetained, data);
         own = steps.own;
         half = steps.half;
         recall = new PeerRecovery(edges, own, half);
         lacksModel = process != Epoch.FIRST;
+    }
+
+    /** Makes this peer write a checkpoint at most every so many ticks. Call it before the first event. */
+    public final void storeOn(WorkerDisk disk, long every) {
+        checkpoints = new PeerCheckpoints(disk, peer, data, every, half.model().length);
     }
 
     /** x_i at this moment. */
@@ -102,10 +115,28 @@ public abstract class Peer<E extends Edge> implements Node {
     /** Advances the recovery. Returns true once the vector is restored, or if no neighbour has a copy. */
     final boolean tryRecover(Outbox out) {
         lacksModel = !recall.tryFinish(out);
+        if (!lacksModel && !recall.hasRestored() && checkpoints != null) {
+            restoreCheckpoint(out);
+        }
         if (recall.contradiction() != null) {
             stop(Report.Outcome.FAILED, Report.Incident.Kind.DIGEST_MISMATCH, recall.contradiction(), out);
         }
         return !lacksModel;
+    }
+
+    /** A new process that begins from the start would pull the others' models back, or would train on with an untrained model. */
+    private void restoreCheckpoint(Outbox out) {
+        CatchUp.Snapshot stored = checkpoints.read(half.model().length, out);
+        if (stored != null) {
+            recall.restoreWithoutCopies(stored);
+        }
+        String whereTo = stored == null ? "its start" : "its checkpoint of round " + stored.version();
+        out.report(new Report.Script(
+                Report.Script.Kind.WARNING,
+                peer,
+                tick,
+                0,
+                "Peer " + peer + " and its neighbours were" + Report.Script.RUN_RETURNS + whereTo + " there."));
     }
 
     /** Replies to a recovering neighbour's request, or accepts a reply for this peer's own recovery. */
@@ -129,6 +160,9 @@ public abstract class Peer<E extends Edge> implements Node {
 
     /** Runs or resumes a step, and calls back once the increment is written. False if a gradient is pending or the peer has stopped. */
     final boolean tryStep(Runnable onWritten, Outbox out) {
+        if (checkpoints != null) {
+            checkpoints.writeIfDue(tick, half.model(), out);
+        }
         try {
             return steps.tryStep(tick, onWritten, out);
         } catch (NonFiniteException e) {

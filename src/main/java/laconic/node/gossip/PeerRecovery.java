@@ -19,6 +19,7 @@ final class PeerRecovery {
     private Edge asked;
     private int askedEpoch;
     private String contradiction;
+    private boolean hasRestored;
 
     PeerRecovery(Edge[] edges, Outlet own, GossipMethod.PeerHalf half) {
         this.edges = edges;
@@ -91,6 +92,21 @@ final class PeerRecovery {
             return false;
         }
         half.restore(own.now());
+        hasRestored = true;
         return true;
+    }
+
+    /** Whether the vector has come from a neighbour. */
+    boolean hasRestored() {
+        return hasRestored;
+    }
+
+    /** Takes a vector that no neighbour holds. */
+    void restoreWithoutCopies(CatchUp.Snapshot stored) {
+        for (Edge edge : edges) {
+            edge.begin(false, stored.version());
+        }
+        own.take(stored);
+        half.restore(stored.state());
     }
 }

@@ -7,6 +7,7 @@ import laconic.coding.DecodeException;
 import laconic.coding.SavedState;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
+import laconic.node.CheckpointSchedule;
 import laconic.node.Outbox;
 import laconic.node.Report;
 import laconic.node.WorkerDisk;
@@ -57,10 +58,10 @@ final class ModelCheckpoints {
         }
     }
 
-    /** Called before a round's gradient. Returns whether a checkpoint was written. */
-    boolean writeIfDue(long next, List<SliceWorker> slices, Outbox out) {
+    /** Called before a round's gradient. With {@code wanted} a checkpoint is due in any case. Returns whether a checkpoint was written. */
+    boolean writeIfDue(long next, boolean wanted, List<SliceWorker> slices, Outbox out) {
         long began = out.nanos();
-        boolean due = disk != WorkerDisk.NONE && next > 0 && schedule.advance(round, next, began);
+        boolean due = disk != WorkerDisk.NONE && next > 0 && (schedule.advance(round, next, began) || wanted);
         round = next;
         if (!due) {
             return false;

@@ -34,6 +34,9 @@ final class SliceAssigner {
 
         void onSliceMoved(int slice);
 
+        /** All workers are new processes without a checkpoint, so the run could only start over. */
+        void onCheckpointsMissing(Outbox out);
+
         /** All workers have answered, and every slice has its server. */
         void onSettled(Outbox out);
     }
@@ -63,6 +66,8 @@ final class SliceAssigner {
     /** Whether the slices are paused at that round, so that they can return to their first hosts. */
     private boolean balancing;
 
+    private boolean hasHadCheckpoint;
+
     SliceAssigner(SliceSetup setup, Listener listener) {
         this.setup = setup;
         this.listener = listener;
@@ -85,6 +90,14 @@ final class SliceAssigner {
         known = in.number();
         in.numbers(lostSince);
         IntStream.range(0, n).filter(i -> !assignment.reachable().get(i)).forEach(this::setAside);
+    }
+
+    void onCheckpoint() {
+        hasHadCheckpoint = true;
+    }
+
+    boolean hasHadCheckpoint() {
+        return hasHadCheckpoint;
     }
 
     SliceMessage.Assignment assignment() {
@@ -261,8 +274,13 @@ final class SliceAssigner {
         int[] lost = IntStream.range(0, setup.slices().count())
                 .filter(s -> !isServed(s))
                 .toArray();
-        awaitsNewerModel =
-                answers.size() < setup.workersMin() && !Arrays.stream(lost).allMatch(this::canContinue);
+        boolean startsOver = hasHadCheckpoint && round <= 0;
+        if (startsOver && answers.size() == n) {
+            listener.onCheckpointsMissing(out);
+            return;
+        }
+        awaitsNewerModel = startsOver
+                || answers.size() < setup.workersMin() && !Arrays.stream(lost).allMatch(this::canContinue);
         if (awaitsNewerModel) {
             return; // An unreachable worker may have a newer model.
         }

@@ -87,6 +87,9 @@ public final class SlicedHubNode implements Node {
         hub.save(out);
         assigner.save(out.vector(x));
         Arrays.stream(sums).forEach(out::vector);
+        if (assigner.hasHadCheckpoint()) {
+            out.flag(true);
+        }
         return out.saved();
     }
 
@@ -114,6 +117,9 @@ public final class SlicedHubNode implements Node {
                 in.vector(each);
             }
         }
+        if (in.hasMore() && in.flag()) {
+            assigner.onCheckpoint();
+        }
         in.end();
         restored = true;
     }
@@ -121,6 +127,20 @@ public final class SlicedHubNode implements Node {
     @Override
     public void recall(List<Row> rows) {
         hub.restoreRows(rows);
+    }
+
+    @Override
+    public void expectCheckpoint() {
+        assigner.onCheckpoint();
+    }
+
+    @Override
+    public void onCheckpoint(long round, Outbox out) {
+        if (!assigner.hasHadCheckpoint() && !hub.finished()) {
+            assigner.onCheckpoint();
+            hub.checkpointer().ifStrict(Math.max(0, released), this::state, out);
+        }
+        out.report(new Report.Checkpointed(round));
     }
 
     @Override
@@ -353,6 +373,11 @@ public final class SlicedHubNode implements Node {
             Vectors.add(sums[slice], sums[slices.count()]);
             Arrays.fill(sums[slice], 0);
             abandon();
+        }
+
+        @Override
+        public void onCheckpointsMissing(Outbox out) {
+            hub.finish(Report.Outcome.FAILED, Report.Finished.NO_CHECKPOINT, out);
         }
 
         @Override

@@ -109,7 +109,7 @@ public final class SlicedNode implements Node {
         assigned = !returning;
         checkpoints = new ModelCheckpoints(setup, self, disk);
         gradient = new SharedGradient(data, slices, round -> {
-            if (checkpoints.writeIfDue(round, workers, out)) {
+            if (checkpoints.writeIfDue(round, data.wantsCheckpoint(round), workers, out)) {
                 data.checkpointed();
             }
         });

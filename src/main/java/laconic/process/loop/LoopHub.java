@@ -51,6 +51,9 @@ public final class LoopHub extends NodeWrapper {
      */
     static final String END = "end";
 
+    /** Call to the hub: the caller has a checkpoint of the given round. */
+    static final String KEPT = "kept";
+
     /** Like {@link #END} for a run without a result: the script exits at once. */
     static final String ABORT = "abort";
 
@@ -99,6 +102,9 @@ public final class LoopHub extends NodeWrapper {
                     Report.Outcome.FAILED, new String(argument, StandardCharsets.UTF_8), new double[0]));
         }
         String[] words = topic.split(" ");
+        if (words[0].equals(KEPT) && end == null) {
+            node.onCheckpoint(Long.parseLong(words[1]), this);
+        }
         if (!words[0].equals(MODEL) || end == null || end.ranges().length() == 0) {
             return CompletableFuture.completedFuture(null);
         }

@@ -191,6 +191,10 @@ public final class LoopNode extends NodeWrapper {
         work.forEach(each -> out.wakeWhenDone(callback(each), RemoteCalls.FLUSH));
         work.clear();
         postStep();
+        Long checkpoint = loop.takeCheckpoint();
+        if (checkpoint != null) {
+            calls.call(plan.hub(), LoopHub.KEPT + " " + checkpoint, JsonChannel.NO_BYTES);
+        }
         sendReports(out);
         calls.flush(out);
     }

@@ -1,4 +1,4 @@
-package laconic.node.slice;
+package laconic.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

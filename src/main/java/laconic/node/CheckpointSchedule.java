@@ -1,11 +1,11 @@
-package laconic.node.slice;
+package laconic.node;
 
 /**
  * Decides in which rounds a worker writes a checkpoint. Written at multiples of an interval, the checkpoints mostly match across workers, so
  * a recovery transfers no model. The interval doubles while writing is too slow. But a checkpoint is written in the first round that begins
  * ten minutes after the last one. All times are nanoseconds.
  */
-final class CheckpointSchedule {
+public final class CheckpointSchedule {
 
     /** Writing may take at most 1/COST of the time. Saving a training loop's own state takes about as long again. */
     private static final int COST = 40;
@@ -27,19 +27,19 @@ final class CheckpointSchedule {
     private long writtenAt;
 
     /** @param bytes the approximate size of a checkpoint */
-    CheckpointSchedule(long intervalMin, long bytes) {
+    public CheckpointSchedule(long intervalMin, long bytes) {
         this.intervalMin = intervalMin;
         interval = intervalMin;
         estimate = bytes / BYTES_PER_SECOND * SECOND;
     }
 
     /** Counts the age of the last checkpoint from now. */
-    void restart(long now) {
+    public void restart(long now) {
         writtenAt = now;
     }
 
     /** Moves on from round {@code last} to round {@code next}. Returns whether a checkpoint is due. */
-    boolean advance(long last, long next, long now) {
+    public boolean advance(long last, long next, long now) {
         long age = now - writtenAt;
         if (next < last || age >= AGE_MAX) {
             return true;
@@ -53,7 +53,7 @@ final class CheckpointSchedule {
     }
 
     /** Adapts the interval to the duration of a write. */
-    void written(long began, long now) {
+    public void written(long began, long now) {
         long took = now - began;
         long age = Math.max(1, began - writtenAt);
         // A single write may be slow by accident, so one of up to 0.1 s counts only if the last was less than 1 s ago.

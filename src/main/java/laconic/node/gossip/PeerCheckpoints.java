@@ -1,0 +1,83 @@
+package laconic.node.gossip;
+
+import laconic.coding.DecodeException;
+import laconic.coding.SavedState;
+import laconic.coding.StateReader;
+import laconic.coding.StateWriter;
+import laconic.node.CheckpointSchedule;
+import laconic.node.Gradients;
+import laconic.node.Outbox;
+import laconic.node.Report;
+import laconic.node.WorkerDisk;
+import laconic.replica.CatchUp;
+
+/** Stores a peer's model on its machine. A new process needs that checkpoint only if no neighbour has a copy, as after a power cut. */
+final class PeerCheckpoints {
+
+    private final WorkerDisk disk;
+    private final int peer;
+    private final Gradients data;
+    private final CheckpointSchedule schedule;
+
+    /** The tick of the last step; -1 before the first one. */
+    private long tick = -1;
+
+    private boolean warned;
+
+    /** @param every the least number of ticks between two checkpoints */
+    PeerCheckpoints(WorkerDisk disk, int peer, Gradients data, long every, int dimension) {
+        this.disk = disk;
+        this.peer = peer;
+        this.data = data;
+        schedule = new CheckpointSchedule(every, (long) Double.BYTES * dimension);
+    }
+
+    /** Called before a step, and again if the step has waited. */
+    void writeIfDue(long next, double[] model, Outbox out) {
+        long began = out.nanos();
+        if (tick < 0) {
+            schedule.restart(began);
+        }
+        boolean due = next != tick && tick >= 0 && (schedule.advance(tick, next, began) || data.wantsCheckpoint(next));
+        tick = next;
+        if (!due) {
+            return;
+        }
+        try {
+            disk.write(
+                    new StateWriter().borrowing(true).number(next).vector(model).saved());
+            schedule.written(began, out.nanos());
+            data.checkpointed();
+        } catch (WorkerDisk.Failure e) {
+            warn("write a checkpoint: " + e.getMessage(), out);
+            schedule.restart(out.nanos());
+        }
+    }
+
+    /** The checkpoint's model, with its tick as the version; null for none. */
+    CatchUp.Snapshot read(int dimension, Outbox out) {
+        try {
+            SavedState saved = disk.read();
+            if (saved == null) {
+                return null;
+            }
+            StateReader in = new StateReader(saved);
+            long version = in.number();
+            double[] model = new double[dimension];
+            in.vector(model);
+            in.end();
+            return new CatchUp.Snapshot(version, model, null);
+        } catch (WorkerDisk.Failure | DecodeException e) {
+            warn("read its checkpoint: " + e.getMessage(), out);
+            return null;
+        }
+    }
+
+    private void warn(String what, Outbox out) {
+        if (!warned) {
+            warned = true;
+            out.report(new Report.Script(
+                    Report.Script.Kind.WARNING, peer, Math.max(0, tick), 0, "Peer " + peer + " cannot " + what + "."));
+        }
+    }
+}

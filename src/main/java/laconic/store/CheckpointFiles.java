@@ -1,0 +1,72 @@
+package laconic.store;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import laconic.coding.SavedState;
+import laconic.node.WorkerDisk;
+
+/**
+ * The checkpoints of a run's model in one machine's folder. Each worker writes a file of its own, because workers may share the folder.
+ * But a checkpoint belongs to the run: a worker reads the newest one, whichever rank has written it.
+ */
+record CheckpointFiles(Path folder, int worker) implements WorkerDisk {
+
+    /** The files in a folder, the newest first. */
+    static List<Path> in(Path folder) {
+        File[] files = folder.toFile().listFiles((parent, name) -> name.matches("worker-\\d+\\.model"));
+        Map<Path, Long> written = new HashMap<>(); // Another worker may replace a file while they are sorted.
+        for (File each : files == null ? new File[0] : files) {
+            written.put(each.toPath(), each.lastModified());
+        }
+        return written.keySet().stream()
+                .sorted(Comparator.<Path, Long>comparing(written::get)
+                        .reversed()
+                        .thenComparing(Comparator.naturalOrder()))
+                .toList();
+    }
+
+    /** Also deletes the files of ranks that have written nothing for two of this worker's intervals. */
+    @Override
+    public void write(SavedState checkpoint) throws Failure {
+        Path file = folder.resolve("worker-" + worker + ".model");
+        Path aside = file.resolveSibling(file.getFileName() + ".new");
+        long before = file.toFile().lastModified();
+        try (RecordFile out = RecordFile.create(aside)) {
+            out.append(checkpoint);
+            out.force();
+            Files.move(aside, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        } catch (IOException e) {
+            aside.toFile().delete();
+            throw new Failure(e);
+        }
+        long unused = 2 * before - file.toFile().lastModified();
+        in(folder).stream()
+                .map(Path::toFile)
+                .filter(each -> before > 0 && each.lastModified() < unused)
+                .forEach(File::delete);
+    }
+
+    /** A damaged file is passed over, unless all are damaged. */
+    @Override
+    public SavedState read() throws Failure {
+        IOException damage = null;
+        for (Path file : in(folder)) {
+            try (RecordFile in = RecordFile.read(file)) {
+                return in.next("a worker's checkpoint");
+            } catch (IOException e) {
+                damage = damage == null ? e : damage;
+            }
+        }
+        if (damage != null) {
+            throw new Failure(damage);
+        }
+        return null;
+    }
+}

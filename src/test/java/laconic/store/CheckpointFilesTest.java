@@ -1,0 +1,57 @@
+package laconic.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import laconic.coding.StateReader;
+import laconic.coding.StateWriter;
+import laconic.node.WorkerDisk;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests that a machine's checkpoints serve any rank. */
+class CheckpointFilesTest {
+
+    @TempDir
+    private Path folder;
+
+    private Path write(int worker, long round, long secondsAgo) throws Exception {
+        new CheckpointFiles(folder, worker)
+                .write(new StateWriter().number(round).saved());
+        return Files.setLastModifiedTime(
+                folder.resolve("worker-" + worker + ".model"),
+                FileTime.from(Instant.now().minusSeconds(secondsAgo)));
+    }
+
+    private long read(int worker) throws Exception {
+        return new StateReader(new CheckpointFiles(folder, worker).read()).number();
+    }
+
+    @Test
+    void eachRankReadsTheNewestCheckpointThatIsWhole() throws Exception {
+        Path older = write(0, 20, 200);
+        Path newer = write(2, 40, 100);
+        assertThat(new long[] {read(0), read(1), read(2)}).containsOnly(40);
+
+        Files.writeString(newer, "damaged");
+        assertThat(read(2)).isEqualTo(20);
+        Files.delete(older);
+        assertThatThrownBy(() -> read(2)).isInstanceOf(WorkerDisk.Failure.class);
+    }
+
+    @Test
+    void theFileOfAFormerRankGoesAndThatOfAnotherWorkerStays() throws Exception {
+        Path former = write(0, 20, 500);
+        Path other = write(2, 40, 150);
+        write(1, 40, 100);
+
+        write(1, 60, 0);
+
+        assertThat(former).doesNotExist();
+        assertThat(other).exists();
+    }
+}
