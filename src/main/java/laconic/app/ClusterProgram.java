@@ -23,8 +23,10 @@ import laconic.experiment.Experiment;
 import laconic.method.GossipMethod;
 import laconic.metrics.RunOutline;
 import laconic.node.Report;
+import laconic.process.ModelProcesses;
 import laconic.process.Scripts;
 import laconic.report.Recorder;
+import laconic.store.WorkerFolders;
 import laconic.trial.Trial;
 import laconic.trial.WorkerStorage;
 
@@ -66,6 +68,12 @@ final class ClusterProgram implements Program.Assembler {
     private volatile int membersMax;
     /** The program of this process's workers; null except in the server of {@code laconic join}. */
     private volatile ClusterProgram ownWorkers;
+    /** Null except in a member of {@code laconic join} that hosts workers. */
+    private volatile Takeover.Command command;
+
+    /** The folder of the last run with slices; null for none. */
+    private volatile Path checkpoints;
+
     /** Null without a token. */
     private volatile Site site;
     /** Null except in {@code laconic join}. */
@@ -244,6 +252,21 @@ final class ClusterProgram implements Program.Assembler {
         return interrupted.orElse(null);
     }
 
+    /** The processes of the scripts that this member hosts; empty if there are none. */
+    Optional<ModelProcesses> processes() {
+        return Optional.ofNullable(hosted.get()).flatMap(Trial::processes);
+    }
+
+    /** Records each run of this member beside its checkpoints, so that this machine can become the first. */
+    void recordRunsAs(Takeover.Command typed) {
+        command = typed;
+    }
+
+    /** Whether this machine has a checkpoint of the run that it has hosted last. */
+    boolean hasCheckpoint() {
+        return checkpoints != null && WorkerFolders.hasCheckpoint(checkpoints);
+    }
+
     /** As {@link Trial#depart}. */
     CompletableFuture<Void> depart() {
         Trial trial = hosted.get();
@@ -281,6 +304,10 @@ final class ClusterProgram implements Program.Assembler {
         }
         Trial trial = persistent ? stateless.withLog() : stateless;
         hosted = new WeakReference<>(trial);
+        checkpoints = command == null || trial.slices() == null ? null : folder.get();
+        if (checkpoints != null) {
+            command.writeTo(checkpoints, text);
+        }
         SortedMap<String, String> contract = new TreeMap<>();
         contract.put("version", COMPUTES_AS);
         contract.put("experiment", Experiment.hash(text));

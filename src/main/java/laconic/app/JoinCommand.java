@@ -10,7 +10,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import laconic.app.terminal.ProgressLine;
@@ -27,6 +26,7 @@ import laconic.cluster.site.Token;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import laconic.experiment.ExperimentKeys;
+import laconic.node.Report;
 import laconic.process.Scripts;
 import laconic.report.Version;
 import picocli.CommandLine.Command;
@@ -48,8 +48,7 @@ final class JoinCommand extends Subcommand {
     /** How long a run that fails at once waits for the other machines, to notify them. */
     private static final Duration LATE_MEMBER_TIMEOUT = Duration.ofSeconds(30);
 
-    /** The time for a departure. Kubernetes and the shortest notices of spot instances give 30 s. */
-    private static final long DEPARTURE_SECONDS = 27;
+    static final String SERVER_STOPPED = "the server's member was stopped";
 
     /** A run with enough members waits this long after each arrival, for machines that were started together. */
     private static final Duration NEXT_MEMBER_TIMEOUT = Duration.ofSeconds(3);
@@ -89,6 +88,13 @@ final class JoinCommand extends Subcommand {
     private boolean anew;
 
     @Option(
+            names = "--continue",
+            description =
+                    "With --invite, if the first machine is gone for good: this machine becomes the first, and continues the run from its"
+                            + " checkpoint. By default the run then waits for one machine less.")
+    private boolean takesOver;
+
+    @Option(
             names = "--allow-different",
             description =
                     "This machine runs its own script and arguments, even if the server has others. The run warns of the difference.")
@@ -106,11 +112,20 @@ final class JoinCommand extends Subcommand {
     /** Null unless this is the first machine of a run with a token. */
     private FirstSite site;
 
+    /** Whether a signal has stopped the server's machine. */
+    private volatile boolean isStopped;
+
     @Override
     public Integer call() throws Exception {
         place.check();
         Token token = place.token();
-        if (typedMembers == null && token == null) {
+        if (takesOver && (place.invite() == null || anew)) {
+            throw new BadInputException(
+                    anew
+                            ? "--continue contradicts --new; give one of them"
+                            : "--continue needs --invite HOST:PORT, the address of this machine");
+        }
+        if (typedMembers == null && token == null && !takesOver) {
             throw new BadInputException("--members N is missing: the number of machines that the run waits for");
         }
         members = typedMembers == null ? null : MemberRange.parse(typedMembers);
@@ -128,7 +143,7 @@ final class JoinCommand extends Subcommand {
             try {
                 elected.bind(settings.address());
             } catch (BindException e) {
-                return hostWorkers(place.server(), new CompletableFuture<>());
+                return hostWorkers(checked, place.server(), new CompletableFuture<>());
             }
             try (JoinState state = JoinState.open(checked, members, out, anew)) {
                 return serve(checked, members.grows() && leavesSharesOpen(checked), state);
@@ -137,9 +152,19 @@ final class JoinCommand extends Subcommand {
     }
 
     private int invite() throws Exception {
+        Takeover takeover =
+                takesOver ? Takeover.find(JoinMembers.ofEnvironment().recovery().workers(), training()) : null;
+        members = takesOver ? takeover.members(members) : members;
         Experiment given = experiment(List.of());
         prepareWorkers(given, JoinMembers.ofEnvironment()); // Bad input is refused before the port opens.
-        try (JoinState state = JoinState.open(given, members, out, anew)) {
+        if (takesOver) {
+            notices.accept("this machine becomes the first, with its checkpoint in "
+                    + takeover.folders().path(takeover.session()) + "; the run waits for " + members.min() + " of its "
+                    + members.max() + " machines, which --members can change");
+        }
+        try (JoinState state = takesOver
+                ? takeover.open(given, members, out, place.invite())
+                : JoinState.open(given, members, out, anew)) {
             Invitation invitation = state.invitation();
             try (FirstSite first = new FirstSite(invitation, place.invitePort(), check.terms())) {
                 site = first;
@@ -165,13 +190,24 @@ final class JoinCommand extends Subcommand {
     }
 
     private String commandOfOthers(Token token) {
-        List<String> words = new ArrayList<>(List.of("laconic", "join", "--token", token.text()));
-        if (allowDifferent) {
-            words.add("--allow-different");
-        }
+        return ("laconic join --token " + token.text() + " " + training(experiment.typed())).strip();
+    }
+
+    /** What this command trains, wherever its file is. */
+    private String training() {
+        return training(
+                        experiment.named()
+                                ? Path.of(experiment.typed()).getFileName().toString()
+                                : "")
+                .replace('\n', ' ');
+    }
+
+    /** The words of this command that say what to train, with this name for its file. */
+    private String training(String file) {
+        List<String> words = new ArrayList<>(allowDifferent ? List.of("--allow-different") : List.of());
         experiment.overrides().forEach(each -> words.addAll(List.of("--set", each)));
         if (experiment.named()) {
-            words.add(experiment.typed());
+            words.add(file);
         }
         words.addAll(arguments);
         return words.stream()
@@ -192,10 +228,11 @@ final class JoinCommand extends Subcommand {
                         "--members " + typed + " differs from the first machine's " + members + "; leave it out");
             }
             settings = JoinMembers.in(joined);
-            prepareWorkers(experiment(List.of()), settings.worker());
+            Experiment checked = experiment(List.of());
+            prepareWorkers(checked, settings.worker());
             check.require(first);
             workers.in(joined);
-            return hostWorkers(token.address(), joined.refusal());
+            return hostWorkers(checked, token.address(), joined.refusal());
         }
     }
 
@@ -232,6 +269,7 @@ final class JoinCommand extends Subcommand {
         check = new TrainingCheck(members, checked, scripts(checked, config), allowDifferent, notices);
         Scripts allowed = check.scripts();
         workers = new ClusterProgram(true, false, allowed == null ? null : allowed.departing()).checking(check);
+        workers.recordRunsAs(new Takeover.Command(members, takesOver, training()));
     }
 
     /** Allows the experiment's folder, or the script's if it lies elsewhere. For a missing script, {@code LACONIC_SCRIPTS} applies. */
@@ -263,6 +301,9 @@ final class JoinCommand extends Subcommand {
                 .in(site)
                 .checking(check)
                 .ofJoin(members.max(), workers);
+        if (site != null) { // A continued run may place its workers before this machine's member has its port.
+            hubs.assignFirstWorkers(List.of(site.name()));
+        }
         ClusterMember hub = ClusterMember.start(settings.server(state.server()), Version.text(), hubs);
         long listens = System.nanoTime();
         Thread interruption = new Thread(() -> interrupted(hub), "laconic-leave");
@@ -290,11 +331,13 @@ final class JoinCommand extends Subcommand {
                     && !state.isResumed()) {
                 startOtherScripts(hub, hubs.firstMembers(), placed.textForScript(), ready);
             }
-            code = train(ready.join(), state, settings.client(hubs.localClient()));
+            code = train(ready.join(), checked.script(), state, settings.client(hubs.localClient()));
         } catch (Exception e) {
-            code = Main.failed(
-                    e instanceof CompletionException && e.getCause() instanceof Exception cause ? cause : e, err());
-            awaitLatecomers(hub, listens);
+            if (!isStopped) { // The signal's handler has stopped the server, and has said so.
+                code = Main.failed(
+                        e instanceof CompletionException && e.getCause() instanceof Exception cause ? cause : e, err());
+                awaitLatecomers(hub, listens);
+            }
         } finally {
             hub.dismissAll(new Control.Dismiss(
                     code,
@@ -307,6 +350,12 @@ final class JoinCommand extends Subcommand {
             }
             hub.await();
             Training.removed(interruption);
+        }
+        if (!isStopped && state.canContinue()) {
+            notices.accept("the run's state stays; " + JoinState.RESUME_HINT
+                    + (checked.hasScript() && code != ExitCodes.UNFINISHED ? ", also with a corrected script" : ""));
+        } else if (!isStopped) {
+            ClusterRun.delete(state.folder());
         }
         return code;
     }
@@ -391,9 +440,11 @@ final class JoinCommand extends Subcommand {
         return text;
     }
 
-    private int train(Experiment complete, JoinState state, ClusterSubmission.Client client) throws Exception {
+    private int train(Experiment complete, Path script, JoinState state, ClusterSubmission.Client client)
+            throws Exception {
         Training training = new Training(complete, state.folder(), ShowOptions.of(strict), this)
-                .withNewestModel(workers::newestModel)
+                .withNewestModel(this::checkpointAndExport)
+                .withScript(script)
                 .withWarnings(check::warnings);
         String cluster = settings.seed();
         if (state.isResumed()) {
@@ -420,60 +471,27 @@ final class JoinCommand extends Subcommand {
 
     /** Handles a signal. The script must write its newest model to the run directory before it is stopped. */
     private void interrupted(ClusterMember hub) {
-        workers.newestModel();
+        checkpointAndExport();
         hub.dismissAll(new Control.Dismiss(
                 ExitCodes.UNFINISHED,
-                "the server's member was stopped"
-                        + (settings.isPersistent() ? ", and the run with it; " + JoinState.RESUME_HINT : "")));
+                SERVER_STOPPED + (settings.isPersistent() ? ", and the run with it; " + JoinState.RESUME_HINT : "")));
         hub.await();
     }
 
-    /** Hosts workers until the server dismisses this member or is unreachable for too long, or until {@code refusal} gives a sentence. */
-    private int hostWorkers(String server, CompletableFuture<String> refusal) throws Exception {
-        notices.accept(JoinLog.open(settings.worker().recovery().workers()));
-        notices.accept("this machine looks for its cluster at " + server);
-        ClusterMember member = ClusterMember.start(settings.worker(), Version.text(), workers);
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> leave(member), "laconic-leave"));
-        notices.accept("this machine has joined; the server's machine shows the progress");
-        CompletableFuture<Control.Dismiss> dismissal = member.dismissal();
-        refusal.thenAccept(sentence -> dismissal.complete(new Control.Dismiss(ExitCodes.UNFINISHED, sentence)));
-        CompletableFuture<Integer> end =
-                CompletableFuture.supplyAsync(member::await, task -> new Thread(task, "laconic-member").start());
-        Duration timeout = settings.worker().recovery().serverTimeout();
-        long served = System.nanoTime();
-        while (!end.isDone() && !dismissal.isDone()) {
-            if (member.isReady()) {
-                served = System.nanoTime();
-            } else if (System.nanoTime() - served > timeout.plusSeconds(1).toNanos()) {
-                dismissal.complete(new Control.Dismiss(
-                        ExitCodes.UNFINISHED, "there has been no server for " + timeout.toSeconds() + " s"));
-            }
-            Thread.sleep(POLL_MILLIS);
+    /** After a signal: has the workers write a checkpoint, once. Returns the newest model; null for none. */
+    private synchronized Report.ModelFile checkpointAndExport() {
+        if (!isStopped) {
+            isStopped = true;
+            workers.processes()
+                    .map(each -> each.checkpoint(JoinedMachine.DEPARTURE))
+                    .ifPresent(notices);
         }
-        member.leave();
-        int code = end.join();
-        if (dismissal.isDone() && dismissal.join().exitCode() != ExitCodes.DONE) {
-            throw new ClusterException(
-                    dismissal.join().exitCode(), dismissal.join().reason());
-        }
-        if (dismissal.isDone()) {
-            notices.accept("the run has ended; the server's machine has the result");
-        }
-        return code;
+        return workers.newestModel();
     }
 
-    /** Handles a signal. Leaving in order lets the other members continue at once. */
-    private void leave(ClusterMember member) {
-        if (member.isReady() && !member.dismissal().isDone()) {
-            notices.accept("told to leave: sending the last steps, and handing over this machine's part of the server");
-            try {
-                workers.depart().orTimeout(DEPARTURE_SECONDS, TimeUnit.SECONDS).join();
-                notices.accept("this machine is leaving, and may be switched off");
-            } catch (CompletionException e) {
-                notices.accept("leaving after " + DEPARTURE_SECONDS + " s, although the handover is not complete");
-            }
-        }
-        member.leave();
-        member.await();
+    private int hostWorkers(Experiment checked, String server, CompletableFuture<String> refusal) throws Exception {
+        String takeover = "laconic join --invite ADDRESS --continue " + training(experiment.typed());
+        return new JoinedMachine(settings.worker(), workers, checked.name(), takeover.strip(), notices)
+                .run(server, refusal);
     }
 }

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import laconic.cluster.site.Invitation;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
+import laconic.store.RunLogs;
 import laconic.store.TemporaryFolder;
 
 /**
@@ -30,7 +31,7 @@ final class JoinState implements AutoCloseable {
     private static final String INVITATION = "invitation";
 
     private final RunFolder folder;
-    private final boolean isResumed;
+    private boolean isResumed;
     private final FileChannel lock;
 
     private JoinState(RunFolder folder, boolean isResumed) throws IOException {
@@ -156,6 +157,17 @@ final class JoinState implements AutoCloseable {
     /** Whether an earlier process has begun the run. */
     boolean isResumed() {
         return isResumed;
+    }
+
+    /** For a new directory that has got the state of another machine's run. */
+    void markResumed() {
+        isResumed = true;
+    }
+
+    /** Whether the same command would continue the run. Call it after the server has stopped. */
+    boolean canContinue() throws IOException {
+        return hasBegun()
+                && new RunLogs(server()).hasState(ClusterRun.of(folder).session());
     }
 
     Path server() {

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -40,6 +42,12 @@ final class Training {
     /** An interruption waits one more second for this many parameters: a large model has longer rounds and a larger file. */
     private static final int PARAMETERS_A_SECOND = 1_000_000;
 
+    /** A training loop's checkpoints are one second further apart for this many values of all nodes' models. */
+    private static final int VALUES_A_SECOND = 500_000;
+
+    private static final int CHECKPOINT_SECONDS_MIN = 5;
+    private static final int CHECKPOINT_SECONDS_MAX = 600;
+
     private final Experiment experiment;
     private final RunFolder folder;
     private final ShowOptions options;
@@ -52,6 +60,9 @@ final class Training {
     private volatile boolean interrupted;
     private volatile Supplier<Report.ModelFile> newestModel = () -> null;
     private Supplier<List<String>> warnings = List::of;
+
+    /** The script of a run that can be continued; else null. */
+    private Path script;
 
     Training(Experiment experiment, RunFolder folder, ShowOptions options, Subcommand command) {
         this.experiment = experiment;
@@ -87,6 +98,12 @@ final class Training {
     /** For a command that is also a member: sets the source of the newest model after an interruption. The source may return null. */
     Training withNewestModel(Supplier<Report.ModelFile> newest) {
         newestModel = newest;
+        return this;
+    }
+
+    /** For a command that is also a member: names the script on this machine; null for none. */
+    Training withScript(Path file) {
+        script = file;
         return this;
     }
 
@@ -152,10 +169,9 @@ final class Training {
             Report.Finished end = recorder.finished();
             // A finished run has a model. A failure without one means that the server could not continue.
             if (end != null
-                    && end.outcome() == Report.Outcome.FAILED
+                    && end.hasFailed()
                     && !end.hasModel()
-                    && !end.cancelled()
-                    && recorder.scriptExitCode() == 0) {
+                    && (recorder.scriptExitCode() == 0 || JoinState.isIn(folder))) {
                 printResumeHint("the server keeps the run's state; once the cause is fixed, laconic resume "
                         + folder.path() + " continues the run");
             } else if (end != null) {
@@ -175,10 +191,10 @@ final class Training {
         }
     }
 
-    /** Prints how to resume, if a server stores the run. */
+    /** Prints how to resume, if a server stores the run. {@code laconic join} says that itself, when its server has stopped. */
     private void printResumeHint(String sentence) {
-        if (ClusterRun.isIn(folder) && !interrupted) {
-            err.println(JoinState.isIn(folder) ? JoinState.RESUME_HINT : sentence);
+        if (ClusterRun.isIn(folder) && !interrupted && !JoinState.isIn(folder)) {
+            err.println(sentence);
             err.flush();
         }
     }
@@ -230,6 +246,10 @@ final class Training {
 
     private int run(Trial trial, Recorder openRecorder, Checkpoint checkpoint) throws Exception {
         boolean resumed = checkpoint.round() >= 0;
+        script = experiment.script();
+        if (trial.experiment().hasLoop()) {
+            checkpoint.atLeastEvery(checkpointInterval(trial));
+        }
         checkpoint.after(openRecorder::force);
         if (trial.keepsEnd()) {
             checkpoint.untilEnd();
@@ -238,25 +258,28 @@ final class Training {
         InjectedFaults injectedFaults = new InjectedFaults(
                 trial.experiment().faults(), trial.experiment().seed());
         TrialHost host = (assembled, reports) -> EmbeddedRun.run(
-                assembled.n(),
-                assembled.withSnapshots(checkpoint::isWanted),
-                past,
-                reports,
-                checkpoint,
-                injectedFaults);
+                assembled.n(), assembled.withSnapshots(checkpoint::isDue), past, reports, checkpoint, injectedFaults);
         activeCheckpoint = trial.withSnapshots().durability().keeps() ? checkpoint : null;
         int code = run(trial, openRecorder, host, false);
         Report.Finished end = openRecorder.finished();
         if (end != null && end.outcome() == Report.Outcome.STOPPED && !end.isDeserted() && trial.keepsEnd()) {
             checkpoint.close();
             folder.retainFinalState();
-        } else if (resumed && end != null && end.outcome() == Report.Outcome.FAILED) {
+        } else if (end != null
+                && end.outcome() == Report.Outcome.FAILED
+                && (resumed || trial.experiment().hasScript() && checkpoint.settledRound() > 0)) {
             err.println("laconic: the run failed" + resumeHint()); // The checkpoint survives a failed attempt.
             err.flush();
         } else if (end != null) {
             checkpoint.discard();
         }
         return code;
+    }
+
+    /** Bounds the work that an error in a script costs. Writing a large model must still take a small share of the time. */
+    private static Duration checkpointInterval(Trial trial) {
+        long seconds = (trial.n() + 1L) * trial.dimension() / VALUES_A_SECOND;
+        return Duration.ofSeconds(Math.min(Math.max(seconds, CHECKPOINT_SECONDS_MIN), CHECKPOINT_SECONDS_MAX));
     }
 
     /** Opens a run's checkpoint, which is tied to the directory's experiment text without comments. */
@@ -300,6 +323,10 @@ final class Training {
         }
         Consumer<Report> shown =
                 options.hidesProgress() ? recorder : recorder.andThen(progress).andThen(this::show);
+        if (script != null && resolved.hasLoop()) {
+            ScriptVersion.update(folder, script)
+                    .ifPresent(change -> shown.accept(new Report.Script(Report.Script.Kind.WARNING, 0, 0, 0, change)));
+        }
         String why = "nothing was left to happen";
         try {
             try {

@@ -126,6 +126,29 @@ class LoopRunTest {
         assertThat(contents()).isEqualTo(before);
     }
 
+    /** The corrected script draws another initial model, which must not matter. */
+    @Test
+    @Tag("long")
+    void aCorrectedScriptContinuesAFailedRunAndAnotherModelIsRefused() throws Exception {
+        String mistake =
+                "optimizer.step()\n        assert (steps := globals().get('steps', 0) + 1) < 23; globals()['steps'] = steps";
+        Cli failed = run(LOOP.replace("optimizer.step()", mistake), TEXT + "durability.every = 2\n");
+        assertThat(failed.code()).as(failed.err()).isEqualTo(1);
+        assertThat(failed.err()).contains("laconic resume " + run + " continues the run after round 4");
+
+        Files.writeString(directory.resolve("train.py"), LOOP.replace("Linear(6, 1)", "Linear(6, 2)"));
+        Cli refused = Cli.run("resume", run);
+        assertThat(refused.code()).isEqualTo(2);
+        assertThat(refused.err()).contains("has weight 1x6, but the script here has weight 2x6");
+
+        Files.writeString(directory.resolve("train.py"), LOOP.replace("model = ", "torch.rand(1); model = "));
+        Cli resumed = Cli.run("resume", run);
+        assertThat(resumed.code()).as(resumed.err()).isZero();
+        assertThat(resumed.err()).contains("The script has changed");
+        assertThat(resumed.out()).contains("The run goes on from step 20, in round 4.");
+        assertThat(summary().get("loss").asDouble()).isCloseTo(averaged(), within(1e-6));
+    }
+
     /** One that the rounds have ended has its optimizers and its places in the data, also after an attempt that failed. */
     @Test
     @Tag("long")
@@ -140,7 +163,7 @@ class LoopRunTest {
         Cli resumed = Cli.run("resume", run);
 
         assertThat(resumed.code()).as(resumed.err()).isZero();
-        assertThat(resumed.err()).doesNotContain("warning");
+        assertThat(resumed.err()).containsOnlyOnce("warning").contains("warning: The script has changed");
         assertThat(summary().get("round").asInt()).isEqualTo(6);
         assertThat(summary().get("loss").asDouble()).isCloseTo(averaged(), within(1e-6));
         try (Stream<Path> files = Files.list(run)) {

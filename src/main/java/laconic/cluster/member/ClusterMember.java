@@ -98,6 +98,13 @@ public final class ClusterMember {
         }
     }
 
+    /** As {@link PersistentRun#storeContinued}, before the server with these states starts. */
+    public static void storeContinued(
+            long session, String experiment, int membersMin, Path states, Program.Assembler assembler)
+            throws Exception {
+        PersistentRun.storeContinued(session, experiment, membersMin, states, assembler);
+    }
+
     private void prepareStates() throws ClusterException {
         Path states = config.recovery().states();
         if (states != null) {

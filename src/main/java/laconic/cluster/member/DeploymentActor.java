@@ -96,6 +96,9 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
     private final boolean givesUp;
     private final MemberWait resumeWait;
     private final MemberWait memberWait;
+    /** The most workers that the run has had at once. Places that were never taken are not lost. */
+    private int expected;
+
     private long ticks;
     private boolean begun;
     private boolean over;
@@ -114,6 +117,7 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
         resumeWait = new MemberWait(plan.host().membersTimeout().multipliedBy(2), this::notice);
         memberWait = new MemberWait(plan.host().membersTimeout(), this::notice);
         hub = context.spawn(plan.hub(), "hub", AkkaSettings.HUB_DISPATCHER);
+        int known = KnownMembers.hosts(plan.host().states(), program.peerToPeer());
         Placement.Terms terms = new Placement.Terms(
                 program.n(),
                 program.peerToPeer(),
@@ -121,7 +125,7 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
                 plan.run().members(),
                 plan.run().term(),
                 plan.run().resumes(),
-                KnownMembers.hosts(plan.host().states(), program.peerToPeer()),
+                known == 0 && givesUp ? plan.run().members() : known,
                 plan.run().hub().lost(),
                 plan.encoding().wires(),
                 plan.host().membersTimeout(),
@@ -137,10 +141,12 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
         });
     }
 
-    /** The order in which members get a new run's workers: the named ones first, then by address. */
+    /** The order in which members get a new run's workers: the named ones first, then by address. A name may lack the port. */
     static Comparator<ActorRef<?>> order(Supplier<List<String>> first) {
         return Comparator.<ActorRef<?>>comparingInt(member -> {
-                    int place = first.get().indexOf(Addresses.name(member));
+                    int place = Math.max(
+                            first.get().indexOf(Addresses.name(member)),
+                            first.get().indexOf(Addresses.hostName(member)));
                     return place < 0 ? Integer.MAX_VALUE : place;
                 })
                 .thenComparing(Addresses::hostName)
@@ -344,6 +350,10 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
     public void reachable(BitSet slots) {
         hub.tell(new NodeActor.Reachable(slots));
         plan.live().reachable(slots);
+        int present = slots.get(0, program.n()).cardinality();
+        boolean grows = plan.host().assembler().membersMax() > plan.run().members();
+        expected = grows ? Math.max(expected, present) : program.n();
+        plan.host().runs().lost(program.outline(), expected - present);
     }
 
     @Override

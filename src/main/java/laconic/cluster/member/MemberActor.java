@@ -11,6 +11,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.receptionist.Receptionist;
 import akka.actor.typed.receptionist.ServiceKey;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -277,6 +278,13 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
             StepTimer timer = new StepTimer(metrics);
             Node node = program.factory().start(slot, host.process(), host.returning(), timer::watching);
             nodes.put(slot, new Made(node, timer));
+        }
+        Path folder = folders.path(host.session());
+        if (host.returning()
+                && folder != null
+                && program.factory().hasLoopCheckpoints()
+                && !WorkerFolders.hasCheckpoint(folder)) {
+            NOTICES.info("this machine has found no checkpoint of the run in {}", folder);
         }
         return new Prepared(host, program, nodes, null);
     }

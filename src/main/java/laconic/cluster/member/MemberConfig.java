@@ -306,6 +306,14 @@ public record MemberConfig(
                 role, host, port, seeds, joinTimeout, membersTimeout, metrics, recovery, scripts, marked, site);
     }
 
+    /** A copy that keeps its nodes for longer when the server is gone. */
+    public MemberConfig holdingLonger(Duration more) {
+        Recovery longer =
+                new Recovery(recovery.states, recovery.httpPort, recovery.serverTimeout.plus(more), recovery.workers);
+        return new MemberConfig(
+                role, host, port, seeds, joinTimeout, membersTimeout, metrics, longer, scripts, akka, site);
+    }
+
     /** TLS and plaintext settings override the file's {@code akka} section, which overrides all other derived settings. */
     private static Config akka(Settings settings) {
         String host = settings.get(HOST);

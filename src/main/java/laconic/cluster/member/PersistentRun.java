@@ -110,6 +110,25 @@ final class PersistentRun implements NodeActor.StateStore {
         }
     }
 
+    /**
+     * Stores a new run whose workers have a checkpoint already. A server opens it like a run that all workers have left.
+     *
+     * @throws Exception as {@link #make}
+     */
+    static void storeContinued(
+            long session, String experiment, int membersMin, Path states, Program.Assembler assembler)
+            throws Exception {
+        new RunLogs(states).prepare();
+        PersistentRun run = create(session, experiment, membersMin, states);
+        try {
+            run.make(assembler);
+            run.hub.expectCheckpoint();
+            run.persist(new Durable(true, 0, run.hub.save()), 0, 0);
+        } finally {
+            run.close(Retention.STATE);
+        }
+    }
+
     private static CheckpointException unusable(DecodeException e) {
         return new CheckpointException("the state of the run cannot be used: " + e.getMessage());
     }
@@ -329,7 +348,10 @@ final class PersistentRun implements NodeActor.StateStore {
         if (report instanceof Report.Evaluated evaluated) {
             return evaluated.row().round();
         }
-        if (report instanceof Report.Script script && script.kind() != Report.Script.Kind.EXIT) {
+        if (report instanceof Report.Script script && script.kind() == Report.Script.Kind.EXIT) {
+            return RunLog.ALWAYS - 1; // No state has so many rounds, so a run that goes on forgets the exit code.
+        }
+        if (report instanceof Report.Script script) {
             // A reconnecting client must not append output twice. It recognizes a repeated warning by itself.
             return script.round() + (script.kind() == Report.Script.Kind.OUTPUT ? 0 : 1);
         }

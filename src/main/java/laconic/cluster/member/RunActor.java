@@ -63,6 +63,9 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
     /** A report from the hub's actor, to forward to the clients. */
     private record Reported(long number, Report report) implements Commands.Run {}
 
+    /** The hub has failed with training to lose, as after an error in all scripts of {@code laconic join}. The run's state stays. */
+    private record Suspended(String reason) implements Commands.Run {}
+
     /** A status message for the waiting user. */
     record Notice(String text) implements Commands.Run {}
 
@@ -156,6 +159,10 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
         return Behaviors.setup(context -> new RunActor(context, name, opening, host, live, server));
     }
 
+    private boolean isOneRun() {
+        return getContext().getSystem().settings().config().hasPath(AkkaSettings.ONE_RUN);
+    }
+
     private static String messageOf(Exception e) {
         return e.getMessage() == null ? e.toString() : e.getMessage();
     }
@@ -170,6 +177,7 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
                 .onMessage(Notice.class, this::notice)
                 .onMessage(Ended.class, this::end)
                 .onMessage(Stalled.class, this::giveUp)
+                .onMessage(Suspended.class, it -> hasEnded ? this : suspend(failed(it.reason)))
                 .onMessageEquals(Event.BEGIN, this::begin)
                 .onMessageEquals(Event.BEGUN, this::begun)
                 .onMessageEquals(Event.CANCEL, this::cancel)
@@ -213,8 +221,7 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
         try {
             // In a cluster for one run, the client is in the server's process. So it has all output of the previous
             // server.
-            boolean hasOutput = getContext().getSystem().settings().config().hasPath(AkkaSettings.ONE_RUN);
-            subscribers.add(request.client, started, report -> run.reportedAfter(from, hasOutput, report));
+            subscribers.add(request.client, started, report -> run.reportedAfter(from, isOneRun(), report));
         } catch (IOException e) {
             return end(new Ended(ClusterException.NOT_FINISHED, messageOf(e)));
         }
@@ -273,7 +280,11 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
         live.begins(program.outline());
         watching = host.runs().follow(program.outline()).andThen(live);
         host.page().show(live);
-        run.onDurable(host.metrics()::checkpointed);
+        if (program.factory().hasLoopCheckpoints()) { // The hub stores no model. The first age counts from now.
+            host.metrics().checkpointedByWorker();
+        } else {
+            run.onDurable(host.metrics()::checkpointed);
+        }
         if (run.repaired() > 0) {
             notice(new Notice("the last " + run.repaired()
                     + " bytes of the run's log were not written to their end, and are cut off"));
@@ -334,13 +345,27 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
     private Consumer<Report> reports(ActorRef<Commands.Run> self) {
         long[] lastForwarded = {System.nanoTime()};
         boolean[] changed = {false};
+        boolean[] hasTraining = {run.resumes()};
+        boolean keepsFailed = isOneRun() && run.holdsNodes();
         PersistentRun stored = run;
         Consumer<Report> watched = watching;
         return report -> {
+            if (report instanceof Report.Checkpointed) {
+                hasTraining[0] = true;
+                host.metrics().checkpointedByWorker();
+                return;
+            }
             if (stored.wasReported(report)) {
                 return;
             }
             watched.accept(report);
+            hasTraining[0] |=
+                    report instanceof Report.RoundClosed && !stored.program().peerToPeer();
+            if (report instanceof Report.Finished end
+                    && (end.lacksCheckpoint() || keepsFailed && hasTraining[0] && end.hasFailed())) {
+                self.tell(new Suspended(end.reason()));
+                return;
+            }
             long now = System.nanoTime();
             boolean full = report instanceof Report.RoundClosed closed && !closed.missed() && !changed[0];
             changed[0] = report instanceof Report.Incident incident
@@ -408,12 +433,17 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
         if (hasEnded) {
             return this;
         }
-        if (!reported && !run.resumes()) {
+        if (!reported && (!run.resumes() || isOneRun() && ended.exitCode == ClusterException.BAD_INPUT)) {
             return reject(ended.exitCode, ended.reason);
         }
-        LOG.warn("run {} cannot go on: {}", name, ended.reason);
         Report.Finished failed = failed(ended.reason);
         watching.accept(failed);
+        return suspend(failed);
+    }
+
+    /** The clients learn of the failure, but the run's log does not. */
+    private Behavior<Commands.Run> suspend(Report.Finished failed) {
+        LOG.warn("run {} cannot go on: {}", name, failed.reason());
         subscribers.deliver(Long.MAX_VALUE, failed);
         hasEnded = true;
         if (deployment != null) {

@@ -1,0 +1,171 @@
+package laconic.app;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import laconic.cluster.member.ClusterMember;
+import laconic.cluster.member.MemberConfig;
+import laconic.cluster.protocol.ClusterException;
+import laconic.cluster.protocol.Control;
+import laconic.node.Report;
+import laconic.process.ModelProcesses;
+import laconic.report.Version;
+import laconic.report.directory.AtomicFile;
+
+/** Runs {@code laconic join} on a machine without the server: hosts workers, leaves in order, and saves what it has if the server is gone. */
+final class JoinedMachine {
+
+    /** The time for a departure. Kubernetes and the shortest notices of spot instances give 30 s. */
+    static final Duration DEPARTURE = Duration.ofSeconds(27);
+
+    /** The member keeps its scripts this much longer than it waits for the server, so that they can still write their model. */
+    private static final Duration RESCUE = Duration.ofMinutes(30);
+
+    /** After this time without a server, the user learns what to do if the server is gone for good. */
+    private static final Duration ADVICE_AFTER = Duration.ofSeconds(30);
+
+    private static final long POLL_MILLIS = 200;
+
+    private final MemberConfig config;
+    private final ClusterProgram workers;
+    private final String name;
+    private final String takeover;
+    private final Consumer<String> notices;
+    private boolean isRescued;
+
+    /** Whether this machine's part has ended without a signal. */
+    private volatile boolean hasEnded;
+
+    /**
+     * @param name the experiment's
+     * @param takeover the command that makes this machine the first
+     */
+    JoinedMachine(MemberConfig config, ClusterProgram workers, String name, String takeover, Consumer<String> notices) {
+        this.config = config;
+        this.workers = workers;
+        this.name = name;
+        this.takeover = takeover;
+        this.notices = notices;
+    }
+
+    /** Hosts workers until the server dismisses this member or is unreachable for too long, or until {@code refusal} gives a sentence. */
+    int run(String server, CompletableFuture<String> refusal) throws Exception {
+        notices.accept(JoinLog.open(config.recovery().workers()));
+        notices.accept("this machine looks for its cluster at " + server);
+        ClusterMember member = ClusterMember.start(config.holdingLonger(RESCUE), Version.text(), workers);
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> leave(member), "laconic-leave"));
+        notices.accept("this machine has joined; the server's machine shows the progress");
+        CompletableFuture<Control.Dismiss> dismissal = member.dismissal();
+        CompletableFuture<Integer> end =
+                CompletableFuture.supplyAsync(member::await, task -> new Thread(task, "laconic-member").start());
+        String serverGone = watch(member, dismissal, end, refusal);
+        if (serverGone != null) {
+            dismissal.complete(new Control.Dismiss(ExitCodes.UNFINISHED, serverGone));
+            rescue();
+        }
+        hasEnded = true;
+        member.leave();
+        int code = end.join();
+        if (dismissal.isDone() && dismissal.join().exitCode() != ExitCodes.DONE) {
+            if (dismissal.join().reason().startsWith(JoinCommand.SERVER_STOPPED)) {
+                advise("if the first machine will not come back");
+            }
+            throw new ClusterException(
+                    dismissal.join().exitCode(), dismissal.join().reason());
+        }
+        if (dismissal.isDone()) {
+            notices.accept("the run has ended; the server's machine has the result");
+        }
+        return code;
+    }
+
+    /** Waits for the end of this machine's part. Returns why it gives up on the server; null for another end. */
+    private String watch(
+            ClusterMember member,
+            CompletableFuture<Control.Dismiss> dismissal,
+            CompletableFuture<?> end,
+            CompletableFuture<String> refusal)
+            throws InterruptedException {
+        Duration timeout = config.recovery().serverTimeout();
+        long served = System.nanoTime();
+        boolean advised = false;
+        while (!end.isDone() && !dismissal.isDone()) {
+            served = member.isReady() ? System.nanoTime() : served;
+            Duration silence = Duration.ofNanos(System.nanoTime() - served);
+            if (refusal.isDone()) {
+                return refusal.join();
+            }
+            if (silence.compareTo(timeout.plusSeconds(1)) > 0) {
+                return "there has been no server for " + timeout.toSeconds() + " s";
+            }
+            if (!advised && silence.compareTo(ADVICE_AFTER) > 0) {
+                notices.accept("the first machine does not answer; this one waits " + timeout.toSeconds()
+                        + " s in all (LACONIC_SERVER_TIMEOUT)."
+                        + " If the first machine is gone for good, Ctrl-C ends the wait");
+            }
+            advised = silence.compareTo(ADVICE_AFTER) > 0;
+            workers.processes()
+                    .map(ModelProcesses::refusalOfReturn)
+                    .ifPresent(
+                            sentence -> dismissal.complete(new Control.Dismiss(ClusterException.BAD_INPUT, sentence)));
+            Thread.sleep(POLL_MILLIS);
+        }
+        return null;
+    }
+
+    /** Writes the newest common model, and says how the run can go on without its server. */
+    private synchronized void rescue() {
+        if (isRescued) {
+            return;
+        }
+        isRescued = true;
+        workers.processes().ifPresent(ModelProcesses::onServerLost);
+        Report.ModelFile model = workers.newestModel();
+        if (model != null) {
+            try {
+                Path file = RunFolder.named(name, Clock.systemUTC()).file("model.safetensors");
+                AtomicFile.write(file, out -> {
+                    for (byte[] chunk : model.content().arrays()) {
+                        out.write(chunk);
+                    }
+                });
+                notices.accept("the newest common model, of round " + model.round() + ", is in " + file);
+            } catch (IOException | RuntimeException e) {
+                notices.accept("the newest common model cannot be written: " + e.getMessage());
+            }
+        }
+        advise("to continue the run without the first machine");
+    }
+
+    private void advise(String when) {
+        if (workers.hasCheckpoint()) {
+            notices.accept(when + ", type this on one of the other machines, with its host and port for ADDRESS:\n  "
+                    + takeover);
+        }
+    }
+
+    /** Handles a signal. Leaving in order lets the other members continue at once. */
+    private void leave(ClusterMember member) {
+        boolean takesPart = !hasEnded && !member.dismissal().isDone();
+        if (takesPart && member.isReady()) {
+            notices.accept("told to leave: sending the last steps, and handing over this machine's part of the server");
+            try {
+                workers.depart()
+                        .orTimeout(DEPARTURE.toSeconds(), TimeUnit.SECONDS)
+                        .join();
+                notices.accept("this machine is leaving, and may be switched off");
+            } catch (CompletionException e) {
+                notices.accept("leaving after " + DEPARTURE.toSeconds() + " s, although the handover is not complete");
+            }
+        } else if (takesPart) {
+            rescue();
+        }
+        member.leave();
+        member.await();
+    }
+}

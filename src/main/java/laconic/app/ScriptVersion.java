@@ -1,0 +1,34 @@
+package laconic.app;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import laconic.experiment.Experiment;
+import laconic.process.Script;
+import laconic.report.directory.AtomicFile;
+
+/** Keeps a hash of a run's script and its modules with the run's state, so that a continued run can say that the script has changed. */
+final class ScriptVersion {
+
+    private ScriptVersion() {}
+
+    /** Stores the script's present hash. Returns a sentence if the run has had another one. */
+    static Optional<String> update(RunFolder folder, Path script) throws IOException {
+        List<SourceFile> sources = SourceFile.withImports(script);
+        if (sources.isEmpty()) {
+            return Optional.empty();
+        }
+        Path states = JoinState.isIn(folder) ? folder.checkpoint() : RunFolder.makePrivate(folder.file(Script.STATES));
+        Path file = states.resolve("script");
+        String now = Experiment.hash(sources.stream().map(SourceFile::digest).collect(Collectors.joining()));
+        String before = Files.exists(file) ? Files.readString(file) : now;
+        AtomicFile.write(file, now);
+        return before.equals(now)
+                ? Optional.empty()
+                : Optional.of("The script has changed since the run was stopped (hash " + before + " then, " + now
+                        + " now).");
+    }
+}
