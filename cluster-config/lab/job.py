@@ -13,6 +13,7 @@ from __future__ import annotations
 import json
 import os
 import re
+import shlex
 import shutil
 import signal
 import subprocess
@@ -59,7 +60,8 @@ class Machine:
 
     def type(self, words: Sequence[str]) -> None:
         variables = {"LACONIC_PYTHON": sys.executable, **os.environ, "OMP_NUM_THREADS": "1", "LACONIC_STATE": str(self.folder / "state")}
-        command = ["ip", "netns", "exec", switch.namespace(self.number), LACONIC, "join", *words]
+        # A shell's background job would ignore Ctrl-C.
+        command = ["ip", "netns", "exec", switch.namespace(self.number), "env", "--default-signal=INT", LACONIC, "join", *words]
         with self._log.open("ab") as log:
             self._printed_before = log.tell()
             self.commands.append(subprocess.Popen(command, cwd=self.folder, env=variables, stdin=subprocess.DEVNULL, stdout=log, stderr=log))
@@ -139,7 +141,9 @@ class Job:
         self.first = self.machines[0]
         self.token = ""
         self._files, self._padding, self._patience = files, padding, patience
-        self._words, self._members = [files[0].name, *words], members or str(machines)
+        self._words = [files[0].name, *words]
+        self.first_words = ["--invite", f"{switch.address(0)}:{PORT}", "--members", members or str(machines), *self._words]
+        self.script = next(file.name for file in files if file.suffix == ".py")
         self._stops: list[float] = []
         self._cleanup = ExitStack()
 
@@ -172,7 +176,7 @@ class Job:
     def finish(self) -> Result:
         for machine in self.machines:
             (machine.folder / witness.PADDING).unlink(missing_ok=True)
-        self.wait("the end of all commands", lambda: not any(machine.is_running for machine in self.machines))
+        self.await_end(self.machines)
         finals = [json.loads(file.read_text()) for machine in self.machines if (file := machine.folder / witness.FINAL).exists()]
         model_files = sorted(self.first.folder.glob("runs/*/model.safetensors"))
         taken = sorted(step for machine in self.machines for step in machine.steps())
@@ -195,6 +199,9 @@ class Job:
     def note_stop(self) -> None:
         self._stops.append(time.monotonic())
 
+    def await_end(self, machines: Sequence[Machine]) -> None:
+        self.wait("the end of the commands", lambda: not any(machine.is_running for machine in machines))
+
     def wait(self, what: str, has_come: Callable[[], object]) -> None:
         taken, deadline = -1, 0.0
         while not has_come():
@@ -208,7 +215,7 @@ class Job:
     def type(self, machine: Machine) -> None:
         """Types a machine's command, and returns when the machine has printed the token or looks for the first machine."""
         if machine is self.first:
-            machine.type(["--invite", f"{switch.address(machine.number)}:{PORT}", "--members", self._members, *self._words])
+            machine.type(self.first_words)
             self.wait("the token", lambda: re.search(r"--token \S+ ", machine.printed()))
             self.token = re.findall(r"--token (\S+)", machine.printed())[0]
         else:
@@ -241,13 +248,47 @@ def kill(*numbers: int) -> Fault:
 
 def sigterm(number: int) -> Fault:
     """Sends SIGTERM to a machine's command, and waits for its end. With the first machine's command, all others end too."""
+    return lambda job: _signal(job, job.machines[number], [job.machines[number].commands[-1].pid], signal.SIGTERM)
+
+
+def ctrl_c(number: int) -> Fault:
+    """As `sigterm`, with the signal that a terminal sends to the command and its scripts."""
+    return lambda job: _signal(job, job.machines[number], switch.processes(switch.namespace(number)), signal.SIGINT)
+
+
+def _signal(job: Job, machine: Machine, processes: Sequence[int], number: int) -> None:
+    job.note_stop()
+    for pid in processes:
+        with suppress(ProcessLookupError):
+            os.kill(pid, number)
+    job.await_end([each for each in job.machines if each is machine or machine is job.first and each.is_connected])
+
+
+def mistake() -> Fault:
+    """Makes all scripts raise an error. When all commands have ended, the script is corrected, which changes its text."""
 
     def inject(job: Job) -> None:
         job.note_stop()
-        machine = job.machines[number]
-        machine.commands[-1].send_signal(signal.SIGTERM)
-        ending = [each for each in job.machines if each is machine or machine is job.first and each.is_connected]
-        job.wait("the end after SIGTERM", lambda: not any(each.is_running for each in ending))
+        for machine in job.machines:
+            (machine.folder / witness.MISTAKE).touch()
+        job.await_end(job.machines)
+        for machine in job.machines:
+            (machine.folder / witness.MISTAKE).unlink()
+            with (machine.folder / job.script).open("a") as script:
+                print("# corrected", file=script)
+
+    return inject
+
+
+def take_over(number: int) -> Fault:
+    """Waits until all machines have given up on the first one. This machine then becomes the first, by the command that it has printed."""
+
+    def inject(job: Job) -> None:
+        job.await_end(job.machines)
+        job.first = job.machines[number]
+        (printed,) = re.findall(r"laconic join (--invite ADDRESS .*)", job.first.printed())
+        job.first_words = shlex.split(printed.replace("ADDRESS", f"{switch.address(number)}:{PORT}"))
+        job.type(job.first)
 
     return inject
 

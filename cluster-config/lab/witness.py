@@ -15,12 +15,17 @@ STEPS, FINAL = "steps.jsonl", "final.json"
 PADDING = "padding"
 """While this file exists, a step lasts as many seconds as the file says."""
 
+MISTAKE = "mistake"
+"""While this file exists, each step raises an error."""
+
 _last = time.monotonic()
 
 
 def step(number: int, epoch: int = 0, rows: Iterable[int] = ()) -> None:
     """Call it once in each step, with the number of earlier steps."""
     global _last
+    if os.path.exists(MISTAKE):
+        raise RuntimeError("a mistake in the script")
     try:
         time.sleep(max(0, _last + float(Path(PADDING).read_text()) - time.monotonic()))
     except FileNotFoundError:

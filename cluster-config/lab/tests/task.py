@@ -4,6 +4,9 @@ import torch
 
 ROWS, BATCH, FEATURES, CLASSES = 4800, 8, 32, 4
 
+GOOD_LOSS = 0.61
+"""L-BFGS on all rows reaches a test loss of 0.599."""
+
 generator = torch.Generator().manual_seed(1)
 inputs = torch.randn(2 * ROWS, FEATURES, generator=generator)
 labels = (inputs[:, :CLASSES] + 0.5 * torch.randn(2 * ROWS, CLASSES, generator=generator)).argmax(1)

@@ -1,5 +1,7 @@
 """Tests the README's job under faults of single machines."""
 
+import re
+import signal
 from pathlib import Path
 
 import task
@@ -7,9 +9,6 @@ from job import Job, again, cut, heal, kill, sigterm, steps
 
 HERE = Path(__file__).parent
 OWN_LOOP = [HERE / "own_loop.py", HERE / "task.py"]
-
-GOOD_LOSS = 0.61
-"""L-BFGS on all of the task's rows reaches a test loss of 0.599."""
 
 
 def test_three_machines_survive_a_kill_a_sigterm_a_cut_and_a_restart_of_the_first(tmp_path):
@@ -22,6 +21,31 @@ def test_three_machines_survive_a_kill_a_sigterm_a_cut_and_a_restart_of_the_firs
     print(result)
     assert result.exit_codes == [0, 0, 0]
     assert result.models == 3 * [result.model_file]
-    assert result.loss < GOOD_LOSS
+    assert result.loss < task.GOOD_LOSS
     assert result.steps_lost == [0, 0, 0]
     assert all(result.rows[19, row] == 1 for row in range(task.ROWS))
+
+
+def test_gossip_survives_a_peer_that_stays_away_one_that_returns_and_a_power_cut(tmp_path):
+    faults = [kill(2), again(2), steps(40), sigterm(1), steps(80), kill(0, 2, 3), again(0, 1, 2, 3), steps(40), kill(3), steps(40)]
+
+    with Job(tmp_path, 4, [HERE / "gossip.conf", *OWN_LOOP], padding=0.05) as job:
+        result = job.run([steps(40), *faults])
+
+    print(result)
+    assert result.exit_codes == [0, 0, 0, -signal.SIGKILL]
+    assert result.models == 3 * [result.model_file]
+    assert result.loss < task.GOOD_LOSS
+    assert "returns to its checkpoint" in job.first.printed()
+    assert "returns to its start" not in job.first.printed(by_all_commands=True)
+
+
+def test_a_worker_of_accelerate_that_returns_is_refused_at_once(tmp_path):
+    with Job(tmp_path, 2, [HERE / "accelerated.py", HERE / "task.py"]) as job:
+        job.inject([again(0, 1), steps(20), sigterm(1), again(1)])
+        job.await_end(job.machines[1:])
+        result = job.finish()
+
+    assert result.exit_codes == [0, 2]
+    assert re.fullmatch(r"laconic: .*worker 1 cannot continue the run in round \d+: .*laconic.sync.*", job.machines[1].printed().splitlines()[-1])
+    assert "It continues" not in job.first.printed()

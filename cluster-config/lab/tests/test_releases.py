@@ -10,11 +10,11 @@ from job import Job
 STORED = Path(__file__).resolve().parents[3] / "src/test/resources/released/1ae2d15/join"
 
 
-def test_a_run_of_1ae2d15_continues(tmp_path):
+def test_a_run_of_1ae2d15_continues_although_its_ranks_have_shifted(tmp_path):
     with Job(tmp_path, 2, [STORED / "train.py"]) as job:
         shutil.copytree(STORED / "runs", job.first.folder / "runs")
         for machine in job.machines:
-            shutil.copytree(STORED / f"state-{machine.number}", machine.folder / "state", copy_function=shutil.copyfile)
+            shutil.copytree(STORED / f"state-{1 - machine.number}", machine.folder / "state", copy_function=shutil.copyfile)
         result = job.run([])
 
     (run,) = (job.first.folder / "runs").iterdir()
