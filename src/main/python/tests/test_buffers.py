@@ -231,3 +231,28 @@ def test_an_ema_that_is_not_named_and_too_large_stays_each_workers_own(finished)
     run = finished(with_limit(220))
     first, second = run.values("ema")
     assert first != second and [each.partition(",")[0] for each in run.warnings] == ["The EMA ema is not averaged"] * 2
+
+
+FROZEN = """
+    model = nn.ParameterDict({"adapter": nn.Parameter(torch.zeros(1)), "base": nn.Parameter(torch.zeros(SIZE), requires_grad=False)})
+    optimizer, other = torch.optim.SGD([model["adapter"]], 1), torch.optim.SGD([model["base"]], 1)
+    with laconic.sync(model, optimizer) as run:
+        for step in run.steps(4):
+            toy.record(base=model["base"][0])
+            CHANGE
+            toy.step(optimizer)
+    toy.record(base=model["base"][0])
+"""
+
+
+@pytest.mark.parametrize(
+    ("size", "change", "said"),
+    [
+        (2, "model['base'].data += 1 + 2 * run.rank", "changes base without an optimizer"),
+        (1, "(model['base'].requires_grad_() * -(1 + 2 * run.rank)).backward(); toy.step(other); model['base'].requires_grad_(False)", "unfrozen"),
+    ],
+)
+def test_a_frozen_parameter_that_changes_is_averaged_after_every_round(finished, size, change, said):
+    run = finished(FROZEN.replace("SIZE", str(size)).replace("CHANGE", change))
+    assert run.values("base") == [[0, 1, 4, 5, 8], [0, 3, 4, 7, 8]]
+    assert [said in each for each in set(run.warnings)] == [True]

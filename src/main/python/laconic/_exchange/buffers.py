@@ -2,7 +2,7 @@
 
 They are not compressed, and a tensor that never changes costs no traffic. Each has one of three rules:
 
-* A parameter that an optimizer moves is averaged after every round.
+* A parameter that changes is averaged after every round, whether an optimizer moves it or the script, as by merging an adapter.
 * Batch norm's statistics and an EMA are averaged when the script gets the common model.
 * Any other buffer is copied from the first worker, as by DistributedDataParallel: a mean of masks or codebooks means nothing.
 """
@@ -96,11 +96,14 @@ class Buffers:
 
     @property
     def trained(self) -> list[str]:
-        """The changed parameters that an optimizer moves."""
+        """The changed parameters, except those of an EMA."""
         return [name for name in self.without(self.changed, self.mirrors) if self._is_trained(self[name])]
 
     def _is_trained(self, tensor: torch.Tensor) -> bool:
-        return isinstance(tensor, torch.nn.Parameter) and tensor.requires_grad and id(tensor) not in self.following
+        if not isinstance(tensor, torch.nn.Parameter):
+            return False
+        has_optimizer = id(tensor) in self.stepped or tensor.requires_grad and id(tensor) not in self.following
+        return has_optimizer or tensor.is_floating_point() and tensor.shape not in self._shapes
 
     @property
     def copied(self) -> list[str]:

@@ -38,12 +38,19 @@ class ScriptChecks:
         """Warns of the tensors that have begun to be trained outside the exchanged vector."""
         before, self._trained = self._trained, [name for name in self._buffers.trained if name in self._buffers.moved]
         new = [name for name in self._trained if name not in before]
-        unfrozen = [name for name in new if name not in self._buffers.outside]
+        inside = [name for name in new if name not in self._buffers.outside]
+        unfrozen = [name for name in inside if id(self._buffers[name]) in self._buffers.stepped]
+        written = [name for name in inside if name not in unfrozen]
         outside = [name for name in new if name in self._buffers.outside]
         if unfrozen:
             self._connection.warn(
                 f"The script has unfrozen {short_list(unfrozen)}. The workers average them after every round, without compression."
                 f" To compress them, freeze them only after {self._interface} has begun."
+            )
+        if written:
+            self._connection.warn(
+                f"The script changes {short_list(written)} without an optimizer. The workers average them after every round, without"
+                " compression."
             )
         if outside:
             self._connection.warn(
