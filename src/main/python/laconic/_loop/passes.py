@@ -7,13 +7,14 @@ a script may shuffle its data there.
 from __future__ import annotations
 
 import threading
-from collections.abc import Generator
+from collections.abc import Generator, Iterator
+from itertools import chain, islice
 from typing import Any
 
 from laconic._channel import group, sigterm
 from laconic._data import generators
 from laconic._data.comparison import DataComparison
-from laconic._data.shard import Block, Shard, Whole, check_unshared, shard_of
+from laconic._data.shard import Address, Block, Shard, Whole, check_unshared, shard_of
 from laconic._loop.checkpoint import Position
 from laconic._loop.loop import Loop
 from laconic.errors import UsageError
@@ -50,7 +51,7 @@ class Passes:
 
     def batches(self, loader: Any) -> Generator[Any, None, None]:
         """This worker's batches of one pass; fewer after a restart within the pass, or if the run ends."""
-        loop, position = self._loop, self._loop.position
+        loop, position, places = self._loop, self._loop.position, self._loop.objects.places
         index = position.passes
         position.passes += 1
         address = loop.sharing.seed, position.epoch, index
@@ -66,28 +67,35 @@ class Passes:
             shard = self.shard(loader)
             count = shard.count()
             self.seed_own(*address)
-            batches = shard.batches(address, done, exactly=rng_states is not None)
+            sources = places.sources(loader)
+            batches = self._remaining(shard, sources, address, done, exactly=rng_states is not None)
+            first: dict[str, Any] | None = None  # the sources' states after this pass's first batch
             if done and rng_states:
                 generators.restore(rng_states)
             while True:
                 due = trains and loop.rounds.due
                 self._loop.recovery.rng_states = generators.states() if due else None
+                places.before_batch = places.states(sources if due else ())
                 batch = self.next(batches)
                 if batch is END:
                     break
+                if first is None:
+                    first = places.begin(sources)
+                elif due or done == 1:
+                    places.compare(first)
                 if not done:  # A loader draws a seed for new processes, but none for persistent ones.
                     self.seed_own(*address, "begun")
                 self._loop.recovery.before_batch()
                 if due:
                     loop.rounds.exchange()
-                self._loop.recovery.rng_states = None
+                self._loop.recovery.rng_states, places.before_batch = None, {}
                 # An epoch keeps its first batch, because the script may divide by their number.
                 if due and done and self._catch_up(index):
                     done = self._resumed(index)[0]
                     if done is None or loop.ended:
                         return
                     position.batches[index] = done
-                    batches = shard.batches(address, done)
+                    batches, first = self._remaining(shard, sources, address, done), None
                     continue
                 if loop.ended:
                     return
@@ -107,11 +115,16 @@ class Passes:
                     )
                 )
         finally:
-            self._loop.recovery.rng_states = None
+            self._loop.recovery.rng_states, places.before_batch = None, {}
             self.open -= trains
             position.batches.pop(index, None)
             if trains and not self.open:
                 self.seed_common(*address, "after")
+
+    def _remaining(self, shard: Shard, sources: list[str], address: Address, done: int, exactly: bool = False) -> Iterator[Any]:
+        """A pass's batches after those that are done."""
+        has_place = not self._loop.objects.places.known.isdisjoint(sources)
+        return _from_own_place(shard, address, done) if has_place else shard.batches(address, done, exactly)
 
     def _catch_up(self, index: int) -> bool:
         """Whether this worker had missed rounds, and now has a later position as its target. A pass within a pass goes on."""
@@ -195,6 +208,16 @@ class Passes:
             end,
         ]
         loop.connection.tell({"understood": "; ".join(filter(None, parts))})
+
+
+def _from_own_place(shard: Shard, address: Address, done: int) -> Iterator[Any]:
+    count, batches = shard.count(), shard.batches(address)
+    first = list(islice(batches, 1))
+    if not first and not done:  # The source has restored the end of the previous pass.
+        batches = shard.batches(address)
+    for at, batch in enumerate(chain(first, batches), done):  # A source may reset its place only when it is read to the end.
+        if not count or at < count:
+            yield batch
 
 
 def _batches(shard: Shard) -> str:

@@ -75,7 +75,8 @@ class Recovery:
             "unsent": self._rounds.unsent,
             "position": asdict(self._position),
             "surplus": self._rounds.level.surplus,
-            "states": checkpoint.states_of(self._objects.all),
+            "states": {**checkpoint.states_of(self._objects.all), **self._objects.places.before_batch},
+            "places": sorted(self._objects.places.known),
             "groups": self._objects.groups(),
             "buffers": buffers.values(buffers.without(buffers.changed, self._mirrors_in_states())),
             "copies": self._copies.saved(self._objects.optimizers) if self._copies else None,
@@ -312,6 +313,7 @@ class Recovery:
         self.target = target = checkpoint.position_of(saved)
         self._position.step, self._position.verdicts = target.step, target.verdicts
         self._rounds.level.surplus = saved.get("surplus", 0)
+        self._objects.places.restore(saved.get("places", ()))
         self._buffers.restore(saved.get("buffers", {}))
         self.reload_states(search=False)
         self._buffer_rounds.publish(self._connection.round, "meeting" if saved.get("averaging") else "round", {})

@@ -9,6 +9,7 @@ from typing import Any
 import torch
 from torch.optim import Optimizer
 
+from laconic._data.places import Places
 from laconic._loop import checkpoint, optimizers
 
 SEARCHES_MAX = 20
@@ -18,6 +19,7 @@ SEARCHES_MAX = 20
 class SavedObjects:
     def __init__(self, state: Mapping[str, Any] | None) -> None:
         self.named = checkpoint.check(state)  # the script's argument `state`
+        self.places = Places(self.named)
         self.schedulers: list[Any] = []
         self.tensors: list[torch.Tensor] = []  # the model's parameters, and those of `outside`
         self.outside: dict[str, torch.Tensor] = {}  # what an optimizer holds besides the model, by the name of its variable
