@@ -171,3 +171,32 @@ def test_all_end_with_one_best_model_if_one_worker_alone_stops_early(new_run, ra
     run.finish()
     assert len(run.values("loss")[rank]) == 4 < len(run.values("loss")[1 - rank]) < 12
     assert run.values("final") == [[lists(run.model)]] * 2 and not run.warnings
+
+
+STREAM = """
+    from transformers import Trainer, TrainingArguments
+    class Rows(torch.utils.data.IterableDataset):
+        def __iter__(self):
+            return ({"labels": torch.tensor([row] + [LABEL] * 3)} for row in range(8))
+    class Model(nn.Linear):
+        def forward(self, labels, **_):
+            toy.record(row=labels[0, 0])
+            return {"loss": (self.weight - labels[0, 0]).square().sum()}
+    arguments = TrainingArguments(
+        f"out-{toy.rank()}", max_steps=24, per_device_train_batch_size=1, average_tokens_across_devices=True, optim="sgd",
+        max_grad_norm=0, save_strategy="no", use_cpu=True
+    )
+    laconic.prepare(Trainer(Model(1, 1), arguments, train_dataset=Rows())).train()
+"""
+
+
+@pytest.mark.parametrize("rounds", [3, 4])
+def test_hugging_face_continues_a_stream_in_a_later_pass(new_run, rounds):
+    """After four rounds the second pass is just over."""
+    run = new_run(STREAM.replace("LABEL", "0")).start().train(rounds).resume().train().finish()
+    assert run.values("row") == [[0, 2, 4, 6] * 6, [1, 3, 5, 7] * 6] and not run.warnings
+
+
+def test_hugging_face_warns_if_one_worker_has_far_more_target_tokens(finished):
+    run = finished(STREAM.replace("LABEL", "-100 * (row % 2)"))
+    assert {each.partition(". ")[0] for each in run.warnings} == {"A step has 1 target tokens in one worker and 4 in another"}

@@ -17,6 +17,7 @@ from laconic._data.shard import length
 from laconic._exchange.model_file import unwrapped
 from laconic._loop.script_model import SHARDED
 from laconic._trainers.best_checkpoint import BestCheckpoint
+from laconic._trainers.target_counts import TargetCounts
 from laconic._trainers.trainer_loop import Method, TrainerLoop, override, rows_of, weights_of, wrap
 from laconic.errors import UsageError
 
@@ -28,7 +29,9 @@ class HuggingFaceLoop(TrainerLoop):
         super().__init__(trainer)
         self._loss: torch.Tensor | None = None
         self._epoch = self._steps_per_epoch = self._first_step = 0
+        self._epoch_began = 0  # the step; only a stream's epochs need it
         self._tokens = 0  # the trainer's count after the last step
+        self._targets = TargetCounts()
         events = {
             "on_train_begin": self._on_train_begin,
             "on_epoch_end": self._on_epoch_end,
@@ -58,7 +61,7 @@ class HuggingFaceLoop(TrainerLoop):
 
     def trainer_state(self) -> dict[str, Any]:
         callbacks = {type(each).__name__: each.state()["attributes"] for each in self._stateful_callbacks()}
-        return {"state": dataclasses.asdict(self.trainer.state), "callbacks": callbacks}
+        return {"state": dataclasses.asdict(self.trainer.state), "callbacks": callbacks, "stream": [self._epoch, self._epoch_began]}
 
     def _stateful_callbacks(self) -> list[Any]:
         kind = import_module("transformers.trainer_callback").ExportableState
@@ -66,10 +69,19 @@ class HuggingFaceLoop(TrainerLoop):
 
     def first_batch(self) -> tuple[int, int] | None:
         state = self.trainer.state
-        # A stream has no epochs that could be counted.
-        done = state.global_step % (self._steps_per_epoch or state.max_steps) if self.restored else 0
+        in_epoch = state.global_step % self._steps_per_epoch if self._steps_per_epoch else state.global_step - self._epoch_began
+        done = in_epoch if self.restored else 0
         accumulation = self.trainer.args.gradient_accumulation_steps
         return (self._epoch, done * accumulation) if state.global_step < state.max_steps else None
+
+    def skip_epoch(self) -> bool:
+        if self._steps_per_epoch:
+            return False
+        self._next_epoch()
+        return True
+
+    def _next_epoch(self) -> None:
+        self._epoch, self._epoch_began, self.restored = self._epoch + 1, self.trainer.state.global_step, None
 
     def stops_early(self) -> bool:
         state = self.trainer.state
@@ -124,20 +136,24 @@ class HuggingFaceLoop(TrainerLoop):
         saved = self.restored["callbacks"] if self.restored else {}
         for callback in self._stateful_callbacks():
             vars(callback).update(saved.get(type(callback).__name__, {}))
-        self._epoch = state.global_step // self._steps_per_epoch if self._steps_per_epoch else 0
+        if self._steps_per_epoch:
+            self._epoch = state.global_step // self._steps_per_epoch
+        elif self.restored:
+            self._epoch, self._epoch_began = self.restored.get("stream", (0, 0))
         self.loop.status.steps = state.max_steps
         if hasattr(self.trainer, "_buffered_inputs"):  # TRL's GRPO and RLOO count the batches, to know when to generate.
             self.trainer._step = (self.first_batch() or (0, 0))[1]
         self._first_step, self._tokens = state.global_step, state.num_input_tokens_seen
 
     def _on_epoch_end(self) -> None:
-        self._epoch += 1
-        self.restored = None
+        self._next_epoch()
         self.trainer.control.should_training_stop |= self.should_stop
 
     def _training_step(self, step: Method, model: Any, inputs: Any, *more: Any, **named: Any) -> Any:
         tokens = {"tokens": inputs["input_ids"].numel()} if "input_ids" in inputs else {}
         self.loop.logged.add({"samples": rows_of(inputs), **tokens})
+        if getattr(self.trainer.args, "average_tokens_across_devices", False):
+            self._targets.add(more[0] if more else named.get("num_items_in_batch"))
         loss = step(model, inputs, *more, **named)
         self._loss = loss if self._loss is None else self._loss + loss  # It is already divided by the accumulation.
         return loss
@@ -167,7 +183,10 @@ class HuggingFaceLoop(TrainerLoop):
         """Each worker counts its own tokens and operations once for each worker. So the mean of the counts is the true total."""
         state = self.trainer.state
         self.trainer.store_flos()
-        tokens, operations = zip(*self.meeting_at("counts", [state.num_input_tokens_seen, state.total_flos]))
+        counts = self.meeting_at("counts", [state.num_input_tokens_seen, state.total_flos, self._targets.mean()])
+        tokens, operations, *targets = zip(*counts)  # A worker of an earlier release sends no targets.
+        if targets and (warning := self._targets.warning(targets[0])):
+            self.loop.warn(warning)
         self._tokens = state.num_input_tokens_seen = sum(tokens) // len(tokens)
         state.total_flos = sum(operations) / len(operations)
 

@@ -61,6 +61,10 @@ class TrainerLoop:
         """The present epoch, and how many of its batches are done; None while the trainer is in no epoch."""
         raise NotImplementedError
 
+    def skip_epoch(self) -> bool:
+        """A restart has found all batches of its epoch done. Returns whether `first_batch` is now of the next epoch."""
+        return False
+
     def stops_early(self) -> bool:
         """Whether a callback has ended the training."""
         raise NotImplementedError
@@ -141,8 +145,12 @@ class TrainerLoop:
             shard = self.passes.shard(loader)
             self.passes.seed_own(loop.sharing.seed, epoch, turn, done)
             items = shard.batches((loop.sharing.seed, epoch, turn), 0 if turn else done % (shard.count() or done + 1))
-            while (batch := self.passes.next(items)) is not END:
+            batch = self.passes.next(items)
+            if batch is END and done and self.skip_epoch():  # An empty epoch would stop the trainer.
+                yield from batches()
+            while batch is not END:
                 yield batch
+                batch = self.passes.next(items)
 
         return SizedIterable(loader, batches, lambda: self.passes.shard(loader).count())
 
