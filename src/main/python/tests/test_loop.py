@@ -198,3 +198,15 @@ def test_other_changes_after_the_last_step_are_training(finished, parts):
     shrink = "shrink = lambda factor=0.9: [p.data.mul_(factor) for p in model.parameters()]\n"
     run = finished(shrink + script(**parts), delay=1, fragments=3)
     assert [final["1.bias"] for (final,) in run.values("final")] == [run.model["1.bias"].tolist()] * 2 and not run.warnings
+
+
+def test_a_compiled_step_is_counted_and_is_not_compiled_again_in_each_round(finished):
+    compiled = """
+        if hasattr(torch, "compiler") and torch.__version__ >= "2.3":  # An earlier one hides the step.
+            graphs = []
+            toy.step = torch.compile(toy.step, backend=lambda graph, _: (graphs.append(graph), graph)[1])
+    """
+    plain, run = finished(script(epochs=4)), finished(script(compiled, "toy.record(graphs=len(vars().get('graphs', ())))", epochs=4))
+    assert run.codes == {0: 0, 1: 0} and len(run.rounds) == len(plain.rounds)
+    assert run.model["1.bias"] == pytest.approx(plain.model["1.bias"], abs=1e-6)
+    assert [len(set(each)) for each in run.values("graphs")] == [1, 1]

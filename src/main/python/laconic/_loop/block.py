@@ -62,10 +62,10 @@ class Block:
         """Exchanges now. Afterwards the model is the common one, as validation needs it. All workers must call this."""
 
     def __enter__(self) -> Block:  # noqa: PYI034 (Python 3.9 has no Self)
-        from torch.optim.optimizer import register_optimizer_step_post_hook, register_optimizer_step_pre_hook
+        from laconic._loop.optimizers import hook_steps
 
         # Hooks on the optimizer itself would go into its copies and pickles.
-        self._hooks = [register_optimizer_step_pre_hook(self._pre_hook), register_optimizer_step_post_hook(self._post_hook)]
+        self._hooks = hook_steps(self._pre_hook, self._post_hook)
         return self
 
     def __exit__(self, kind: type[BaseException] | None, error: BaseException | None, traceback: TracebackType | None) -> bool:

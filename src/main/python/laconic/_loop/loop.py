@@ -13,7 +13,6 @@ from typing import Any, Callable, NoReturn
 
 import torch
 from torch.optim import Optimizer
-from torch.optim.optimizer import register_optimizer_step_post_hook, register_optimizer_step_pre_hook
 
 from laconic import _device
 from laconic._channel import group, side_channel, sigterm
@@ -167,7 +166,7 @@ class Loop:
         self._start = StartComparison(connection, peers, buffers)
         self._checks = ScriptChecks(connection, self.objects, buffers, self.interface)
         self._merge_check, self.step_check = MergeCheck(self.trained), StepCheck(self.trained)
-        self._hooks = [register_optimizer_step_pre_hook(self._before_optimizer), register_optimizer_step_post_hook(self._after_optimizer)]
+        self._hooks = optimizers.hook_steps(self._before_optimizer, self._after_optimizer)
         connection.handlers = {
             "widen": lambda _: self._ranges.widen(),
             "start": lambda _: self._ranges.send(),

@@ -5,11 +5,12 @@ from __future__ import annotations
 import gc
 from collections.abc import Iterable, Iterator, Mapping
 from types import FrameType
-from typing import Any
+from typing import Any, Callable
 
 import torch
 from torch.optim import Optimizer
 from torch.optim.lr_scheduler import LRScheduler, ReduceLROnPlateau
+from torch.optim.optimizer import register_optimizer_step_post_hook, register_optimizer_step_pre_hook
 
 
 def unwrapped(optimizer: Any) -> Any:
@@ -97,3 +98,9 @@ def variables(frame: FrameType | None, state: Mapping[str, Any]) -> Iterator[tup
                 if name == "self":
                     yield from [(f"self.{key}", each) for key, each in getattr(value, "__dict__", {}).items()]
         frame = frame.f_back
+
+
+def hook_steps(before: Callable[..., None], after: Callable[..., None]) -> list[Any]:
+    """Has these functions called around each step of any optimizer, outside of what `torch.compile` traces. Returns the hooks' handles."""
+    untraced = getattr(getattr(torch, "compiler", None), "disable", lambda function: function)  # since PyTorch 2.1
+    return [register_optimizer_step_pre_hook(untraced(before)), register_optimizer_step_post_hook(untraced(after))]
