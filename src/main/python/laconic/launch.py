@@ -20,12 +20,17 @@ from laconic._loop import source
 
 RANKS = {"RANK": "LACONIC_RANK", "WORLD_SIZE": "LACONIC_WORKERS", "LOCAL_RANK": "LACONIC_LOCAL_RANK"}
 
+OF_LAUNCHERS = "PMI_", "OMPI_", "MV2_", "MPI_LOCAL", "SLURM_NTASKS"
+"""With these variables of srun or mpirun, Accelerate and Lightning would look for a process group of all machines."""
+
 
 def main() -> None:
     del sys.argv[0]
     script = sys.argv[0]
     sys.path[0] = os.path.dirname(os.path.realpath(script))
     sigterm.postpone()
+    for name in [name for name in os.environ if name.startswith(OF_LAUNCHERS)]:
+        del os.environ[name]
     group.start()
     if group.current.size == 1:
         _set_ranks(script)

@@ -18,6 +18,14 @@ def test_only_scripts_with_steps_get_the_variables_of_torchrun(finished, interfa
     assert [own[0] for own in finished(script(seen, interface=interface, epochs=1)).values("seen")] == expected
 
 
+def test_a_script_does_not_see_the_ranks_of_slurm_or_mpi(tmp_path):
+    (tmp_path / "train.py").write_text("import os\nprint(*[name for name in os.environ if os.environ[name] == '77'])")
+    given = {"LACONIC_SEED": "7", "LACONIC_RANK": "0", "LACONIC_LOCAL_RANK": "0", "LACONIC_WORKERS": "1", "PYTHONPATH": PACKAGE}
+    launcher = dict.fromkeys(["PMI_SIZE", "OMPI_COMM_WORLD_SIZE", "MV2_COMM_WORLD_SIZE", "SLURM_NTASKS", "SLURM_JOB_ID"], "77")
+    command = [sys.executable, "-c", "from laconic.launch import main; main()", str(tmp_path / "train.py")]
+    assert subprocess.check_output(command, env={**os.environ, **given, **launcher}, text=True, timeout=TIMEOUT) == "SLURM_JOB_ID\n"
+
+
 def test_a_script_without_a_seed_draws_the_same_in_all_workers(finished):
     draw = "import random, numpy\ntoy.record(drawn=[random.random(), numpy.random.rand(), torch.rand(1)])"
     text = draw + "\n" + script(epochs=1)
