@@ -120,6 +120,13 @@ def test_after_break_the_model_and_its_ema_are_common(finished):
     assert first == second and first[0][0] == run.model["bias"].tolist() != first[0][1]
 
 
+@pytest.mark.parametrize("head", ["for rows in itertools.islice(loader, 6):", "for _, rows in zip(range(6), loader):"])
+def test_after_a_shortened_pass_the_model_is_common(finished, head):
+    run = finished(script("import itertools", epoch="record(seen=model.bias)").replace("for rows in loader:", head), local_steps=4)
+    first, second = records(run.folder, "seen")
+    assert first == second and first[1] == run.model["bias"].tolist()
+
+
 def test_a_split_applies_to_the_training_and_the_evaluation_has_all_rows(finished):
     run = finished(script(step="record(loss=accelerator.gather(loss.repeat(3)))", epoch=EVALUATION), split="contiguous")
     assert [sorted(set(flat(each))) for each in records(run.folder, "trained")] == [list(range(27)), list(range(27, 54))]

@@ -202,11 +202,13 @@ class Loaders:
 def _is_raising(frame: FrameType | None) -> bool:
     """Whether an error may have left the script's loop. A meeting would then hide that error.
 
-    A closing generator is not told why. So this checks whether the script's instruction is a `break`, `return` or assignment.
+    A closing generator is not told why. So this checks whether the script's instruction is a `break`, `return` or assignment, or the
+    loop's own, in which `islice` or `zip` ends.
     """
-    while frame and (frame.f_globals.get("__name__", "").startswith("laconic.") or "site-packages" in frame.f_code.co_filename):
+    while frame and (frame.f_globals.get("__name__", "").startswith("laconic.") or "-packages" in frame.f_code.co_filename):
         frame = frame.f_back
-    return not frame or not dis.opname[frame.f_code.co_code[frame.f_lasti]].startswith(("POP_", "RETURN_", "STORE_", "DELETE_"))
+    ends = "POP_", "RETURN_", "STORE_", "DELETE_", "FOR_ITER", "END_FOR"
+    return not frame or not dis.opname[frame.f_code.co_code[frame.f_lasti]].startswith(ends)
 
 
 def _of_evaluation(split: str) -> str:
