@@ -200,3 +200,15 @@ def test_hugging_face_continues_a_stream_in_a_later_pass(new_run, rounds):
 def test_hugging_face_warns_if_one_worker_has_far_more_target_tokens(finished):
     run = finished(STREAM.replace("LABEL", "-100 * (row % 2)"))
     assert {each.partition(". ")[0] for each in run.warnings} == {"A step has 1 target tokens in one worker and 4 in another"}
+
+
+def test_hugging_face_takes_an_epochs_short_last_step_after_a_restart(new_run):
+    text = STREAM.replace("LABEL", "0").replace("max_steps=24", "num_train_epochs=2, gradient_accumulation_steps=2")
+    text = text.replace("Rows())).train()", "[{'labels': torch.tensor([row])} for row in range(18)])).train()")
+    calm, run = new_run(text).start().train().finish(), new_run(text).start().train(1).resume().train().finish()
+    assert [len(each) for each in run.values("row")] == [18, 18] and lists(run.model) == lists(calm.model)
+
+
+def test_lightning_obeys_the_experiments_stop_before_its_min_steps(new_run):
+    run = new_run(lightning().replace("max_epochs=3", "max_epochs=-1, min_steps=100")).start().train(3).finish()
+    assert run.codes == {0: 0, 1: 0}

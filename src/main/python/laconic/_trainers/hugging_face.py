@@ -80,6 +80,11 @@ class HuggingFaceLoop(TrainerLoop):
         self._next_epoch()
         return True
 
+    def length_of_epoch(self, batches: int | None) -> int | None:
+        """Up to transformers 5.0, an epoch's last accumulation ends by a count of the batches since the restart."""
+        first = self.first_batch() if self._first_step else None
+        return batches - first[1] if batches and first else batches
+
     def _next_epoch(self) -> None:
         self._epoch, self._epoch_began, self.restored = self._epoch + 1, self.trainer.state.global_step, None
 

@@ -83,6 +83,11 @@ class LightningLoop(TrainerLoop):
     def stops_early(self) -> bool:
         return bool(self.trainer.should_stop and self.trainer.fit_loop._can_stop_early)
 
+    def _pass_stop_on(self) -> None:
+        """With a minimum of steps or epochs, Lightning would ignore the run's stop, and go on with empty epochs for ever."""
+        if self.should_stop:
+            self.trainer.should_stop, self.trainer.fit_loop.min_epochs, self._epoch_loop.min_steps = True, None, None
+
     def _fit(self, fit: Method, model: Any, *data: Any, ckpt_path: Any = None, **named: Any) -> None:
         trainer = self.trainer
         trainer.strategy.connect(model)
@@ -108,7 +113,7 @@ class LightningLoop(TrainerLoop):
             if self.restored:
                 self._restore(self.restored)
             self.finish_restore()
-            self.trainer.should_stop |= self.should_stop
+            self._pass_stop_on()
             self.trainer.fit_loop.setup_data()
             steps = self.trainer.estimated_stepping_batches
             self.loop.status.steps = steps if 0 < steps < float("inf") else None
@@ -159,7 +164,7 @@ class LightningLoop(TrainerLoop):
             self._averaged_at = -1  # The statistics have changed, also without a step.
         if any(map(self._may_save, trainer.checkpoint_callbacks)):
             self.average()
-        trainer.should_stop |= self.should_stop
+        self._pass_stop_on()
 
     def _may_save(self, checkpoint: Any) -> bool:
         """Whether the callback may save now. Its decision can depend on this worker's loss, but all workers must average together."""
@@ -178,7 +183,7 @@ class LightningLoop(TrainerLoop):
         outputs = self.with_common_model(run)
         if self.training:
             self.report_validation(self.trainer.callback_metrics.get("val_loss"))
-            self.trainer.should_stop |= self.should_stop
+            self._pass_stop_on()
         return outputs
 
     def _on_run_end(self, end: Method) -> None:

@@ -65,6 +65,10 @@ class TrainerLoop:
         """A restart has found all batches of its epoch done. Returns whether `first_batch` is now of the next epoch."""
         return False
 
+    def length_of_epoch(self, batches: int | None) -> int | None:
+        """The length that the trainer gets for a loader of which this worker has so many batches."""
+        return batches
+
     def stops_early(self) -> bool:
         """Whether a callback has ended the training."""
         raise NotImplementedError
@@ -152,7 +156,7 @@ class TrainerLoop:
                 yield batch
                 batch = self.passes.next(items)
 
-        return SizedIterable(loader, batches, lambda: self.passes.shard(loader).count())
+        return SizedIterable(loader, batches, lambda: self.length_of_epoch(self.passes.shard(loader).count()))
 
     def before_step(self) -> None:
         self.loop.rounds.before_step()
