@@ -241,7 +241,9 @@ class FrameCodecTest {
                                 .filter(kind -> !kind.isInterface())
                                 .collect(Collectors.toSet()));
         assertThat(reports().stream().map(Object::getClass).collect(Collectors.toSet()))
-                .isEqualTo(Arrays.stream(Report.class.getPermittedSubclasses()).collect(Collectors.toSet()));
+                .isEqualTo(Arrays.stream(Report.class.getPermittedSubclasses())
+                        .filter(kind -> kind != Report.Checkpointed.class) // It stays in the server's process.
+                        .collect(Collectors.toSet()));
     }
 
     @Test
