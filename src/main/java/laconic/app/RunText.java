@@ -32,7 +32,7 @@ final class RunText {
     private final PrintWriter out;
     private final PrintWriter err;
     private final Set<String> shown = new HashSet<>();
-    private final Set<String> devices = new HashSet<>();
+    private final Set<String> told = new HashSet<>();
     private boolean understood;
     private String timeRemark = "";
 
@@ -85,11 +85,11 @@ final class RunText {
         if (script.kind() == Report.Script.Kind.OUTPUT && script.worker() == 0) {
             lines.print(script.text());
         } else if (script.namesDevices() || script.namesArrival()) {
-            if (devices.add(script.text())) { // A worker that returns reports the devices again.
+            if (told.add(script.text())) { // A worker that returns reports the devices again.
                 lines.println("  " + script.text());
             }
         } else if (script.namesPace()) {
-            if (shown.add(script.text().split(":")[0])) { // A restarted server repeats the report.
+            if (told.add(script.text().split(":")[0])) { // A restarted server repeats the report.
                 lines.println("  " + script.text());
             }
         } else if (script.kind() == Report.Script.Kind.UNDERSTOOD && !understood) {
@@ -204,13 +204,13 @@ final class RunText {
     }
 
     private void warn(Recorder recorder) {
-        recorder.unprintedWarnings().stream()
-                .filter(each -> !shown.contains(each.text()))
-                .forEach(each -> err.println("warning: " + each.text()));
         if (!shown.isEmpty()) {
             err.println(shown.size() + (shown.size() == 1 ? " warning" : " warnings")
                     + " during the run: see above, or " + folder.file("summary.json"));
         }
+        recorder.unprintedWarnings().stream()
+                .filter(each -> !shown.contains(each.text()))
+                .forEach(each -> err.println("warning: " + each.text()));
         err.flush();
     }
 }

@@ -28,6 +28,9 @@ public record Setbacks(List<String> suffered, OptionalDouble rowsTrained) {
             Pattern.compile(Report.Script.RUN_RETURNS + "(?:\\w+ checkpoint of round (\\d+)|its start)");
     private static final int NAMED_MAX = 10;
 
+    /** A loop's first steps may be missing from its measurements. */
+    private static final int UNRECORDED_MAX = 20;
+
     /**
      * @param warnings of the whole run
      * @param missed for each training loop that was lost, the rounds without it
@@ -73,13 +76,13 @@ public record Setbacks(List<String> suffered, OptionalDouble rowsTrained) {
 
     /**
      * The workers' steps, as a share of those that all would have taken without an absence. Empty without measured steps. The steps of a
-     * killed worker's last seconds are missing, so the share has two decimals.
+     * killed worker's last seconds are missing, so the share has two decimals. Also empty if the run's first steps are in another
+     * directory, as after {@code --continue}.
      */
     static OptionalDouble rowsTrained(LoopProgress progress, int workers) {
         DoubleSummaryStatistics steps = progress.byWorker().values().stream()
                 .mapToDouble(lines -> lines.stream()
-                        .mapToDouble(
-                                line -> line.get(Field.WINDOW_S) * line.get(Field.TRAIN_SHARE) / line.get(Field.STEP_S))
+                        .mapToDouble(Setbacks::steps)
                         .filter(Double::isFinite)
                         .sum())
                 .summaryStatistics();
@@ -87,7 +90,12 @@ public record Setbacks(List<String> suffered, OptionalDouble rowsTrained) {
                 .mapToDouble(line -> line.get(Field.STEP))
                 .filter(Double::isFinite)
                 .reduce(steps.getMax(), Math::max);
-        return steps.getMax() > 0
+        double unrecorded = progress.byWorker().values().stream()
+                .mapToDouble(lines -> lines.get(0).get(Field.STEP) - steps(lines.get(0)))
+                .filter(Double::isFinite)
+                .min()
+                .orElse(0);
+        return steps.getMax() > 0 && unrecorded <= UNRECORDED_MAX
                 ? OptionalDouble.of(Math.round(100 * steps.getSum() / (workers * reached)) / 100.0)
                 : OptionalDouble.empty();
     }
@@ -100,5 +108,9 @@ public record Setbacks(List<String> suffered, OptionalDouble rowsTrained) {
                         Locale.ROOT,
                         "about %.0f %% of the rows up to the last step were trained",
                         100 * rowsTrained.getAsDouble());
+    }
+
+    private static double steps(LoopProgress.Line line) {
+        return line.get(Field.WINDOW_S) * line.get(Field.TRAIN_SHARE) / line.get(Field.STEP_S);
     }
 }

@@ -71,4 +71,13 @@ class SetbacksTest {
                 line(2, 5, 0.8, 0.1)));
         assertThat(Setbacks.rowsTrained(progress, 4)).hasValue(0.6);
     }
+
+    @Test
+    void noShareIsStatedIfTheFirstStepsAreInAnotherDirectory() {
+        LoopProgress.Line fifty = line(0, 5, 1, 0.1);
+        assertThat(Setbacks.rowsTrained(new LoopProgress(List.of(fifty.set(Field.STEP, 50))), 2))
+                .hasValue(0.5);
+        assertThat(Setbacks.rowsTrained(new LoopProgress(List.of(fifty.set(Field.STEP, 550))), 2))
+                .isEmpty();
+    }
 }
