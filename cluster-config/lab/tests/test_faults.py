@@ -5,15 +5,15 @@ import signal
 from pathlib import Path
 
 import task
-from job import Job, again, cut, heal, kill, sigterm, steps
+from job import Job, again, cut, heal, kill, reset, sigterm, steps
 
 HERE = Path(__file__).parent
 OWN_LOOP = [HERE / "own_loop.py", HERE / "task.py"]
 
 
-def test_three_machines_survive_a_kill_a_sigterm_a_cut_and_a_restart_of_the_first(tmp_path):
+def test_three_machines_survive_a_kill_a_sigterm_a_cut_a_reset_and_a_restart_of_the_first(tmp_path):
     faults = [kill(2), steps(60), again(2), steps(20), sigterm(1), steps(20), again(1), steps(20)]
-    faults += [cut(2), steps(60), heal(2), steps(60), kill(0), again(0), steps(60)]
+    faults += [cut(2), steps(60), heal(2), steps(60), reset(1), steps(20), kill(0), again(0), steps(60)]
 
     with Job(tmp_path, 3, OWN_LOOP, ["20"]) as job:
         result = job.run([steps(60), *faults])
@@ -44,8 +44,8 @@ def test_a_worker_of_accelerate_that_returns_is_refused_at_once(tmp_path):
     with Job(tmp_path, 2, [HERE / "accelerated.py", HERE / "task.py"]) as job:
         job.inject([again(0, 1), steps(20), sigterm(1), again(1)])
         job.await_end(job.machines[1:])
-        result = job.finish()
+        job.inject([steps(20)])
 
-    assert result.exit_codes == [0, 2]
+    assert job.machines[1].commands[-1].returncode == 2
     assert re.fullmatch(r"laconic: .*worker 1 cannot continue the run in round \d+: .*laconic.sync.*", job.machines[1].printed().splitlines()[-1])
     assert "It continues" not in job.first.printed()

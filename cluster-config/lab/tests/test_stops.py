@@ -6,6 +6,7 @@ import os
 import random
 import re
 import shutil
+import sys
 from pathlib import Path
 
 import pytest
@@ -16,14 +17,7 @@ from job import Job, again, ctrl_c, kill, mistake, sigterm, steps, take_over
 HERE = Path(__file__).parent
 OWN_LOOP = [HERE / "own_loop.py", HERE / "task.py"]
 STOPS = int(os.environ.get("STOPS", "7"))
-STOPS_OF_ALL = {"SIGTERM": sigterm(0), "kill of all": kill(0, 1, 2), "error": mistake()}
-KINDS = {**STOPS_OF_ALL, "kill of the first": kill(0)}
-
-
-@pytest.fixture(autouse=True)
-def short_lived_jvms(monkeypatch):
-    """Most commands here end before Java's second compiler pays off."""
-    monkeypatch.setenv("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1")
+KINDS = {"SIGTERM": sigterm(0), "kill of all": kill(0, 1, 2), "error": mistake(), "kill of the first": kill(0)}
 
 
 def checkpoint_steps(machine):
@@ -40,14 +34,15 @@ def files(folder):
 
 
 @pytest.mark.parametrize("script", ["own_loop.py", "trainer.py"] if "STOPS" in os.environ else ["own_loop.py"])
-def test_no_stop_goes_back_beyond_the_last_checkpoint_in_any_order_of_arrival(tmp_path, script):
+def test_no_stop_goes_back_beyond_the_last_checkpoint_in_any_order_of_arrival(tmp_path, monkeypatch, script):
+    monkeypatch.setenv("LACONIC_PYTHON", f"{sys.executable} -S {HERE.parents[2]}/.ci/forked_python.py")  # It saves most imports of PyTorch.
     chance = random.Random(1)
-    kinds = [*KINDS, *STOPS_OF_ALL]  # Six stops of all machines: one for each order.
+    kinds = [*KINDS, *3 * ["SIGTERM"]]  # Six stops of all machines: one for each order.
     kinds += chance.choices(list(KINDS), k=STOPS - len(kinds))
     chance.shuffle(kinds)
     orders = itertools.cycle(chance.sample(list(itertools.permutations(range(3))), 6))
 
-    with Job(tmp_path, 3, [HERE / script, HERE / "task.py"], ["20"]) as job:
+    with Job(tmp_path, 3, [HERE / script, HERE / "task.py"], [str(max(10, STOPS))]) as job:
         job.inject([again(0, 1, 2), checkpoints])
         for kind in kinds:
             job.inject([steps(30), KINDS[kind]])

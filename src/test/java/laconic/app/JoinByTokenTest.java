@@ -116,6 +116,7 @@ class JoinByTokenTest {
     }
 
     @Test
+    @Tag("slow")
     void aRunSurvivesResetsAndAKilledWorkerAndServer() throws Exception {
         String token = begin("");
 

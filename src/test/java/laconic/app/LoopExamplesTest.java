@@ -40,6 +40,7 @@ class LoopExamplesTest {
     }
 
     @Tag("long")
+    @Tag("slow")
     @Test
     void trainsTheGpt() throws Exception {
         PythonScripts.assumePython("torch");

@@ -163,7 +163,10 @@ class LoopRunTest {
         Cli resumed = Cli.run("resume", run);
 
         assertThat(resumed.code()).as(resumed.err()).isZero();
-        assertThat(resumed.err()).containsOnlyOnce("warning").contains("warning: The script has changed");
+        assertThat(resumed.err().lines().filter(line -> line.startsWith("warning: ")))
+                .as("it was broken, and then corrected")
+                .hasSize(2)
+                .allMatch(line -> line.contains("The script has changed"));
         assertThat(summary().get("round").asInt()).isEqualTo(6);
         assertThat(summary().get("loss").asDouble()).isCloseTo(averaged(), within(1e-6));
         try (Stream<Path> files = Files.list(run)) {
