@@ -101,6 +101,7 @@ class Float64RunTest {
                 "local={ steps = 4, delay = 2 }; range=8; evaluate.send-model=true",
                 "local.steps=4; method={ type = d-psgd, step = 1 }; topology.type=complete"
             })
+    @Tag("slow")
     void aModelThatTheHubSendsIsExact(String keys) throws Exception {
         assertThat(train(FLOAT64 + "; " + keys, "run").err()).doesNotContain("float32");
 

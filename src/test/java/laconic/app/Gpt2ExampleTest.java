@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that docs/examples/gpt2.py trains a 12-million-parameter GPT-2 on two workers, and that {@code from_pretrained} loads it. */
 @Tag("long")
+@Tag("slow")
 class Gpt2ExampleTest {
 
     private static final Path EXAMPLES = Path.of("docs", "examples").toAbsolutePath();
@@ -69,7 +70,6 @@ class Gpt2ExampleTest {
     }
 
     @Test
-    @Tag("slow")
     void averaging() throws Exception {
         perplexityFallsAndTheResultLoads("gpt2-average.conf", "float32", 0.1);
     }

@@ -197,6 +197,7 @@ class JoinRecoveryTest {
     }
 
     @Test
+    @Tag("slow")
     void aStoppedServerEndsTheOthersAndItsMovedRunContinues() throws Exception {
         Process server = server("mine.conf");
         Process worker = worker("mine.conf");
@@ -215,6 +216,7 @@ class JoinRecoveryTest {
     }
 
     @Test
+    @Tag("slow")
     void aRunOfARangeEndsBelowItsQuorumAndContinuesWithItsFewestMembers() throws Exception {
         members = "2..4";
         Process server = join("server", Map.of("LACONIC_MEMBERS_TIMEOUT", "30s"), "--strict", "mine.conf");
@@ -240,6 +242,7 @@ class JoinRecoveryTest {
     }
 
     @Test
+    @Tag("slow")
     void anOptionBeginsAnewAndVariablesFixThePorts() throws Exception {
         Process server = server("mine.conf");
         Process worker = worker("mine.conf");
@@ -261,6 +264,7 @@ class JoinRecoveryTest {
     }
 
     @Test
+    @Tag("slow")
     void slicesContinueWithSchedulesAndOptimizersWhenAllWereKilled() throws Exception {
         PythonScripts.assumePython("torch");
         Process server = server("train.py");
@@ -332,6 +336,7 @@ class JoinRecoveryTest {
     }
 
     @Test
+    @Tag("slow")
     void oneServerContinuesAScriptAndRepeatsNoOutput() throws Exception {
         PythonScripts.assumePython("torch");
         String[] words = {"--set", "local.steps=8", "train.py"};

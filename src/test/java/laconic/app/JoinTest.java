@@ -128,6 +128,7 @@ class JoinTest {
 
     @Tag("long")
     @Test
+    @Tag("slow")
     void eachWorkerSeesOneGpuAndTheRunSaysWhoSharesIt() throws Exception {
         PythonScripts.assumePython("torch");
         Files.writeString(directory.resolve("train.py"), ON_VISIBLE_GPUS + LOOP);
@@ -212,6 +213,7 @@ class JoinTest {
 
     @Tag("long")
     @Test
+    @Tag("slow")
     void theExampleForSlurmTrainsAScript() throws Exception {
         PythonScripts.assumePython("torch");
         Files.writeString(directory.resolve("train.py"), LOOP);

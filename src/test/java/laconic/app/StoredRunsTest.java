@@ -166,7 +166,7 @@ class StoredRunsTest {
     /** The members that hosted its workers are gone, so that others take their places. */
     @Tag("long")
     @ParameterizedTest
-    @ValueSource(strings = {"be0df7d", "4b8f47a", "467f363", "024cb729", "1ae2d15"})
+    @ValueSource(strings = {"be0df7d", "4b8f47a", "024cb729", "1ae2d15"})
     void aServerTakesUpItsRun(String release) throws Exception {
         Path state = directory.resolve("state");
         copy(RELEASED.resolve(release).resolve("state"), state);
@@ -189,6 +189,14 @@ class StoredRunsTest {
             members.forEach(ClusterMember::leave);
             members.forEach(ClusterMember::await);
         }
+    }
+
+    /** That release has the format of 4b8f47a, and its stored run is long. */
+    @Tag("long")
+    @Tag("slow")
+    @Test
+    void aServerTakesUpTheRunOf467f363() throws Exception {
+        aServerTakesUpItsRun("467f363");
     }
 
     private ClusterMember member(String settings) throws Exception {

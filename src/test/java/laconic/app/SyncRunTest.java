@@ -202,6 +202,7 @@ class SyncRunTest {
     /** Start, model file and final model cross every border in several ranges, which cut the parameters. */
     @ParameterizedTest
     @ValueSource(strings = {"keep.best=loss", "slices=2", "participation={ fraction = 0.5, sampling = fixed }"})
+    @Tag("slow")
     void rangesTrainTheSameBitsOnACluster(String key) throws Exception {
         Path script = script("", "laconic.log(loss=1 / (1 + run.step % 7))", "");
         assertThat(train("simulate", script, "--set", key, "--set", "evaluate.every=2")

@@ -49,6 +49,7 @@ class EstimatorTest {
     @Tag("long")
     @ParameterizedTest
     @CsvSource({"1, 0.1", "1, 0.3", "0.5, 0", "0.2, 0", "0.5, 0.2"})
+    @Tag("slow")
     void estimatesAreTheGradientOnAverage(double fraction, double loss) {
         SeededRandomness randomness = new SeededRandomness(11, N);
         Sampling sampling = fraction == 1 ? Sampling.everyone(N) : Sampling.bernoulli(N, fraction, randomness);

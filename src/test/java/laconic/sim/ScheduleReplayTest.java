@@ -25,6 +25,7 @@ class ScheduleReplayTest {
     @Tag("long")
     @ParameterizedTest
     @EnumSource(MethodCase.class)
+    @Tag("slow")
     void computesThePlainMethodUnderMoreFaults(MethodCase method) {
         check(method, FEW + 1, SEEDS);
     }
