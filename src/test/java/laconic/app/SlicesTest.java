@@ -230,6 +230,20 @@ class SlicesTest {
         assertThat(ran.out()).as(ran.err()).startsWith(4 * SEEDS + " runs, 0 violations");
     }
 
+    /** With this seed two workers return shortly before an evaluation. One of their slices has paused for it, and the other has not. */
+    @Test
+    void twoSlicesMoveAlthoughOnlyOneHasPausedForAnEvaluation() {
+        Cli ran = Cli.run(
+                "simulate",
+                "cluster-config/faults/changing-fragments.conf",
+                "--seeds",
+                "814..814",
+                "--swarm",
+                "--quiet");
+
+        assertThat(ran.out()).as(ran.err()).startsWith("1 run, 0 violations");
+    }
+
     /** Gradient descent has no state but the model. So with the same workers in each round, slices compute what one server does. */
     @ParameterizedTest
     @ValueSource(strings = {"participation.fraction=0.4", "participation={ fraction = 0.6, sampling = fixed }"})

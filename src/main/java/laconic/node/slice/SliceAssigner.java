@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import laconic.coding.DecodeException;
 import laconic.coding.StateReader;
@@ -315,21 +316,39 @@ final class SliceAssigner {
 
     /** Moves the frozen slices, unless a worker still lacks a last downlink. Then returns false, and waits for that worker's next status. */
     private boolean moveFrozen(List<SliceMessage.Host> hosts, long round, Outbox out) {
+        BitSet moving = movable();
         int[] behind = reachable().stream()
-                .filter(i -> assignment.frozen().stream()
+                .filter(i -> moving.stream()
                         .anyMatch(s -> holding(i, s).replicaRound()
                                 < holding(hosts.get(s).worker(), s).serverRound()))
                 .toArray();
         Arrays.stream(behind).forEach(answers::remove);
         polling = behind.length > 0;
         if (!polling) {
-            assignment.frozen().stream().forEach(s -> {
+            moving.stream().forEach(s -> {
                 String detail = "slice " + s + ", from worker " + hosts.get(s).worker();
                 move(s, preferredHost(s), hosts);
                 out.report(new Report.Incident(Report.Incident.Kind.SLICE_MOVED, preferredHost(s), round, detail));
             });
         }
         return !polling;
+    }
+
+    /**
+     * The frozen slices that can move now. A slice that has paused for an evaluation sends its downlink only when all slices have reached
+     * that round. A frozen slice of an earlier round never does, so that one moves first.
+     */
+    private BitSet movable() {
+        IntFunction<SliceMessage.Holding> atHost =
+                s -> holding(assignment.hosts().get(s).worker(), s);
+        long earliest = assignment.frozen().stream()
+                .mapToLong(s -> atHost.apply(s).serverRound())
+                .min()
+                .orElse(NONE);
+        return assignment.frozen().stream()
+                .filter(s -> atHost.apply(s).serverRound()
+                        <= Math.max(earliest, atHost.apply(s).replicaRound()))
+                .collect(BitSet::new, BitSet::set, BitSet::or);
     }
 
     private boolean isServed(int slice) {
