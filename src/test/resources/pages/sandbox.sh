@@ -35,7 +35,7 @@ python() { PYTHONPATH=$PROJECT/src/main/python ${LACONIC_PYTHON:-python3} "$@"; 
 token() { grep --max-count=1 --only-matching 'lac1_\S*' <(tail --quiet --lines=+1 -F invited 2>/dev/null); }
 number() { curl http://127.0.0.1:2580/runs | grep -o '[0-9a-f]\{16\}'; }
 
-# The reader also has the cluster of cluster.md, and a run there whose client was interrupted before it began.
+# The reader also has the cluster of permanent-cluster.md, and a run there whose client was interrupted before it began.
 if [[ $commands =~ 127.0.0.1:(2551|2580|9551) && ! $commands =~ \ (node|join)\  ]]; then
     LACONIC_HTTP_PORT=2580 laconic node --config cluster-config/server.conf &
     if [[ $commands == *runs/first-20260101-120000* ]]; then

@@ -106,7 +106,7 @@ class ExperimentFileReferenceTest {
 
     @Test
     void tableOfAMembersFileIsThatOfItsKeys() throws IOException {
-        Path page = Path.of("docs", "cluster.md");
+        Path page = Path.of("docs", "permanent-cluster.md");
         String table = table(MemberConfig.KEYS)
                 .replace("| Key |", "| Key, variable |")
                 .replaceAll("(`(discovery)\\..* )required \\|", "$1required in `$2` |");
