@@ -155,7 +155,7 @@ def log(**numbers: Any) -> None:
         from laconic._loop import loop
 
         if loop.current and not loop.current.ended:
-            loop.current.logged.add(numbers)
+            loop.current.log(numbers)
 
 
 @overload

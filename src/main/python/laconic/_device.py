@@ -26,6 +26,11 @@ def devices_of(tensors: Iterable[torch.Tensor]) -> list[torch.device]:
     return list(dict.fromkeys(tensor.device for tensor in tensors if not is_on_host(tensor)))
 
 
+def allow_threads(devices: Iterable[torch.device]) -> bool:
+    """Whether a second thread may read tensors of these devices while the script computes. That crashes Apple's MPS."""
+    return all(device.type == "cuda" for device in devices)
+
+
 def synchronize(devices: Iterable[torch.device]) -> None:
     """Waits until the devices have done what this process has queued."""
     for device in devices:

@@ -143,7 +143,7 @@ class Run:
         self.script = folder / "train.py"
         self.script.write_text(IMPORTS + dedent(script))
         self.workers, self.codes, self.errors, self.description = {}, {}, {}, {}
-        self.warnings, self.understood, self.answers = [], [], []
+        self.warnings, self.understood, self.early, self.answers = [], [], [], []
         self.rounds = []  # for each round and worker that took part, what its script recorded
         self.statuses = {rank: [] for rank in range(workers)}  # what each worker has told with each report
         self.pieces, self.departed = [], set()  # the replies of all side channels; the workers that have reported all their steps
@@ -291,7 +291,7 @@ class Run:
             self.departed.add(rank)
         elif "trained" in fields:
             self.statuses[rank].append(fields)
-        for kind, texts in ("warning", self.warnings), ("understood", self.understood):
+        for kind, texts in ("warning", self.warnings), ("understood", self.understood), ("early", self.early):
             texts.extend([fields[kind]] if kind in fields else [])
 
     def _exchange(self, requests, data=b""):

@@ -16,6 +16,7 @@ from plain import assert_close, replayed
 from scripts import script
 
 from laconic import _device, doctor
+from laconic._loop import checkpoint
 
 
 @pytest.fixture
@@ -202,3 +203,19 @@ def test_a_served_module_computes_on_a_gpu_what_it_computes_on_the_cpu(tmp_path,
     expected = served(tmp_path / "cpu", "cpu", steps)
     with gpu.installed():
         assert served(tmp_path / "gpu", "cuda", steps) == expected
+
+
+def test_saved_moments_wait_on_the_host_and_replace_those_on_the_gpu(gpus, tmp_path):
+    model = torch.nn.Linear(2, 2).to("cuda")
+    optimizer = torch.optim.SGD(model.parameters(), 0.1, 0.9)
+    model(torch.ones(2, device="cuda")).sum().backward()
+    optimizer.step()
+    files = checkpoint.StateFiles(str(tmp_path / "state"), pytest.fail)
+    files.save_beside_checkpoint({"round": 1, "states": {**checkpoint.states_of({"SGD": optimizer}), "own": {"mean": model.bias.detach()}}})
+
+    states = files.newest(1, [model.bias.device])["states"]
+    assert [states["SGD"]["state"][1]["momentum_buffer"].device.type, states["own"]["mean"].device.type] == ["cpu", "cuda"]
+    assert not checkpoint.load({"SGD": optimizer}, states)
+    assert optimizer.state[model.bias]["momentum_buffer"].device.type == "cuda"
+    assert optimizer.state[model.bias]["momentum_buffer"].tolist() == [1, 1]
+    assert _device.allow_threads([model.bias.device]) and not _device.allow_threads([torch.device("mps")])

@@ -33,7 +33,7 @@ class Worker:
         if taken < own:
             with self.level.holding():
                 pass
-        self.post = self.level.post(taken).get("level")
+        self.post = self.level.post(taken, 0.0).get("level")
         self.other_step += other or 0
         self.other_posts.append(other and json.dumps([self.connection.round, self.other_step, other]))
         self.connection.round += 1

@@ -210,3 +210,31 @@ def test_a_compiled_step_is_counted_and_is_not_compiled_again_in_each_round(fini
     assert run.codes == {0: 0, 1: 0} and len(run.rounds) == len(plain.rounds)
     assert run.model["1.bias"] == pytest.approx(plain.model["1.bias"], abs=1e-6)
     assert [len(set(each)) for each in run.values("graphs")] == [1, 1]
+
+
+@pytest.mark.parametrize("what", ["model", "iteration"])
+def test_a_compiled_model_or_iteration_is_not_compiled_again_in_each_round(finished, what):
+    text = f"""
+        model, graphs = toy.network(), []
+        optimizer = torch.optim.AdamW(model.parameters(), 0.01)
+        def iteration(rows):
+            loss = nn.functional.cross_entropy(model(toy.INPUTS[rows]), toy.LABELS[rows])
+            loss.backward()
+            toy.step(optimizer)
+            laconic.log(loss=loss, tokens=4)
+        if torch.__version__ >= "2.3":
+            {what} = torch.compile({what}, backend=lambda graph, _: (graphs.append(graph), graph)[1])
+            torch._dynamo.config.fail_on_recompile_limit_hit = True
+        with laconic.sync(model, optimizer) as run:
+            for rows in run.shard(DataLoader(range(64), 2)):
+                iteration(rows)
+                toy.record(graphs=len(graphs))
+    """
+    run = finished(text, delay=1, fragments=2)
+    assert run.codes == {0: 0, 1: 0} and [sum(each["steps"] for each in own) for own in run.statuses.values()] == [16, 16]
+    assert [len(set(each[1:])) for each in run.values("graphs")] == [1, 1]
+
+
+@pytest.mark.parametrize(("last", "early"), [(1, ["the script has left its loop in epoch 2 of 4"] * 2), (3, [])])
+def test_a_script_that_leaves_its_epochs_early_says_where(finished, last, early):
+    assert finished(script(epoch=f"if epoch == {last}: break", epochs=4)).early == early

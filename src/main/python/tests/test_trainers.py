@@ -7,6 +7,9 @@ from textwrap import dedent
 import numpy as np
 import pytest
 from safetensors.numpy import load_file
+from torch.utils.data import DataLoader
+
+from laconic._data.shard import Sharing, shard_of
 
 HUGGING_FACE = """
     from transformers import Trainer, TrainingArguments
@@ -212,3 +215,21 @@ def test_hugging_face_takes_an_epochs_short_last_step_after_a_restart(new_run):
 def test_lightning_obeys_the_experiments_stop_before_its_min_steps(new_run):
     run = new_run(lightning().replace("max_epochs=3", "max_epochs=-1, min_steps=100")).start().train(3).finish()
     assert run.codes == {0: 0, 1: 0}
+
+
+def test_one_workers_empty_pass_does_not_end_the_others_training(finished):
+    text = STREAM.replace("LABEL", "0").replace("for row in range(8))", "for row in (once if toy.rank() else range(8)))")
+    text = text.replace("use_cpu=True", "use_cpu=True, accelerator_config={'dispatch_batches': False}")
+    run = finished(text.replace("    class Rows", "    once = iter(range(6))\n    class Rows"), split="own")
+    assert run.codes == {0: 0, 1: 0} and [len(each) for each in run.values("row")] == [24, 6]
+    assert run.early == ["the trainer's data had no further batch at step 6 of 24"]
+
+
+def test_the_rebalanced_batches_of_a_step_stay_with_one_worker():
+    from transformers.trainer_pt_utils import BatchRebalanceSampler
+
+    sampler = BatchRebalanceSampler(list(range(1, 41)), effective_batch_size=8, dp_size=1, grad_accum=2, drop_last=False)
+    loader, alone = DataLoader(range(40), batch_sampler=sampler, collate_fn=list), list(sampler)
+    shards = [shard_of(loader, Sharing(worker, 2, "shuffled", None, 1)) for worker in range(2)]
+    assert [list(each.batches((1,))) for each in shards] == [[alone[at] for at in own] for own in ([0, 1, 4, 5, 8, 9], [2, 3, 6, 7, 0, 1])]
+    assert [each.count() for each in shards] == [6, 6]

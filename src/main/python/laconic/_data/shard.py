@@ -120,10 +120,15 @@ class Shard:
 
     def count(self) -> int | None:
         """The number of batches of each worker; None if the loader has no length."""
-        total, repeats = length(self.loader), self.repeats or 1
+        total, together = length(self.loader), self._together()
         if total and self._drops():
-            return max(1, total // (repeats * self.sharing.workers)) * repeats
-        return None if total is None else -(-total // self.sharing.workers)
+            return max(1, total // (together * self.sharing.workers)) * together
+        whole = 1 if (self.repeats or 1) > 1 else together
+        return None if total is None else -(-total // (whole * self.sharing.workers)) * whole
+
+    def _together(self) -> int:
+        """How many batches in a row go to one worker."""
+        return self.repeats or 1
 
     def _drops(self) -> bool:
         """Whether to drop the last batches if they do not suffice for all workers. Each worker still gets its first batch."""
@@ -168,11 +173,11 @@ class Shard:
 
     def _turns(self, items: Iterator[Any]) -> Iterator[Any]:
         """Every n-th item with its repeats. All workers get the same number."""
-        repeats = self.repeats or 1
-        start, size = self.sharing.worker * repeats, self.sharing.workers * repeats
+        together = self._together()
+        start, size = self.sharing.worker * together, self.sharing.workers * together
         first = turn = list(islice(items, size))
         while turn and (turn is first or len(turn) == size or not self._drops()):
-            yield from islice(chain(turn, cycle(first)), start, start + repeats)
+            yield from islice(chain(turn, cycle(first)), start, start + together)
             turn = list(islice(items, size))
 
 
@@ -237,6 +242,11 @@ class Sampled(Shard):
     def sampler(self) -> Any:
         """The sampler that gives the loader the row numbers of each batch."""
         return getattr(self.inner, _sampler_name(self.inner))
+
+    def _together(self) -> int:
+        """Hugging Face's `batch_rebalance` sorts the batches of a step by their cost, so they stay together."""
+        accumulation = getattr(_batch_sampler(self.inner), "grad_accum", None)
+        return accumulation if isinstance(accumulation, int) and (self.repeats or 1) == 1 else super()._together()
 
     def _drops(self) -> bool:
         """As under torchrun. TRL's `RepeatSampler` drops the prompts that do not fill a batch in every process."""
@@ -392,8 +402,8 @@ def _is_shared_in_group(loader: Any, inner: DataLoader[Any] | None, processes: i
     """Whether a DistributedSampler or Accelerate gives each process of a worker other rows."""
     if inner is None:
         return False
-    parts = _row_sampler(inner), inner.batch_sampler, inner.dataset, getattr(loader, "state", None)
-    return any(getattr(part, name, None) == processes for part in parts for name in ("num_replicas", "num_processes"))
+    parts = _row_sampler(inner), inner.batch_sampler, _batch_sampler(inner), inner.dataset, getattr(loader, "state", None)
+    return any(getattr(part, name, None) == processes for part in parts for name in ("num_replicas", "num_processes", "dp_size"))
 
 
 def _is_plain(loader: DataLoader[Any]) -> bool:

@@ -95,6 +95,9 @@ def load(objects: Mapping[str, Any], states: Mapping[str, Any]) -> list[str]:
 
 def _load_optimizer(optimizer: Optimizer, saved: dict[str, Any]) -> None:
     """torch rounds a loaded state to its parameter's type. Float32 master weights of a 16-bit model get their bits back here."""
+    sizes = [[len(each["params"]) for each in groups] for groups in (optimizer.param_groups, saved.get("param_groups", ()))]
+    if "state" in saved and sizes[0] == sizes[1]:  # Else a GPU would hold the old moments and the new ones.
+        optimizer.state.clear()
     # A ZeroRedundancyOptimizer removes the other processes' entries from what it loads.
     optimizer.load_state_dict({**saved, "state": dict(saved["state"])} if "state" in saved else saved)
     for index, p in enumerate(p for each in optimizer.param_groups for p in each["params"]):
@@ -113,6 +116,16 @@ def finish_schedules(schedulers: list[Any], position: Position) -> None:
             with warnings.catch_warnings():
                 warnings.simplefilter("ignore")  # torch has not seen this process's optimizer take a step
                 scheduler.step()
+
+
+def _read(path: str, devices: Sequence[torch.device]) -> SavedState:
+    """The optimizers' moments wait on the host. A return may compare several states, and a GPU may have room for only one."""
+    saved: SavedState = _device.load(path, devices)
+    for state in saved["states"].values():
+        for moments in state.get("state", {}).values() if isinstance(state, dict) and "param_groups" in state else ():
+            if isinstance(moments, dict):
+                moments.update({key: _device.to_host(value) for key, value in moments.items() if type(value) is torch.Tensor})
+    return saved
 
 
 def _beside_checkpoints(path: str) -> dict[int, str]:
@@ -156,9 +169,9 @@ class StateFiles:
     @staticmethod
     def _newest_of(path: str, round: int, devices: Sequence[torch.device]) -> SavedState | None:
         beside = {each: file for each, file in _beside_checkpoints(path).items() if each <= round}
-        found: SavedState | None = _device.load(path, devices) if round not in beside and os.path.exists(path) else None
+        found: SavedState | None = _read(path, devices) if round not in beside and os.path.exists(path) else None
         if beside and not (found and max(beside) < found["round"] <= round):
-            found = _device.load(beside[max(beside)], devices)
+            found = _read(beside[max(beside)], devices)
         return found
 
     def _other_workers(self) -> list[str]:

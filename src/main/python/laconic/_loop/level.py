@@ -50,7 +50,7 @@ class Level:
     def count_step(self) -> None:
         self._has_stepped = True
 
-    def post(self, taken: int) -> dict[str, Any]:
+    def post(self, taken: int, trained: float) -> dict[str, Any]:
         """The post for the open round's report. It has a step only if the others should wait for this worker.
 
         So nobody waits for a worker that takes no steps, as at a meeting or while it returns.
@@ -63,7 +63,7 @@ class Level:
             return {}
         post = {"worker": connection.sharing.worker, "host": socket.gethostname(), "round": connection.round, "held": self._held_seconds}
         is_awaited = stepped and connection.joined and not (connection.missed or connection.left or connection.departing)
-        return {"level": {**post, "step": self._step, "taken": taken} if is_awaited else post}
+        return {"level": {**post, "step": self._step, "taken": taken, "trained": trained} if is_awaited else post}
 
     def learn(self, request: Request) -> None:
         """Takes the slowest other worker's post from a request for steps."""

@@ -81,10 +81,12 @@ class Loop:
         self.warn, self.fail, self.reporting_errors = connection.warn, connection.fail, connection.reporting_errors
         self.peers, self.position = Peers(connection), Position()
         self.logged, self.status = LoggedMetrics(), Status()
+        self.log = optimizers.untraced(self.logged.add)
         self.left_by: str | None = None  # the exception that has left the block of laconic.sync
         self.why_no_return: str | None = None  # for a script that cannot continue at a later step; set it before `start`
         self.mirrors: dict[str, Mirror] = {}
         self._final_weights: Weights | None = None
+        self._is_returning = False
         with self.reporting_errors():
             check(connection.begin["protocol"])
             if not connection.begin["steps"]:
@@ -130,6 +132,7 @@ class Loop:
                     self.recovery.keep()
                 self.recovery.join(request.get("returning", False), request.get("folder"), self._start.compare)
             self.rounds.start_clock()
+            self._is_returning = self.recovery.target is not None
 
     def _find_tensors(self, caller: FrameType | None) -> list[str]:
         """Finds the exchanged parameters, and all other tensors that may change. Returns the mirrors that the script has not named."""
@@ -263,6 +266,9 @@ class Loop:
     def count_step(self) -> None:
         if self.channel.disconnected:
             self.connection.interrupted()
+        if self._is_returning:  # The way to a later step, and the libraries that a first step loads, would look like a slow machine.
+            self._is_returning = False
+            self.rounds.start_clock()
         self.rounds.count_step()
         self.position.step += 1
         self.position.unfinished = None
@@ -291,13 +297,15 @@ class Loop:
         """Gives the workers and the model file these weights in place of the common ones. The function sees the averaged mirrors."""
         self._final_weights = weights
 
-    def leave(self) -> None:
-        """The script has no more steps. Returns when the run is over, with the run's model."""
+    def leave(self, early: str = "") -> None:
+        """The script has no more steps. Returns when the run is over, with the run's model. early: where and why it ends too soon."""
         if not self.started:
             self.fail(UsageError(f"the script ended before it began to train with {self.interface}"))
         if sigterm.received and not self.ended:  # Lightning stops its training at that signal.
             self.depart()
         if not self.ended:
+            if early:
+                self.connection.tell({"early": early})
             self._checks.check_schedules(self.position.step)
             self._meetings.leave(needs_report=self._final_weights is not None and self._final_weights() is not None)
         self.common.restore_final()

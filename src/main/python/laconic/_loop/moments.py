@@ -6,7 +6,7 @@ A thread of the training worker reads each piece from the live tensors, so the p
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping
 from typing import Any, Callable
 
 import numpy as np
@@ -66,16 +66,16 @@ def _layout(optimizers: Mapping[str, Optimizer], held: Mapping[str, list[torch.T
     return transfer.encode({"scalars": scalars, "tensors": tensors})
 
 
-def copy(call: Callable[[bytes], bytes], devices: Sequence[torch.device]) -> Moments | None:
-    """Fetches another worker's moments. None if that worker has none to give, or is lost meanwhile. call: reaches its `answer`."""
+def copy(call: Callable[[bytes], bytes]) -> Moments | None:
+    """Fetches another worker's moments to the host. None if that worker has none to give, or is lost meanwhile. call: reaches its `answer`."""
     reply = call(b"[]")
     if not reply:
         return None
-    layout = transfer.decode(reply, devices)
+    layout = transfer.decode(reply)
     moments: Moments = layout["scalars"]
     sent: dict[tuple[str, int, str], tuple[int, torch.dtype]] = {}
-    for name, index, key, shape, kind, sent_kind, on_device in layout["tensors"]:
-        tensor = torch.empty(shape, dtype=getattr(torch, kind), device=devices[0] if on_device and devices else "cpu")
+    for name, index, key, shape, kind, sent_kind, _ in layout["tensors"]:
+        tensor = torch.empty(shape, dtype=getattr(torch, kind), device="cpu")
         moments[name]["state"][index][key] = tensor
         sent[name, index, key] = tensor.numel(), getattr(torch, sent_kind)
     for parts, size in _pieces(sent):
@@ -87,8 +87,7 @@ def copy(call: Callable[[bytes], bytes], devices: Sequence[torch.device]) -> Mom
             raw = values.view(torch.uint8).numpy()
             raw[:] = np.frombuffer(data, np.uint8, len(raw), at)
             at += len(raw)
-            tensor = moments[name]["state"][index][key]
-            tensor.view(-1)[start:stop].copy_(_device.upload(values, tensor.device))
+            moments[name]["state"][index][key].view(-1)[start:stop].copy_(values)
     return moments
 
 

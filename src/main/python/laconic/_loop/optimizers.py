@@ -100,7 +100,11 @@ def variables(frame: FrameType | None, state: Mapping[str, Any]) -> Iterator[tup
         frame = frame.f_back
 
 
+def untraced(function: Callable[..., Any]) -> Callable[..., Any]:
+    """Keeps a function out of what `torch.compile` traces."""
+    return torch.compiler.disable(function) if hasattr(torch, "compiler") else function  # type: ignore[no-untyped-call]  # since PyTorch 2.1
+
+
 def hook_steps(before: Callable[..., None], after: Callable[..., None]) -> list[Any]:
     """Has these functions called around each step of any optimizer, outside of what `torch.compile` traces. Returns the hooks' handles."""
-    untraced = getattr(getattr(torch, "compiler", None), "disable", lambda function: function)  # since PyTorch 2.1
     return [register_optimizer_step_pre_hook(untraced(before)), register_optimizer_step_post_hook(untraced(after))]

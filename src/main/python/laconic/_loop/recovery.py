@@ -14,6 +14,7 @@ from dataclasses import asdict
 from functools import partial
 from typing import Any, Callable
 
+from laconic import _device
 from laconic._channel import group
 from laconic._data import generators
 from laconic._exchange.buffers import Buffers
@@ -163,7 +164,7 @@ class Recovery:
         """Answers in the side channel's thread. Empty if there are weight copies: they need all their bits, and the same step's weights."""
         if not self._has_current_state() or self._connection.left or self._copies or self._objects.sharded:
             return b""
-        return moments.answer(self._objects.optimizers, request)
+        return moments.answer(self._objects.optimizers, request) if _device.allow_threads(self._peers.devices) else b""
 
     def prepare(self, request: Request) -> dict[str, Any]:
         """Reads this worker's state, and copies a peer's moments if its own are too old. Replies whether the script must start anew."""
@@ -183,7 +184,7 @@ class Recovery:
             self._read, is_recent = (round, own), bool(own and round - own["round"] <= RECENT_ROUNDS)
         self._prepared = (own["states"], "its own") if own and is_recent else None
         for peer in () if is_recent or self._objects.sharded else self._peers.others:
-            copied = moments.copy(partial(connection.call, {"ask": "moments", "worker": peer}), self._peers.devices)
+            copied = moments.copy(partial(connection.call, {"ask": "moments", "worker": peer}))
             if copied:
                 self._prepared = copied, f"worker {peer}'s"
                 break
@@ -259,7 +260,8 @@ class Recovery:
         is_due = connection.missed and not self.target and not connection.ended
         if is_due:
             connection.missed = connection.joined = False
-            self._copy_peer(None if self._objects.sharded else checkpoint.states_of(self._objects.all), is_ahead)
+            with self._rounds.waiting():
+                self._copy_peer(None if self._objects.sharded else checkpoint.states_of(self._objects.all), is_ahead)
             connection.joined, self._prepared = True, None
             self._load_buffers()
             self._save_kept()

@@ -173,9 +173,10 @@ class Rounds:
             if self.residual_check:
                 self.residual_check.reported(exchange.vector, self._request["report"])
             logged, progress = collected()
-        post = self.level.post(self.taken) if self.delay == AUTO else {}
+        times = self._timer.take()
+        post = self.level.post(self.taken, times["trained"]) if self.delay == AUTO else {}
         connection.round, self.unsent = connection.round + 1, max(0, self.owed - 1)
-        connection.tell({"steps": self.taken, **self._timer.take(), **progress, **post})
+        connection.tell({"steps": self.taken, **times, **progress, **post})
         # Such a round may be too short for the script to log anything, or have no steps at all.
         self._logged = {**(self._logged if self.delay == AUTO or self.fragments > 1 or not self.taken else {}), **logged}
         self.taken, self.ahead = 0, True

@@ -46,6 +46,7 @@ class WorkerBlock(Block):
             super().__init__(optimizer)
         self._loop, self._passes = loop, Passes(loop)
         self._epoch_loops = 0
+        self._unfinished = ""  # the place in the last loop over `steps` or `epochs`, unless that is its last iteration
         self._inside = self._shards = self._step_read = False
 
     @property
@@ -101,7 +102,7 @@ class WorkerBlock(Block):
                 loop.fail(UsageError(f"the weights have changed, but the {idle}: give it the optimizer that trains the model; {REMEDY}"))
             loop.warn(f"The {idle}, so nothing was exchanged.")
         own = self._weights_set_by_script()
-        loop.leave()
+        loop.leave(f"the script has left its loop {self._unfinished}" if self._unfinished else "")
         with torch.no_grad():
             for tensor, value in own:
                 tensor.copy_(value)
@@ -189,9 +190,11 @@ class WorkerBlock(Block):
                     self._catch_up()
                     step += self._loop.recovery.skipped - skipped
                     if step >= steps.stop:
-                        return
+                        break
                     self._passes.count_batch()
+                self._unfinished = f"at step {step + 1} of {steps.stop}" * (step + 1 < steps.stop)
                 yield step
+        self._unfinished = ""
 
     def _catch_up(self) -> None:
         """Catches up with a worker that is ahead. A loop with epochs or passes catches up there instead."""
@@ -226,7 +229,9 @@ class WorkerBlock(Block):
             position.batches.clear()
             if self._shards:
                 self._passes.seed_common(self._loop.sharing.seed, here)
+            self._unfinished = f"in epoch {index + 1} of {len(epochs)}" * (index + 1 < len(epochs))
             yield epoch
+            self._unfinished = ""
             if self._passes.leaves_epoch and recovery.target:  # The epoch's last lines may have stepped a schedule.
                 recovery.reload_states(search=False)
             self._passes.leaves_epoch = False

@@ -151,6 +151,9 @@ class HuggingFaceLoop(TrainerLoop):
         self._first_step, self._tokens = state.global_step, state.num_input_tokens_seen
 
     def _on_epoch_end(self) -> None:
+        state = self.trainer.state
+        is_empty = state.global_step == max(self._epoch_began, self._first_step) < state.max_steps
+        self.has_run_dry = is_empty and self.trainer.control.should_training_stop and not self.should_stop
         self._next_epoch()
         self.trainer.control.should_training_stop |= self.should_stop
 

@@ -46,6 +46,7 @@ class TrainerLoop:
         self.writes_files = os.environ["LACONIC_RANK"] == "0"
         self.restored: dict[str, Any] | None = None  # the state that an earlier process or another worker has saved
         self.training = self.was_restarted = False
+        self.has_run_dry = False  # whether an empty pass has ended this worker's training
         self._loop: Loop | None = None
         self._averaged_at = 0
         self._validated_at: int | None = None
@@ -202,7 +203,8 @@ class TrainerLoop:
         """As `meeting_at`, after the last step. A worker that has stopped early waits for those that still train."""
         self._report_early_stop()
         found, loop = self.meeting_at(place, value), self.loop
-        if self.training and loop.connection.stopping and not loop.ended and len(found) < loop.sharing.workers * group.current.size:
+        is_early = loop.connection.stopping or self.has_run_dry
+        if self.training and is_early and not loop.ended and len(found) < loop.sharing.workers * group.current.size:
             loop.average(leaves=True)
             found = self.meeting_at(place, value)
         return found
@@ -226,7 +228,7 @@ class TrainerLoop:
             loop.channel.send({"progress": True, "validated": self._validated_at, "loss": float(loss)})
 
     def _report_early_stop(self) -> None:
-        if not self.should_stop and self.stops_early():
+        if not self.should_stop and not self.has_run_dry and self.stops_early():
             self.loop.connection.stopping = True
             self.loop.peers.stop_all()
 
@@ -237,7 +239,14 @@ class TrainerLoop:
             self._report_early_stop()
             self.training = False
             self.loop.report_position()
-            self.loop.leave()
+            self.loop.leave(self._early_end())
+
+    def _early_end(self) -> str:
+        step, steps = self.loop.position.step, self.loop.status.steps
+        if not (self.has_run_dry or self.loop.connection.stopping) or step >= (steps or step + 1):
+            return ""
+        why = "the trainer's data had no further batch" if self.has_run_dry else "a callback has stopped the trainer"
+        return f"{why} at step {step}" + (f" of {steps}" if steps else "")
 
 
 def wrap(owner: Any, name: str, around: Method) -> None:
