@@ -11,7 +11,7 @@ from __future__ import annotations
 import os
 import sys
 from collections.abc import Iterable, Mapping, Sequence
-from typing import TYPE_CHECKING, Any, Callable, TypeVar, overload
+from typing import TYPE_CHECKING, Any, Callable, Literal, TypeVar, overload
 
 from laconic._channel import group
 from laconic._loop.block import Block
@@ -37,6 +37,7 @@ def sync(
     *,
     state: Mapping[str, Any] | None = None,
     evaluate: Callable[[], Mapping[str, Any]] | None = None,
+    pace: Literal["common", "own"] = "common",
 ) -> Block:
     """The block in which a training loop takes part in a run::
 
@@ -56,17 +57,22 @@ def sync(
         Optimizers, and schedulers of torch.optim.lr_scheduler, are saved without being named.
     evaluate: returns numbers for the model as it is at that moment, such as {"loss": …, "accuracy": …}; it is called without
         gradients and in eval mode.
+    pace: with "own", write the script as for one GPU. Laconic deals its steps and batches to the workers, as fast as each can
+        take them. `run.steps`, `run.step` and schedules then count the steps of all workers. With "common", all workers take
+        equally many steps, so the slowest sets the pace.
     """
+    own_pace = _is_own(pace)
     if _is_worker():
         from laconic._loop import loop
         from laconic._loop.worker_block import WorkerBlock
 
         if loop.current and loop.current.channel.is_child:  # A notebook may attach to one run after the other.
             raise UsageError("a script has one block of laconic.sync, and no laconic.steps: put all of its training into that block")
-        connected = loop.connect(model, state, evaluate, "laconic.sync")
+        connected = loop.connect(model, state, evaluate, "laconic.sync", own_pace)
         if connected:
             block = WorkerBlock(connected, optimizer)
-            _adapt_accelerate(block._loop, block._passes)
+            if not own_pace:
+                _adapt_accelerate(block._loop, block._passes)
             return block
     return Block(optimizer)
 
@@ -107,7 +113,13 @@ def _adapt_accelerate(loop: Any, passes: Any) -> None:
         accelerate_schedules.step_for_all_workers(loop, passes)
 
 
-def prepare(trainer: T) -> T:
+def _is_own(pace: object) -> bool:
+    if pace not in ("common", "own"):
+        raise UsageError(f'pace is {pace!r}: it must be "own" or "common"')
+    return pace == "own"
+
+
+def prepare(trainer: T, *, pace: Literal["common", "own"] = "common") -> T:
     """Makes a `Trainer` of Hugging Face or Lightning, or an `Accelerator`, take part in a run::
 
         trainer = laconic.prepare(trainer)             # before trainer.train() or trainer.fit(…)
@@ -116,6 +128,9 @@ def prepare(trainer: T) -> T:
     The workers share the training data, and steps count this worker's share. Evaluations and checkpoints see the common
     model, and only rank 0 writes files. Early stopping ends all workers. Afterwards every worker has the run's model. If
     Laconic has not started the script, the trainer stays as it is.
+
+    pace: as for `sync`. With "own", `max_steps`, `eval_steps` and `global_step` count the steps of all workers. Only Hugging
+        Face's trainers have it.
     """
     kinds = {each.__module__ for each in type(trainer).__mro__ if each.__name__ in ("Trainer", "Accelerator")}
     lightning = kinds & {"lightning.pytorch.trainer.trainer", "pytorch_lightning.trainer.trainer"}
@@ -124,17 +139,23 @@ def prepare(trainer: T) -> T:
             f"laconic.prepare got a {type(trainer).__name__}: it takes a Trainer of Hugging Face or Lightning, or an Accelerator,"
             " and laconic.sync takes a loop"
         )
+    if _is_own(pace) and "transformers.trainer" not in kinds:
+        raise UsageError(
+            f'pace="own" cannot move the step counter of {"Lightning" if lightning else "a script with an Accelerator"}: leave it out,'
+            ' or write the loop inside laconic.sync(model, optimizer, pace="own")'
+        )
     if _is_worker():
         from laconic._trainers import versions
         from laconic._trainers.accelerate_loop import AccelerateLoop
         from laconic._trainers.hugging_face import HuggingFaceLoop
+        from laconic._trainers.hugging_face_pace import OwnPaceLoop
         from laconic._trainers.lightning_loop import LightningLoop
 
         versions.require(min(lightning or kinds & {"transformers.trainer", "accelerate.accelerator"}))
         if lightning:
             LightningLoop(trainer, lightning.pop().removesuffix(".trainer.trainer"))
         elif "transformers.trainer" in kinds:
-            HuggingFaceLoop(trainer)
+            (OwnPaceLoop if pace == "own" and os.environ.get("LACONIC_WORKERS") != "1" else HuggingFaceLoop)(trainer)
         else:
             AccelerateLoop(trainer)
     return trainer

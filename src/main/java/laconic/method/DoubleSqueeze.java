@@ -21,6 +21,8 @@ import laconic.replica.Writer;
  *
  * <p>With the residual in the model, as in CocktailSGD (Wang et al. 2023), worker i takes its local steps from x − e_i.
  *
+ * <p>If training loops run at their own pace, {@link Responders#rateOfSum} times Σ_i m_i takes the place of γ mean_i m_i.
+ *
  * <p>Symbols (paper → here): x → {@code x}, a replica; δ, e → {@code residual}; γ → {@code optimiser}.
  */
 public record DoubleSqueeze(Optimiser.Sgd optimiser, Stream x, Stream c, Residual residual)
@@ -106,7 +108,8 @@ public record DoubleSqueeze(Optimiser.Sgd optimiser, Stream x, Stream c, Residua
                 new Descent(ends, residual, new Optimiser.Sgd(t -> -1, optimiser.momentum(), optimiser.nesterov()));
         Messages messages = new Messages(ends, c);
         return ServerHalf.of(x::now, (t, responders) -> {
-            add.step(t, messages.plainMean(responders));
+            double factor = responders.rateOfSum() / optimiser.gamma().at(t);
+            add.step(t, Double.isNaN(factor) ? messages.plainMean(responders) : messages.sum(responders, factor));
             x.write(t, residual).addTo(residual, -1);
         });
     }

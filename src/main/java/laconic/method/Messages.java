@@ -52,9 +52,18 @@ public final class Messages {
 
     /** (1/n) Σ message_i over the responders. A missing message counts as zero, as error feedback needs it. */
     public Estimate plainMean(Responders responders) {
-        double[] ones = new double[responders.count()];
-        Arrays.fill(ones, 1);
-        return mean(responders, ones);
+        return weighted(responders, 1);
+    }
+
+    /** factor · Σ message_i over the responders. */
+    Estimate sum(Responders responders, double factor) {
+        return weighted(responders, factor * responders.members().length);
+    }
+
+    private Estimate weighted(Responders responders, double weight) {
+        double[] weights = new double[responders.count()];
+        Arrays.fill(weights, weight);
+        return mean(responders, weights);
     }
 
     private Estimate mean(Responders responders, double[] weights) {

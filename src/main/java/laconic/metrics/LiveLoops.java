@@ -24,7 +24,7 @@ final class LiveLoops {
         recent = recent.after(report);
         LoopProgress now = recent.merged();
         if (Double.isFinite(now.mean(Field.TRAIN_LOSS))) {
-            points.add(new double[] {now.min(Field.STEP), now.max(Field.TIME_S), now.mean(Field.TRAIN_LOSS)});
+            points.add(new double[] {now.position(Field.STEP), now.max(Field.TIME_S), now.mean(Field.TRAIN_LOSS)});
         }
         for (int k = points.size() > POINTS_MAX ? POINTS_MAX / 2 : 0; k > 0; k--) {
             points.remove(2 * k - 1);

@@ -131,12 +131,17 @@ public enum Metric {
             "seconds",
             "Time of a training loop's step, without its waits",
             "node = 0 … metrics.nodes-max − 1"),
+    NODE_SHARE(
+            "node.step.share",
+            "",
+            "A training loop's share of all workers' recent steps; absent without pace=\"own\"",
+            "node = 0 … metrics.nodes-max − 1"),
     NODE_LINK(
             "node.link.busy.share",
             "",
             "Share of the time in which a training loop's messages are under way; absent in gossip",
             "node = 0 … metrics.nodes-max − 1"),
-    SCRIPT_STEP("script.step", "", "Optimizer steps of the training loop that is furthest behind"),
+    SCRIPT_STEP("script.step", "", "Optimizer steps of the training loop that is furthest behind; with pace=\"own\", of the run"),
     SCRIPT_EPOCH("script.epoch", "", "Epochs that this loop has done"),
     SCRIPT_LOSS("script.loss", "", "Mean training loss that the loops have logged last"),
     SCRIPT_LEFT("script.left", "seconds", "Time until the loops end; absent if the script does not say its length"),

@@ -138,8 +138,8 @@ public final class RunMetrics implements Consumer<Report> {
         gauge(Metric.STALENESS, it -> it.row.stalenessMax());
         gauge(Metric.EPOCH, it -> Math.max(0, it.row.count(Column.EPOCH)));
         gauge(Metric.INCARNATION, it -> it.incarnation);
-        gauge(Metric.SCRIPT_STEP, it -> it.loops.min(Field.STEP));
-        gauge(Metric.SCRIPT_EPOCH, it -> it.loops.min(Field.EPOCH));
+        gauge(Metric.SCRIPT_STEP, it -> it.loops.position(Field.STEP));
+        gauge(Metric.SCRIPT_EPOCH, it -> it.loops.position(Field.EPOCH));
         gauge(Metric.SCRIPT_LOSS, it -> it.loops.mean(Field.TRAIN_LOSS));
         gauge(Metric.SCRIPT_LEFT, it -> it.active ? it.recent.secondsLeft() : Double.NaN);
         gauge(Metric.SCRIPT_SAMPLES, it -> it.loops.sum(Field.SAMPLES_PER_S));
@@ -250,6 +250,7 @@ public final class RunMetrics implements Consumer<Report> {
                 Metric.NODE_TIME.gauge(registry, ofLoop(node, Field.LINK_WAIT_SHARE), number, "link_wait");
                 Metric.NODE_TIME.gauge(registry, ofLoop(node, Field.PEER_WAIT_SHARE), number, "peer_wait");
                 Metric.NODE_STEP.gauge(registry, ofLoop(node, Field.STEP_S), number);
+                Metric.NODE_SHARE.gauge(registry, ofLoop(node, Field.STEP_SHARE), number);
                 Metric.NODE_LINK.gauge(registry, ofLoop(node, Field.LINK_BUSY_SHARE), number);
             }
         }

@@ -79,6 +79,11 @@ public interface Gradients extends NodeFuture {
         return true;
     }
 
+    /** The factor on the sum of the workers' displacements, if they train at their own pace; else NaN. A slice on this node uses it. */
+    default double rateOfSum() {
+        return Double.NaN;
+    }
+
     /** Whether the node is to write a checkpoint before this round's gradient, because the run is being stopped. */
     default boolean wantsCheckpoint(long round) {
         return false;

@@ -26,8 +26,9 @@ public record LoopProgress(List<Line> lines) {
     public static final String HEADER =
             Arrays.stream(Field.values()).map(Field::key).collect(Collectors.joining(",", "", "\n"));
 
-    /** The lines of earlier releases end with {@link Field#WINDOW_S}. */
-    private static final int EARLIER_COLUMNS = Field.WINDOW_S.ordinal() + 1;
+    /** The lengths of lines. Those of earlier releases lack the last columns. */
+    private static final List<Integer> COLUMNS =
+            List.of(Field.WINDOW_S.ordinal() + 1, Field.ROUND_TRIP_S.ordinal() + 1, Field.values().length);
 
     /** The number of lines retained for each worker. */
     private static final int RECENT = 6;
@@ -64,7 +65,9 @@ public record LoopProgress(List<Line> lines) {
         /** The payloads that the worker has sent to other nodes. */
         SENT_MBIT_PER_S,
         /** The shortest of the hub's recent small calls to the worker. */
-        ROUND_TRIP_S;
+        ROUND_TRIP_S,
+        /** The worker's share of all workers' steps. Only a run whose workers train at their own pace has it. */
+        STEP_SHARE;
 
         /** The name in the header, and in JSON. */
         public String key() {
@@ -90,6 +93,12 @@ public record LoopProgress(List<Line> lines) {
             return (int) get(Field.WORKER);
         }
 
+        /** The steps that the worker has taken in the window. */
+        public double steps() {
+            double steps = get(Field.WINDOW_S) * get(Field.TRAIN_SHARE) / get(Field.STEP_S);
+            return Double.isFinite(steps) ? steps : 0;
+        }
+
         public String text() {
             return Arrays.stream(Field.values()).map(this::cell).collect(Collectors.joining(",", "", "\n"));
         }
@@ -108,7 +117,7 @@ public record LoopProgress(List<Line> lines) {
         List<Line> lines = new ArrayList<>();
         String whole = text.substring(0, text.lastIndexOf('\n') + 1);
         for (String[] cells : whole.lines().map(line -> line.split(",", -1)).toList()) {
-            if ((cells.length == Field.values().length || cells.length == EARLIER_COLUMNS)
+            if (COLUMNS.contains(cells.length)
                     && Arrays.stream(cells).allMatch(cell -> cell.matches("(-?[0-9]+(\\.[0-9]+)?)?"))) {
                 Line line = new Line();
                 for (Field field : Field.values()) {
@@ -212,6 +221,26 @@ public record LoopProgress(List<Line> lines) {
         return known(field).reduce(Double::sum).orElse(Double.NaN);
     }
 
+    /** Whether the workers train at their own pace. */
+    public boolean isDealt() {
+        return !Double.isNaN(sum(Field.STEP_SHARE));
+    }
+
+    /** By worker, its share of the steps of all lines; empty unless {@link #isDealt}. */
+    public Map<Integer, Double> shares() {
+        Map<Integer, Double> shares = new TreeMap<>();
+        double all = lines.stream().mapToDouble(Line::steps).sum();
+        if (isDealt() && all > 0) {
+            lines.forEach(line -> shares.merge(line.worker(), line.steps() / all, Double::sum));
+        }
+        return shares;
+    }
+
+    /** The run's step or epoch: that of the worker that is furthest behind, or furthest ahead if nobody waits for the slowest. */
+    public double position(Field field) {
+        return isDealt() ? max(field) : min(field);
+    }
+
     /** The estimated time until the worker that is furthest behind finishes; NaN if the script does not report its length. */
     public double secondsLeft() {
         return byWorker().values().stream()
@@ -228,9 +257,10 @@ public record LoopProgress(List<Line> lines) {
         return pace > 0 ? Math.max(0, 1 - last.get(Field.DONE)) / pace : Double.NaN;
     }
 
-    /** Whether a worker's steps take much longer than the others'. This and the methods below need {@link #merged} lines. */
+    /** Whether the others wait for a worker, because its steps take much longer. This and the methods below need {@link #merged} lines. */
     public boolean isSlow(Line worker) {
-        return worker.get(Field.WINDOW_S) >= WARM_UP_SECONDS
+        return !isDealt()
+                && worker.get(Field.WINDOW_S) >= WARM_UP_SECONDS
                 && worker.get(Field.STEP_S) > SLOW_STEP * medianOfOthers(worker, Field.STEP_S);
     }
 

@@ -171,6 +171,14 @@ public sealed interface Report {
         /** Follows the name of what was lost, in a warning that the run's summary is also made from. */
         public static final String RUN_RETURNS = " lost. The run returns to ";
 
+        /** A warning, with a round and a count. A run's summary is made from this text. */
+        public static final String REPEATED =
+                "A worker was lost before round %s, and had trained %s batches that the model may lack. The others train them again.";
+
+        /** As {@link #REPEATED}. */
+        public static final String MISSED =
+                "A worker was lost before round %s, and had %s batches that the model may lack. Their epoch is over, so nobody trains them.";
+
         /** Whether the text says that a late worker takes part from now on, or at which step a stopped run goes on. */
         public boolean namesArrival() {
             return kind == Kind.UNDERSTOOD && (text.startsWith("Worker ") || text.startsWith("The run goes on "));
@@ -242,6 +250,9 @@ public sealed interface Report {
         /** The reason of a worker that leaves because its script has finished training. */
         public static final String LOOP_OVER = "its training loop is over";
 
+        /** Begins the reason of a run whose scripts have ended before their last step. */
+        private static final String EARLY = "ended early";
+
         /** Whether this reason means that the scripts finished training normally. */
         public static boolean isTrainedToEnd(String reason) {
             return reason.matches("(all \\w+ have|worker \\d+ has)" + LEFT + LOOP_OVER);
@@ -275,16 +286,25 @@ public sealed interface Report {
             return new Finished(Outcome.FAILED, why, ranges, absent, knownDigest);
         }
 
+        /** This end, for scripts that have left before their last step. */
+        public Finished endedEarly(String why) {
+            return new Finished(outcome, EARLY + " (" + why + ")", ranges, absent, knownDigest);
+        }
+
+        public static boolean isEarly(String reason) {
+            return reason.startsWith(EARLY);
+        }
+
         /** Whether the run ended because nodes that it needs have left. The others may be in the middle of a round. */
         public boolean isDeserted() {
-            return outcome == Outcome.STOPPED && reason.contains(LEFT);
+            return outcome == Outcome.STOPPED && (reason.contains(LEFT) || isEarly(reason));
         }
 
         /** How the run has ended, for its user: "finished", "stopped by rounds". */
         public String ending() {
             return switch (outcome) {
                 case STOPPED ->
-                    isTrainedToEnd(reason) ? "finished" : (isDeserted() ? "stopped because " : "stopped by ") + reason;
+                    isTrainedToEnd(reason) ? "finished" : (isEarly(reason) ? "" : isDeserted() ? "stopped because " : "stopped by ") + reason;
                 case DIVERGED -> "diverged: " + reason;
                 case FAILED -> "failed: " + reason;
             };

@@ -57,6 +57,11 @@ public interface WatchedGradients extends Gradients {
     }
 
     @Override
+    default double rateOfSum() {
+        return source().rateOfSum();
+    }
+
+    @Override
     default void checkpointed() {
         source().checkpointed();
     }

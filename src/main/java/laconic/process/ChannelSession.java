@@ -1,5 +1,6 @@
 package laconic.process;
 
+import laconic.process.deal.DealChannel;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -26,6 +27,7 @@ final class ChannelSession {
 
     private static final int PROTOCOL = 1;
     private static final String SIDE = "side";
+    private static final String DEALS = "deals";
     private static final float[] NONE = {};
 
     private final ProcessSource source;
@@ -35,6 +37,8 @@ final class ChannelSession {
     private ModelDescription model;
     /** Null for a served model, and for an attached process. */
     private SideChannel side;
+    /** Null unless the script has {@code pace="own"}. */
+    private DealChannel deals;
 
     private ChannelSession(ProcessSource source, SocketChannel channel, Watchdog timeout, JsonChannel.Listener listener)
             throws IOException {
@@ -69,6 +73,7 @@ final class ChannelSession {
         } finally {
             Files.deleteIfExists(file); // both ends have it open already
             Files.deleteIfExists(file.resolveSibling(SIDE));
+            Files.deleteIfExists(file.resolveSibling(DEALS));
             Files.delete(privateFolder);
         }
     }
@@ -109,6 +114,11 @@ final class ChannelSession {
                         memory, (int) dimension, (int) Math.max(setup.range(), dimension / ScriptSetup.RANGES_MAX));
         model = ModelDescription.of(begun, precision, first ? transfer.start(this) : null);
         side = begun.path(SIDE).asBoolean() ? new SideChannel(file.resolveSibling(SIDE)) : null;
+        deals = begun.path(DEALS).asBoolean() ? new DealChannel(file.resolveSibling(DEALS)) : null;
+    }
+
+    DealChannel deals() {
+        return deals;
     }
 
     JsonChannel lines() {
@@ -168,6 +178,9 @@ final class ChannelSession {
             lines.close();
             if (side != null) {
                 side.close();
+            }
+            if (deals != null) {
+                deals.close();
             }
             if (source.end(atOnce)) {
                 mapped.free();

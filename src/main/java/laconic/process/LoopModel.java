@@ -119,6 +119,11 @@ final class LoopModel extends WorkerModel<LoopModel.Result> {
     }
 
     @Override
+    public double rateOfSum() {
+        return processes.loop(worker).rateOfSum();
+    }
+
+    @Override
     public void checkpointed() {
         checkpointed = true;
     }

@@ -1,5 +1,6 @@
 package laconic.process;
 
+import laconic.process.deal.DealChannel;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -268,6 +269,11 @@ public final class ModelProcess implements AutoCloseable {
     /** Sets the field {@code slowest} of the next requests for steps; null for none. */
     void setSlowest(String json) {
         slowest = json;
+    }
+
+    DealChannel deals() {
+        ChannelSession open = session;
+        return open == null ? null : open.deals();
     }
 
     PublishedState published() {

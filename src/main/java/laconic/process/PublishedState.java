@@ -51,6 +51,7 @@ final class PublishedState {
     private volatile TimeSpent position = TimeSpent.NONE;
 
     private volatile long step;
+    private volatile String earlyEnd;
     private final LoopCheckpoints checkpoints = new LoopCheckpoints();
 
     LoopCheckpoints checkpoints() {
@@ -94,6 +95,8 @@ final class PublishedState {
         } else if (fields.has("kept")) {
             checkpoints.onKept(new LoopCheckpoints.Kept(
                     fields.get("kept").longValue(), fields.get("kept_step").longValue()));
+        } else if (fields.has("early")) {
+            earlyEnd = fields.get("early").textValue();
         } else if (fields.has("understood")) {
             addNotice(Report.Script.Kind.UNDERSTOOD, fields.get("understood").textValue());
         } else if (fields.has("warning") || fields.has("note")) { // Release 467f363 sends "note".
@@ -106,6 +109,10 @@ final class PublishedState {
     /** Removes and returns the last round's times; null if already taken. */
     Times takeTimes() {
         return times.getAndSet(null);
+    }
+
+    String earlyEnd() {
+        return earlyEnd;
     }
 
     byte[] takePost() {

@@ -21,7 +21,7 @@ import laconic.process.channel.JsonChannel;
  * Remote procedure calls between the nodes of a run with training loops, independent of rounds. The hub relays calls between workers.
  *
  * <p>A caller retries its {@link Message.Call} until the {@link Message.Reply} arrives, and fetches a long result in pieces. The result is
- * null if the callee has none, is unreachable, or is silent for two minutes. Other threads than the node's may use only {@link #call} and {@link #cutOff}.
+ * null if the callee has none, is unreachable, or is silent for two minutes. Other threads than the node's may use only {@link #call}, {@link #wake} and {@link #cutOff}.
  */
 public final class RemoteCalls {
 
@@ -103,7 +103,8 @@ public final class RemoteCalls {
         wake = out.alarm(FLUSH);
     }
 
-    void wake() {
+    /** Any thread may call this. */
+    public void wake() {
         wake.run();
     }
 

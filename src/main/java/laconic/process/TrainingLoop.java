@@ -1,5 +1,8 @@
 package laconic.process;
 
+import laconic.process.calibration.AutomaticChoice;
+import laconic.process.deal.DealChannel;
+import java.util.Arrays;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -84,6 +87,7 @@ public final class TrainingLoop implements RoundSettings.Worker {
     private final AtomicReference<TimeSpent> unreported = new AtomicReference<>(TimeSpent.NONE);
     private final CompletableFuture<Void> left = new CompletableFuture<>();
     private volatile boolean leaving;
+    private volatile double effectiveWorkers;
     private volatile RemoteCalls calls;
     private volatile LoopSettings settings;
     private volatile Newest newest;
@@ -311,9 +315,25 @@ public final class TrainingLoop implements RoundSettings.Worker {
         return published.takePost();
     }
 
-    /** Passes the hub's reply to a post on to the loop, with the next requests for steps. */
-    public void onSlowest(byte[] reply) {
-        process.setSlowest(reply == null ? null : new String(reply, StandardCharsets.UTF_8));
+    /** Where and why the script has ended before its last step; else null. */
+    public String earlyEnd() {
+        return published.earlyEnd();
+    }
+
+    /** Null unless a script with {@code pace="own"} is running. */
+    public DealChannel deals() {
+        return process.deals();
+    }
+
+    /** The loop learns of the slowest worker with its next requests for steps. Without effective workers the last count stays. */
+    public void onBoard(long[] slowest, double effective) {
+        process.setSlowest(slowest == null ? null : Arrays.toString(slowest));
+        effectiveWorkers = effective > 0 ? effective : effectiveWorkers;
+    }
+
+    /** As {@link laconic.node.Gradients#rateOfSum}. */
+    double rateOfSum() {
+        return automatic == null || effectiveWorkers == 0 ? Double.NaN : AutomaticChoice.rateOfSum(effectiveWorkers);
     }
 
     /** The time spent since the last call. */
@@ -542,11 +562,12 @@ public final class TrainingLoop implements RoundSettings.Worker {
         return notice == null ? null : new Report.Script(notice.kind(), worker, published.rounds(), 0, notice.text());
     }
 
-    /** Forwards the script's output and notices to the hub. Without a node, only logs the warnings. */
+    /** Forwards the script's output, notices and hands to the hub. Without a node, only logs the warnings. */
     void forward() {
         forwardOutput(false);
         RemoteCalls node = calls;
-        if (node != null && published.hasNotice()) {
+        DealChannel deals = deals();
+        if (node != null && (published.hasNotice() || deals != null && deals.isDue())) {
             node.wake();
         }
         while (node == null && hasTrained() && published.hasNotice()) {

@@ -43,6 +43,7 @@
  *     {…, step, epoch, done, validation_loss}; in the same line or alone: the loop's position
  * {progress, validated: step, loss}; a trainer's evaluation, also after the reply to {@code end}
  * {progress, ask: "stop"}; each loop's next {@code steps} sets {@code stop}
+ * {progress, early: a clause}; where and why the script ends before its last step
  * {progress, understood: a sentence}, {progress, warning: a sentence}
  * {progress, publish: key, bytes}, {progress, publish: "buffers", round, bytes}
  * {progress, ask: "gather", key, round}, {progress, ask: "mean", round}, {progress, ask: "state", worker, bytes}
@@ -50,7 +51,8 @@
  * {progress, departed}; after a {@code steps} that sets {@code depart}: the loop has reported all its steps, and takes no more
  * </pre>
  *
- * A loop that listens at the socket {@code side}, beside the file {@code vectors}, sets {@code side} in its reply to {@code begin}.
+ * A loop that listens at the socket {@code side}, beside the file {@code vectors}, sets {@code side} in its reply to {@code begin}. The
+ * same holds for {@code deals}, the socket of a {@link laconic.process.deal.DealChannel}.
  *
  * <p>The JVM itself sends {@code state} with {@code {tensors: round}} if it needs buffers that the loop has not published; see
  * {@link laconic.process.BufferMean}.

@@ -104,6 +104,8 @@ class DataComparison:
             for worker, each in {**facts, shard.sharing.worker: mine}.items():
                 _check_rows(lowest, reference, worker, each)
             own = not all(_close(reference["first"], each["first"]) for each in facts.values())
+            if own and shard.sharing.dealt_to:
+                raise UsageError('the workers\' loaders begin with different batches, so pace="own" cannot deal them: seed what orders them')
             if own:
                 self._warn(
                     f"The workers' {'streams' if isinstance(shard, Stream) else 'samplers'} begin with different batches, so"
@@ -186,7 +188,7 @@ def _repeats(batches: Iterator[Any]) -> int:
     """
     starts, previous, size = [], None, 0
     for at, batch in enumerate(islice(batches, BATCHES)):
-        fields = list(_fields(batch))
+        fields = list(fields_of(batch))
         content = [_summary(each) or (each if isinstance(each, Hashable) and not torch.is_tensor(each) else object()) for each in fields]
         if content != previous:
             starts.append(at)
@@ -198,15 +200,15 @@ def _repeats(batches: Iterator[Any]) -> int:
 
 def _summaries(row: Any) -> list[Any]:
     """A few numbers for each field of a row or batch."""
-    return [_summary(field) for field in islice(_fields(row), FIELDS)]
+    return [_summary(field) for field in islice(fields_of(row), FIELDS)]
 
 
-def _fields(value: Any) -> Iterator[Any]:
+def fields_of(value: Any) -> Iterator[Any]:
     if isinstance(value, Mapping):
         value = tuple(value.values())
     if isinstance(value, (list, tuple)) and not (isinstance(value, list) and all(type(each) is int for each in value)):
         for part in value:
-            yield from _fields(part)
+            yield from fields_of(part)
     else:
         yield value
 

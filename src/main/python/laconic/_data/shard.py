@@ -47,6 +47,12 @@ class Sharing(NamedTuple):
     seed: int
     process: int = 0
     processes: int = 1  # of each worker
+    dealt_to: int = 0  # with `pace="own"`, among how many processes a worker's batches are split; else 0
+
+    @property
+    def ways(self) -> tuple[int, int]:
+        """This process's place in the fixed split, and the number of its parts. Dealt batches are split only within a worker."""
+        return (self.worker % self.dealt_to, self.dealt_to) if self.dealt_to else (self.worker, self.workers)
 
     @property
     def rank(self) -> int:
@@ -55,7 +61,8 @@ class Sharing(NamedTuple):
 
     def among_processes(self) -> Sharing:
         """This sharing with each process counted as a worker."""
-        return self._replace(worker=self.rank, workers=self.workers * self.processes, process=0, processes=1)
+        workers, dealt_to = self.workers * self.processes, self.dealt_to * self.processes
+        return self._replace(worker=self.rank, workers=workers, process=0, processes=1, dealt_to=dealt_to)
 
 
 def length(items: Any) -> int | None:
@@ -76,7 +83,8 @@ def shard_of(loader: Any, sharing: Sharing) -> Shard:
     if inner is not None and not isinstance(inner.dataset, IterableDataset):
         if _is_shared_among_workers(_row_sampler(inner), sharing) and sharing.split not in FIXED:
             return Whole(loader, inner, sharing)
-        if length(loader) in (None, length(inner)):  # A wrapper of another length does not pass batches on one by one.
+        # A wrapper of another length does not pass batches on one by one. One without a length may read its loader several times.
+        if length(loader) == length(inner) or length(loader) is None and not sharing.dealt_to:
             if sharing.split not in FIXED:
                 return Sampled(loader, inner, sharing)
             if not _is_plain(inner):
@@ -112,6 +120,7 @@ class Shard:
         self.loader, self.inner, self.sharing = loader, inner, sharing
         owners = [inner, inner.batch_sampler, _row_sampler(inner)] if inner is not None else []
         self._generators = generators_of(*owners)
+        self.pick: Callable[[Iterator[Any], int], Iterator[Any]] | None = None  # as `Deal.pick`, with `pace="own"`
         self.repeats: int | None = 1
         """How often in a row the loader gives each batch. All repeats of a batch go to one worker.
 
@@ -120,11 +129,11 @@ class Shard:
 
     def count(self) -> int | None:
         """The number of batches of each worker; None if the loader has no length."""
-        total, together = length(self.loader), self._together()
+        total, together, parts = length(self.loader), self._together(), self.sharing.ways[1]
         if total and self._drops():
-            return max(1, total // (together * self.sharing.workers)) * together
+            return max(1, total // (together * parts)) * together
         whole = 1 if (self.repeats or 1) > 1 else together
-        return None if total is None else -(-total // (whole * self.sharing.workers)) * whole
+        return None if total is None else -(-total // (whole * parts)) * whole
 
     def _together(self) -> int:
         """How many batches in a row go to one worker."""
@@ -172,9 +181,14 @@ class Shard:
             yield from drawn
 
     def _turns(self, items: Iterator[Any]) -> Iterator[Any]:
-        """Every n-th item with its repeats. All workers get the same number."""
-        together = self._together()
-        start, size = self.sharing.worker * together, self.sharing.workers * together
+        """This worker's items."""
+        own = items if self.sharing.ways[1] == 1 else self._every_nth(items)
+        return self.pick(own, self._together()) if self.pick else own
+
+    def _every_nth(self, items: Iterator[Any]) -> Iterator[Any]:
+        """Each with its repeats. All workers get the same number."""
+        together, (part, parts) = self._together(), self.sharing.ways
+        start, size = part * together, parts * together
         first = turn = list(islice(items, size))
         while turn and (turn is first or len(turn) == size or not self._drops()):
             yield from islice(chain(turn, cycle(first)), start, start + together)
@@ -204,9 +218,9 @@ class Block(Shard):
         return True
 
     def _batches(self, address: Address, unloaded: int) -> Iterator[Any]:
-        worker, workers, total = self.sharing.worker, self.sharing.workers, len(self.loader)
-        start = total * worker // workers
-        return (self.loader[(start + at) % total] for at in range(unloaded, self.count() or 0))
+        (part, parts), total = self.sharing.ways, len(self.loader)
+        start, places = total * part // parts, iter(range(unloaded, self.count() or 0))
+        return (self.loader[(start + at) % total] for at in (self.pick(places, 1) if self.pick else places))
 
 
 class Stream(Shard):
@@ -231,7 +245,7 @@ class Stream(Shard):
 
         if read and self.differs and self.differs(ahead()):
             return chain(read, items)
-        return islice(self._turns(chain(read, items)), self.count() if (self.repeats or 1) > 1 else None)
+        return islice(self._turns(chain(read, items)), self.count() if (self.repeats or 1) > 1 and not self.pick else None)
 
 
 class Sampled(Shard):
@@ -268,7 +282,7 @@ class Sampled(Shard):
         proxy = _proxies.setdefault(self.inner, _SamplerProxy(self.sampler()))
         # A wrapper may go through the loader several times.
         orders = (islice(self._order((*address, k), proxy.original), 0 if k else unloaded, None) for k in count())
-        size = length(self.inner) and (self.count() or -(-len(self.inner) // self.sharing.workers))
+        size = length(self.inner) and (self.count() or -(-len(self.inner) // self.sharing.ways[1]))
         with proxy.installed(self.inner, orders, size):
             iterator = iter(self.loader)
             batch = list(islice(iterator, 1))

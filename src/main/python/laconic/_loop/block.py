@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+import sys
+from collections.abc import Hashable, Iterable, Sequence
 from types import TracebackType
 from typing import TYPE_CHECKING, Any, TypeVar
 
+from laconic._loop.multiples import Multiples
 from laconic.errors import UsageError
 
 if TYPE_CHECKING:
@@ -30,6 +32,7 @@ class Block:
         self._hooks: list[Any] = []
         self._stepping = False
         self._step = 0
+        self._multiples = Multiples()
 
     @property
     def rank(self) -> int:
@@ -43,7 +46,10 @@ class Block:
 
     @property
     def step(self) -> int:
-        """This worker's optimizer steps: 0 at first, and after a restart the step at which it continues."""
+        """This worker's optimizer steps: 0 at first, and after a restart the step at which it continues.
+
+        With `pace="own"` it is the run's position, which counts the steps of all workers.
+        """
         return self._step
 
     def steps(self, count: int) -> Iterable[int]:
@@ -55,8 +61,19 @@ class Block:
         return range(*bounds)
 
     def shard(self, loader: Iterable[T]) -> Iterable[T]:
-        """This worker's batches of one pass over the loader. All workers get the same number of them, which `len` returns."""
+        """This worker's batches of one pass over the loader. All workers get the same number of them, which `len` returns.
+
+        With `pace="own"` a faster worker gets more, and `len` is that of the loader.
+        """
         return loader
+
+    def every(self, steps: int) -> bool:
+        """True once for each multiple of so many steps, in every worker. With `pace="own"` it replaces `step % 1000 == 0`."""
+        caller = sys._getframe(1)
+        return self._is_due(steps, (caller.f_code, caller.f_lineno))
+
+    def _is_due(self, interval: int, line: Hashable) -> bool:
+        return self._multiples.is_due(interval, line, max(0, self.step - 1), self.step)
 
     def average(self) -> None:
         """Exchanges now. Afterwards the model is the common one, as validation needs it. All workers must call this."""

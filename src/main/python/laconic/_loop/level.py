@@ -59,7 +59,7 @@ class Level:
         self._has_stepped, self._paced_rounds = False, max(0, self._paced_rounds - stepped)
         self._reported = {round: step for round, step in self._reported.items() if 0 < connection.round - round < AGE_ROUNDS}
         self._reported[connection.round] = self._step
-        if connection.sampled or connection.sharing.workers == 1:
+        if connection.sampled or connection.sharing.workers == 1 or connection.sharing.dealt_to:
             return {}
         post = {"worker": connection.sharing.worker, "host": socket.gethostname(), "round": connection.round, "held": self._held_seconds}
         is_awaited = stepped and connection.joined and not (connection.missed or connection.left or connection.departing)

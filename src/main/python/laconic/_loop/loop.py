@@ -17,6 +17,7 @@ from torch.optim import Optimizer
 from laconic import _device
 from laconic._channel import group, side_channel, sigterm
 from laconic._channel.channel import Channel, SilentChannel, open_channel
+from laconic._channel.deal_channel import DealChannel
 from laconic._channel.protocol import check, memory
 from laconic._data.shard import Sharing
 from laconic._exchange.buffers import Buffers
@@ -28,14 +29,18 @@ from laconic._loop.buffer_rounds import BufferRounds
 from laconic._loop.checkpoint import Position
 from laconic._loop.common_model import CommonModel, Evaluate, Weights
 from laconic._loop.connection import Connection, Request
+from laconic._loop.lanes import Lanes
 from laconic._loop.level import Level
 from laconic._loop.logged_metrics import LoggedMetrics
 from laconic._loop.meetings import Meetings
 from laconic._loop.merge_check import MergeCheck
+from laconic._loop.multiples import Multiples
+from laconic._loop.own_pace import OwnPace
 from laconic._loop.peers import Peers
 from laconic._loop.recovery import Recovery
 from laconic._loop.rounds import Events, Numbers, Rounds
 from laconic._loop.saved_objects import SavedObjects
+from laconic._loop.schedules import Schedules
 from laconic._loop.script_checks import ScriptChecks
 from laconic._loop.script_model import ScriptModel
 from laconic._loop.start_comparison import StartComparison
@@ -46,13 +51,15 @@ from laconic.errors import UsageError
 current: Loop | None = None
 
 
-def connect(model: Any, objects: Mapping[str, Any] | None, evaluate: Evaluate | None, interface: str) -> Loop | None:
+def connect(model: Any, objects: Mapping[str, Any] | None, evaluate: Evaluate | None, interface: str, own_pace: bool = False) -> Loop | None:
     """Connects to the JVM, and makes a new loop the `current` one. None if there is no run."""
     global current
     channel = SilentChannel() if group.current.process else open_channel()
     if channel is None:
         return None
     current = Loop(channel, model, objects, evaluate, interface)
+    if own_pace:
+        current.take_own_pace()
     if "laconic.launch" not in sys.modules:  # as in a notebook
         atexit.register(lambda: finish(getattr(sys, "last_value", None)))
     return current
@@ -87,6 +94,8 @@ class Loop:
         self.mirrors: dict[str, Mirror] = {}
         self._final_weights: Weights | None = None
         self._is_returning = False
+        self.pace: OwnPace | None = None  # None unless steps are dealt to this worker, from `start` on
+        self.multiples = Multiples()
         with self.reporting_errors():
             check(connection.begin["protocol"])
             if not connection.begin["steps"]:
@@ -109,6 +118,17 @@ class Loop:
     def ended(self) -> bool:
         return self.connection.ended
 
+    def take_own_pace(self) -> None:
+        """Call it before `start`. A worker that is alone takes all steps as it is."""
+        if self.sharing.split != "shuffled":
+            self.fail(
+                UsageError(
+                    f'pace="own" contradicts problem.split = {self.sharing.split}, because the model would follow the fastest'
+                    " machine's rows: leave one of them out"
+                )
+            )
+        self.connection.sharing = self.sharing._replace(dealt_to=int(self.sharing.workers > 1))
+
     def start(self, ends: bool, caller: FrameType | None) -> None:
         """Describes the model to the JVM, and opens the first round.
 
@@ -119,13 +139,19 @@ class Loop:
             self.script_model.check(self.interface)
             self._make_parts(self._find_tensors(caller))
         connection.started = True
+        folder = os.path.dirname(connection.begin["vectors"])
         side = self.channel.is_child  # The JVM of an attached process may be of an earlier release.
         if side and not group.current.process:
-            side_channel.serve(os.path.join(os.path.dirname(connection.begin["vectors"]), "side"), self.recovery.moments_for_peer)
-        self.channel.send({**self._description(), "ends": ends, "side": side})
+            side_channel.serve(os.path.join(folder, "side"), self.recovery.moments_for_peer)
+        deals = DealChannel(os.path.join(folder, "deals")) if self.sharing.dealt_to and not group.current.process else None
+        if self.sharing.dealt_to:
+            self.pace = self.recovery.pace = OwnPace(Lanes(connection, self.rounds, deals), Schedules(self.objects), self.position)
+        self.channel.send({**self._description(), "ends": ends, "side": side, "deals": deals is not None})
         request = connection.next_round()
         if request:
             with self.reporting_errors():
+                if deals:
+                    deals.accept()
                 self.exchange.open(request["vector"], request["residual"] or request["delay"] != 0, self._ranges.dtype)
                 self.rounds.begin(request)
                 if request.get("keep"):
@@ -155,7 +181,7 @@ class Loop:
     def _make_parts(self, unnamed_mirrors: list[str]) -> None:
         connection, peers, buffers, exchange = self.connection, self.peers, self._buffers, self.exchange
         peers.devices = self.trained.devices()
-        events = Events(peers.have_finished_first, self._collect, lambda: self.recovery.save_periodically(), self._merging, self._merged)
+        events = Events(peers.have_finished_first, self._collect, self._reported, self._merging, self._merged)
         self.rounds = rounds = Rounds(connection, exchange, events, Level(connection, self.position))
         self._buffer_rounds = BufferRounds(connection, rounds, buffers, exchange.copies, self._evaluate is not None)
         self._buffer_rounds.only_at_end, peers.topics["tensors"] = unnamed_mirrors, self._buffer_rounds.reply
@@ -163,7 +189,7 @@ class Loop:
         self.recovery = Recovery(
             connection, peers, rounds, self._meetings, self.position, self.objects, buffers, self._buffer_rounds, exchange.copies
         )
-        self.recovery.why_no_return = self.why_no_return
+        self.recovery.why_no_return, self.recovery.multiples = self.why_no_return, self.multiples
         self.common = CommonModel(connection, rounds, exchange, self.model, buffers, self._evaluate)
         self.common.final_weights = lambda: self._final_weights() if self._final_weights else None
         self._start = StartComparison(connection, peers, buffers)
@@ -218,12 +244,19 @@ class Loop:
 
         return collected
 
+    def _reported(self) -> None:
+        if self.pace:
+            self.pace.lanes.on_report()
+        self.recovery.save_periodically()
+
     def _merging(self) -> AbstractContextManager[None]:
         self.step_check.reset()
         checks = self.peers.others and self._meetings.occasion == "round" and not self._meetings.is_averaging
         return self._merge_check.merging(self.rounds.steps, self.rounds.fragments) if checks else nullcontext()
 
     def _merged(self, request: Request) -> None:
+        if self.pace:
+            self.pace.lanes.on_merge()
         self._start.compare_update()
         self._buffer_rounds.load_for_round()
         if request.get("keep"):
@@ -235,6 +268,8 @@ class Loop:
         """Reports all steps so far, and then answers rounds without steps until the JVM ends the script."""
         connection, rounds = self.connection, self.rounds
         connection.departing = True
+        if self.pace:
+            self.pace.lanes.leave()
         rounds.merge()
         self._meetings.depart()
         while rounds.owed and not self.ended:
@@ -270,15 +305,22 @@ class Loop:
             self._is_returning = False
             self.rounds.start_clock()
         self.rounds.count_step()
-        self.position.step += 1
+        if self.pace:
+            with self.reporting_errors():
+                self.pace.count_step()
+        else:
+            self.position.step += 1
         self.position.unfinished = None
         self.channel.progress()
 
-    def average(self, waits: bool = True, leaves: bool = False) -> None:
-        """Gives the script the common model now, buffers included. See `Meetings.average`."""
+    def average(self, waits: bool = True, leaves: bool = False, mark: int = 0) -> int:
+        """Gives the script the common model now, buffers included. See `Meetings.average`. Takes and returns `Meetings.mark`."""
         self._merge_check.cancel()
         self.step_check.reset()
+        self._meetings.mark = mark
         self._meetings.average(waits, leaves)
+        highest, self._meetings.mark = self._meetings.mark, 0
+        return highest
 
     def meet(self, value: Any) -> list[Any]:
         """As `average`. Returns each worker's value, which JSON must be able to hold; None for a worker that is not here."""
@@ -306,7 +348,10 @@ class Loop:
         if not self.ended:
             if early:
                 self.connection.tell({"early": early})
-            self._checks.check_schedules(self.position.step)
+            if self.pace:
+                self.pace.lanes.leave()
+            else:
+                self._checks.check_schedules(self.position.step)
             self._meetings.leave(needs_report=self._final_weights is not None and self._final_weights() is not None)
         self.common.restore_final()
         for hook in self._hooks:

@@ -18,7 +18,7 @@ from laconic._loop.rounds import AUTO, Rounds
 
 Status = dict[str, Any]
 """The `round` after a worker's last report, its `step` and `pass`, whether it has `missed` rounds, and the step at which it was
-`restored`. While it waits: the round `since` which it has reported all its steps, and whether it `leaves`.
+`restored`. While it waits: the round `since` which it has reported all its steps, whether it `leaves`, and its `mark`.
 """
 
 
@@ -29,6 +29,8 @@ class Meetings:
         """The step at which this process has resumed. It may or may not meet the others there, so nobody waits for it at this step."""
         self._open: Occasion = "round"
         self._waiting: Status = {}
+        self.mark = 0
+        """With `pace="own"`, the step for which this worker comes to a meeting; afterwards the highest of all workers. Else 0."""
         self._gathers = 0, 0  # a round, and this worker's gathers in it
 
     @property
@@ -73,7 +75,7 @@ class Meetings:
         with self._opened("end"):
             if not connection.ended and not rounds.owed and (needs_report or self._buffers.is_behind("end") and not rounds.is_changed()):
                 rounds.unsent = 1
-            if rounds.delay == AUTO and not connection.ended:
+            if (rounds.delay == AUTO or connection.sharing.dealt_to) and not connection.ended:
                 rounds.undo_changes()
                 self._wait_for_others(leaves=True)
             else:
@@ -102,7 +104,7 @@ class Meetings:
         rounds, connection = self._rounds, self._connection
         if rounds.delay != AUTO and not leaves and not rounds.owed and self._are_all_here():
             return
-        self._waiting = {"since": connection.round + 1, "leaves": leaves}
+        self._waiting = {"since": connection.round + 1, "leaves": leaves, "mark": self.mark}
         while not connection.ended:
             if rounds.owed:
                 self._waiting["since"] = connection.round + rounds.owed
@@ -111,6 +113,7 @@ class Meetings:
                 awaited = self._awaited(leaves)
                 if all(_has_arrived(each, connection.round, leaves) for each in awaited):
                     steps = [each["step"] for each in awaited if "step" in each and not each["leaves"] and not each.get("missed")]
+                    self.mark = max([self.mark, *(each.get("mark", 0) for each in awaited)])
                     rounds.level.meet(min(steps, default=self._position.step))
                     break
 

@@ -8,18 +8,20 @@ from __future__ import annotations
 
 import threading
 from collections.abc import Generator, Iterator
+from functools import partial
 from itertools import chain, islice
-from typing import Any
+from typing import Any, Callable
 
 from laconic._channel import group, sigterm
 from laconic._data import generators
 from laconic._data.comparison import DataComparison
+from laconic._data.deal import END
 from laconic._data.shard import Address, Block, Shard, Whole, check_unshared, shard_of
 from laconic._loop.checkpoint import Position
 from laconic._loop.loop import Loop
+from laconic._loop.own_pace import Pass
+from laconic._loop.rounds import AUTO
 from laconic.errors import UsageError
-
-END = object()
 
 
 class Passes:
@@ -45,6 +47,8 @@ class Passes:
         with self._loop.reporting_errors():
             self._newest = shard = shard_of(loader, self._loop.sharing)
             shard.count()
+            if isinstance(shard, Whole) and shard.sharing.dealt_to:
+                raise UsageError('the loader\'s sampler has only this worker\'s rows, and pace="own" deals all rows: leave that sampler out')
             if self._loop.started and not self._loop.ended:
                 self._newest = shard = self._comparison.agreed_shard(shard, self._loop.position.verdicts)
         return shard
@@ -63,12 +67,13 @@ class Passes:
         trains = threading.current_thread() is self._thread
         position.batches[index] = done
         self.open += trains
+        dealt: Pass | None = None
         try:
             shard = self.shard(loader)
             count = shard.count()
             self.seed_own(*address)
             sources = places.sources(loader)
-            batches = self._remaining(shard, sources, address, done, exactly=rng_states is not None)
+            load, dealt = self._remaining(shard, sources, address, done, exactly=rng_states is not None)
             first: dict[str, Any] | None = None  # the sources' states after this pass's first batch
             if done and rng_states:
                 generators.restore(rng_states)
@@ -76,13 +81,14 @@ class Passes:
                 due = trains and loop.rounds.due
                 self._loop.recovery.rng_states = generators.states() if due else None
                 places.before_batch = places.states(sources if due else ())
-                batch = self.next(batches)
+                batch = load()
                 if batch is END:
                     break
                 if first is None:
                     first = places.begin(sources)
                 elif due or done == 1:
                     places.compare(first)
+                    self._check_places()
                 if not done:  # A loader draws a seed for new processes, but none for persistent ones.
                     self.seed_own(*address, "begun")
                 self._loop.recovery.before_batch()
@@ -95,19 +101,21 @@ class Passes:
                     if done is None or loop.ended:
                         return
                     position.batches[index] = done
-                    batches, first = self._remaining(shard, sources, address, done), None
+                    (load, dealt), first = self._remaining(shard, sources, address, done), None
                     continue
                 if loop.ended:
                     return
                 done += 1
                 position.batches[index] = done
-                self._note_progress(index, done, count, shard.batch_size())
-                if done == count:
+                if dealt and loop.pace:
+                    loop.pace.receive(dealt)
+                self._note_progress(index, loop.pace.lanes[dealt.lane].reached if dealt and loop.pace else done, count, shard.batch_size())
+                if done == count and not dealt:
                     del position.batches[index]
                 if trains:
                     self.count_batch()
                 yield batch
-            if not done and not index:
+            if not (dealt.deal.end if dealt else done) and not index and not loop.ended:
                 loop.fail(
                     UsageError(
                         f"there is no batch for worker {loop.sharing.worker}: look at what the loop gets, and at the batch"
@@ -116,15 +124,27 @@ class Passes:
                 )
         finally:
             self._loop.recovery.rng_states, places.before_batch = None, {}
+            if dealt and loop.pace:
+                loop.pace.close(dealt)
             self.open -= trains
             position.batches.pop(index, None)
             if trains and not self.open:
                 self.seed_common(*address, "after")
 
-    def _remaining(self, shard: Shard, sources: list[str], address: Address, done: int, exactly: bool = False) -> Iterator[Any]:
-        """A pass's batches after those that are done."""
+    def _remaining(
+        self, shard: Shard, sources: list[str], address: Address, done: int, exactly: bool = False
+    ) -> tuple[Callable[[], Any], Pass | None]:
+        """A function that gives a pass's batches after those that are done, and then `END`. With `pace="own"` also the dealt pass."""
+        if self._loop.pace:
+            dealt = self._loop.pace.open(shard, address, self.next)
+            return dealt.deal.load, dealt
         has_place = not self._loop.objects.places.known.isdisjoint(sources)
-        return _from_own_place(shard, address, done) if has_place else shard.batches(address, done, exactly)
+        return partial(self.next, _from_own_place(shard, address, done) if has_place else shard.batches(address, done, exactly)), None
+
+    def _check_places(self) -> None:
+        names = ", ".join(sorted(self._loop.objects.places.known))
+        if names and self._loop.pace:
+            self._loop.fail(UsageError(f'with pace="own" Laconic keeps the place in the data, so a restart must not: take {names} out of state'))
 
     def _catch_up(self, index: int) -> bool:
         """Whether this worker had missed rounds, and now has a later position as its target. A pass within a pass goes on."""
@@ -201,6 +221,7 @@ class Passes:
             f"{loop.sharing.workers} worker{'s' * (loop.sharing.workers > 1)}"
             + (f" of {loop.sharing.processes} processes" if loop.sharing.processes > 1 else ""),
             _batches(shard) if shard else "each draws its own batches",
+            "" if not loop.pace else "steps are dealt by speed" if loop.rounds.delay == AUTO else "steps are dealt in turn, as the settings are fixed",
             f"{exchanged} of {total} tensors are exchanged, {loop.rounds.describe(steps)}",
             "buffers are shared if they change" if buffers else "",
             f"averaged as an EMA if it changes: {', '.join(loop.mirrors)}" if loop.mirrors else "",
@@ -222,6 +243,8 @@ def _from_own_place(shard: Shard, address: Address, done: int) -> Iterator[Any]:
 
 def _batches(shard: Shard) -> str:
     count, size = shard.count(), shard.batch_size()
+    if shard.sharing.dealt_to:
+        return f"{count or 'all'} batches{f' of {size}' if size else ''} in each {'epoch' if count else 'pass'}, for all workers together"
     if isinstance(shard, Block):
         return f"{count} consecutive items of {len(shard.loader)} in each epoch"
     of_size = f" of {size}" if size else ""

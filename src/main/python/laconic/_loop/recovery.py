@@ -24,6 +24,8 @@ from laconic._loop.buffer_rounds import BufferRounds
 from laconic._loop.checkpoint import Position, SavedState, StateFiles
 from laconic._loop.connection import Connection, Request
 from laconic._loop.meetings import Meetings
+from laconic._loop.multiples import Multiples
+from laconic._loop.own_pace import OwnPace
 from laconic._loop.peers import Peers
 from laconic._loop.rounds import Rounds
 from laconic._loop.saved_objects import SavedObjects
@@ -66,6 +68,8 @@ class Recovery:
         self.skipped = 0  # the steps that this process has left out to catch up
         self.needs_restart = False  # whether the script can catch up only as a new process, as with a trainer
         self.why_no_return: str | None = None  # for a script that cannot continue at a later step
+        self.pace: OwnPace | None = None
+        self.multiples = Multiples()
         peers.topics["moments"] = self._state_for_peer
 
     def _saved(self) -> SavedState:
@@ -76,6 +80,8 @@ class Recovery:
             "unsent": self._rounds.unsent,
             "position": asdict(self._position),
             "surplus": self._rounds.level.surplus,
+            "pace": self.pace and self.pace.saved(),
+            "multiples": self.multiples.told,
             "states": {**checkpoint.states_of(self._objects.all), **self._objects.places.before_batch},
             "places": sorted(self._objects.places.known),
             "groups": self._objects.groups(),
@@ -315,6 +321,12 @@ class Recovery:
         self.target = target = checkpoint.position_of(saved)
         self._position.step, self._position.verdicts = target.step, target.verdicts
         self._rounds.level.surplus = saved.get("surplus", 0)
+        if bool(self.pace) != bool(saved.get("pace")):
+            began = "without" if self.pace else "with"
+            raise UsageError(f'the run began {began} pace="own", which counts steps otherwise: continue it {began} that, or begin a new run')
+        if self.pace:
+            self.pace.restore(saved["pace"])
+        self.multiples.restore(saved.get("multiples", {}))
         self._objects.places.restore(saved.get("places", ()))
         self._buffers.restore(saved.get("buffers", {}))
         self.reload_states(search=False)

@@ -6,6 +6,7 @@ With fragments a round reports one of them. A turn is as many rounds as there ar
 
 from __future__ import annotations
 
+import time
 from contextlib import AbstractContextManager, nullcontext
 from typing import Any, Callable, NamedTuple
 
@@ -20,6 +21,9 @@ from laconic._loop.wait_budget import WaitBudget
 
 AUTO = -1
 """The value of `delay` for a loop that merges an answer as soon as it arrives."""
+
+AHEAD_SECONDS = 60
+"""With `pace="own"` a loop waits for a late answer only after this time. A round lasts at least the slowest worker's step."""
 
 Numbers = dict[str, float]
 
@@ -50,6 +54,7 @@ class Rounds:
         self._request: Request = {}
         self._has_common = False  # whether `take_common` came after the last step
         self._logged: Numbers = {}
+        self._reported_at = time.monotonic()
         self._timer, self._wait_budget = RoundTimer(), WaitBudget()
 
     def begin(self, request: Request) -> None:
@@ -71,9 +76,9 @@ class Rounds:
     def start_clock(self) -> None:
         self._timer, self._wait_budget = RoundTimer(), WaitBudget()
 
-    def waiting(self) -> AbstractContextManager[None]:
+    def waiting(self, whether: bool = True) -> AbstractContextManager[None]:
         """Counts the `with` block as waiting."""
-        return self._timer.counting("waited")
+        return self._timer.counting("waited") if whether else nullcontext()
 
     def count_step(self) -> None:
         self.before_step()
@@ -99,15 +104,30 @@ class Rounds:
     def exchange(self) -> None:
         """Merges the last answer if it is due, and reports the open round if it has all its steps. Then waits for slower workers."""
         with self.waiting():
-            if self.delay == AUTO and self.ahead and self.taken == self.steps and not self.level.is_ahead:
+            keeps_level = self.delay == AUTO and not self._connection.sharing.dealt_to
+            if keeps_level and self.ahead and self.taken == self.steps and not self.level.is_ahead:
                 self._wait_budget.wait(self._connection.channel.has_line)
-            self.merge(wait=self.delay != AUTO or self.taken >= AHEAD_ROUNDS * self.steps + AHEAD_STEPS)
+            self.merge(wait=self.delay != AUTO or self._is_far_ahead())
             if not self.ahead and self.taken >= self.steps:
                 self._report()
                 if not self.delay:
                     self.merge()
             self._wait_for_slowest()
         self._wait_budget.begin_step()
+
+    def _is_far_ahead(self) -> bool:
+        if self.taken < AHEAD_ROUNDS * self.steps + AHEAD_STEPS:
+            return False
+        return not self._connection.sharing.dealt_to or group.current.from_leader(self._is_answer_late)
+
+    def _is_answer_late(self) -> bool:
+        return time.monotonic() - self._reported_at > AHEAD_SECONDS
+
+    def idle(self) -> None:
+        """Takes part in the rounds without waiting for them, while the loop has no step to take."""
+        self.merge(wait=False)
+        if not self.ahead:
+            self._report()
 
     def _wait_for_slowest(self) -> None:
         """Takes part in rounds without further steps, because the slowest worker needs the rounds to go on."""
@@ -179,7 +199,7 @@ class Rounds:
         connection.tell({"steps": self.taken, **times, **progress, **post})
         # Such a round may be too short for the script to log anything, or have no steps at all.
         self._logged = {**(self._logged if self.delay == AUTO or self.fragments > 1 or not self.taken else {}), **logged}
-        self.taken, self.ahead = 0, True
+        self.taken, self.ahead, self._reported_at = 0, True, time.monotonic()
         connection.reply(self._logged)
 
     def merge(self, wait: bool = True) -> None:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Generator, Hashable, Iterable, Iterator, Sequence
 from contextlib import closing, contextmanager, nullcontext
 from types import FrameType
 from typing import Any, TypeVar
@@ -45,6 +45,8 @@ class WorkerBlock(Block):
         with loop.reporting_errors():
             super().__init__(optimizer)
         self._loop, self._passes = loop, Passes(loop)
+        self._multiples = loop.multiples
+        self._mark = 0  # with `pace="own"`, the multiple that `every` has last been true for, until the next step
         self._epoch_loops = 0
         self._unfinished = ""  # the place in the last loop over `steps` or `epochs`, unless that is its last iteration
         self._inside = self._shards = self._step_read = False
@@ -153,6 +155,9 @@ class WorkerBlock(Block):
     def _pre_hook(self, optimizer: Optimizer, *_: Any) -> None:
         self._check()
         self._loop.rounds.before_step()
+        if self._loop.pace and optimizer is self._counted_optimizer:
+            self._mark = 0
+            self._loop.pace.before_step()
         super()._pre_hook(optimizer)
 
     def _on_step(self) -> None:
@@ -179,18 +184,33 @@ class WorkerBlock(Block):
     def steps(self, count: int) -> Iterable[int]:
         self._loop.status.steps = count
         steps = range(self.step, count)
-        return steps if self._is_after_block() else _Range(steps, lambda: self._steps(steps), lambda: len(steps))
+        if self._is_after_block():
+            return steps
+        return _Range(steps, lambda: self._steps(steps), lambda: len(steps))
+
+    def _numbers(self, steps: range) -> Generator[int, None, None]:
+        """A worker that has missed rounds leaves out the steps that the others have taken meanwhile."""
+        loop = self._loop
+        if loop.pace and steps and not self._is_outside_training():
+            with closing(loop.pace.steps(steps.stop)) as dealt:
+                for step in dealt:
+                    yield step
+                    self._catch_up()
+            self._check()
+            return
+        skipped = loop.recovery.skipped if self._inside else 0
+        for step in steps:
+            if self._inside:
+                self._catch_up()
+                step += loop.recovery.skipped - skipped
+            if step >= steps.stop:
+                return
+            yield step
 
     def _steps(self, steps: range) -> Iterator[int]:
-        """A worker that has missed rounds leaves out the steps that the others have taken meanwhile."""
-        skipped = self._loop.recovery.skipped if self._inside else 0
-        with self._in_pass() if self._inside else nullcontext():
-            for step in steps:
+        with self._in_pass() if self._inside else nullcontext(), closing(self._numbers(steps)) as numbers:
+            for step in numbers:
                 if self._inside:
-                    self._catch_up()
-                    step += self._loop.recovery.skipped - skipped
-                    if step >= steps.stop:
-                        break
                     self._passes.count_batch()
                 self._unfinished = f"at step {step + 1} of {steps.stop}" * (step + 1 < steps.stop)
                 yield step
@@ -202,6 +222,8 @@ class WorkerBlock(Block):
         if not position.epoch and not position.passes:
             if recovery.catch_up(lambda other: other.step > position.step):
                 recovery.finish_restore()
+                if self._loop.pace:
+                    self._loop.pace.resume_steps()
             self._check()
 
     def epochs(self, *bounds: int) -> Iterable[int]:
@@ -256,8 +278,20 @@ class WorkerBlock(Block):
         self._check()
         position = self._loop.position
         position.unfinished = "epoch" if position.passes and not self._passes.open else "iteration"
-        self._loop.average()
+        position.step = max(position.step, self._mark)  # The lower steps are done, and workers that meet are at one step.
+        highest = self._loop.average(mark=self._mark)
+        if self._mark:
+            self._multiples.skip_to(highest)
         self._check()
+
+    def _is_due(self, interval: int, line: Hashable) -> bool:
+        pace = self._loop.pace
+        with self._loop.reporting_errors() if self._inside else nullcontext():
+            if not pace or self._is_outside_training():
+                return super()._is_due(interval, line)
+            is_due = self._multiples.is_due(interval, line, pace.before, pace.upcoming())
+        self._mark = self._multiples.last[1] if is_due and self._multiples.last else self._mark
+        return is_due
 
 
 def _is_completed(epoch: tuple[int, int], at: Position) -> bool:

@@ -19,9 +19,9 @@ from typing import Any
 from torch.utils.data import DataLoader, IterableDataset
 
 from laconic._channel import group
+from laconic._data.deal import END
 from laconic._data.shard import Shard, Whole, length, shard_of
 from laconic._data.sized_iterable import SizedIterable
-from laconic._loop.passes import END
 from laconic._trainers.accelerate_meetings import AccelerateMeetings
 from laconic._trainers.trainer_loop import Method, override, rows_of, wrap
 

@@ -7,6 +7,7 @@ import json
 import math
 import os
 import tempfile
+from collections.abc import Sequence
 from importlib import import_module
 from typing import Any
 
@@ -48,12 +49,17 @@ class HuggingFaceLoop(TrainerLoop):
         wrap(trainer, "save_model", self.with_common_model)
         wrap(trainer, "_load_best_model", self._load_best_model)
         wrap(trainer, "log", self._log)
-        wrap(trainer, "floating_point_ops", lambda count, inputs: count(inputs) * self.loop.sharing.workers)
+        wrap(trainer, "floating_point_ops", lambda count, inputs: count(inputs) * self._counted_workers)
         if not self.writes_files:
             override(trainer.args, should_save=False, should_log=False)
             trainer.is_world_process_zero = lambda: False
             trainer._save_checkpoint = lambda *_, **__: None
         wrap(trainer, "_save_checkpoint", self._save_checkpoint)
+
+    @property
+    def _counted_workers(self) -> int:
+        """For how many workers this one counts its tokens and operations, until they meet."""
+        return self.loop.sharing.workers
 
     def model(self) -> torch.nn.Module:
         model: torch.nn.Module = self.trainer.model
@@ -174,7 +180,7 @@ class HuggingFaceLoop(TrainerLoop):
                 state.epoch = self.loop.status.epoch
         self.loop.logged.add({"loss": self._loss})
         self._loss = None
-        self._tokens = state.num_input_tokens_seen = self._tokens + (state.num_input_tokens_seen - self._tokens) * self.loop.sharing.workers
+        self._tokens = state.num_input_tokens_seen = self._tokens + (state.num_input_tokens_seen - self._tokens) * self._counted_workers
         self.after_step()
         self.trainer.control.should_training_stop |= self.should_stop
 
@@ -188,21 +194,28 @@ class HuggingFaceLoop(TrainerLoop):
         return metrics
 
     def after_average(self) -> None:
-        """Each worker counts its own tokens and operations once for each worker. So the mean of the counts is the true total."""
         state = self.trainer.state
         self.trainer.store_flos()
         counts = self.meeting_at("counts", [state.num_input_tokens_seen, state.total_flos, self._targets.mean()])
         tokens, operations, *targets = zip(*counts)  # A worker of an earlier release sends no targets.
         if targets and (warning := self._targets.warning(targets[0])):
             self.loop.warn(warning)
-        self._tokens = state.num_input_tokens_seen = sum(tokens) // len(tokens)
-        state.total_flos = sum(operations) / len(operations)
+        self._tokens, state.total_flos = self._totals(tokens, operations)
+        state.num_input_tokens_seen = self._tokens
+
+    def _totals(self, tokens: Sequence[int], operations: Sequence[float]) -> tuple[int, float]:
+        """Each worker counts its own tokens and operations once for each worker. So the mean of the counts is the true total."""
+        return sum(tokens) // len(tokens), sum(operations) / len(operations)
+
+    def _steps_taken(self) -> int:
+        steps: int = self.trainer.state.global_step - self._first_step
+        return steps
 
     def _log(self, log: Method, logs: dict[str, Any], *more: Any, **named: Any) -> None:
         """The trainer logs its final metrics, and then returns the same dict."""
         if self.training and "train_loss" in logs:
             state = self.trainer.state
-            found = self.meeting_at("end", [logs["train_loss"], state.global_step - self._first_step])
+            found = self.meeting_at("end", [logs["train_loss"], self._steps_taken()])
             logs["train_loss"] = sum(loss * steps for loss, steps in found) / max(1, sum(steps for _, steps in found))
             logs["total_flos"] = state.total_flos
         log(logs, *more, **named)

@@ -17,12 +17,13 @@ from torch.nn import Parameter
 
 from laconic import _device
 from laconic._channel import group
+from laconic._data.deal import END
 from laconic._data.sized_iterable import SizedIterable
 from laconic._exchange import transfer
 from laconic._exchange.model_file import unwrapped
 from laconic._loop import loop as loops
 from laconic._loop.loop import Loop
-from laconic._loop.passes import END, Passes
+from laconic._loop.passes import Passes
 from laconic.errors import UsageError
 
 INTERFACE = "laconic.prepare"
@@ -35,6 +36,8 @@ class TrainerLoop:
 
     resumes = True
     """Whether a new process of the script can go on from a saved position."""
+
+    has_own_pace = False
 
     def __init__(self, trainer: Any) -> None:
         if "LACONIC_RANK" not in os.environ:
@@ -91,7 +94,7 @@ class TrainerLoop:
         if not self._loop:
             if loops.current:
                 raise UsageError(f"a script trains once: with one trainer of {INTERFACE}, or in one block of laconic.sync")
-            self._loop = loops.connect(self.model(), {"trainer": self}, None, INTERFACE)
+            self._loop = loops.connect(self.model(), {"trainer": self}, None, INTERFACE, self.has_own_pace)
             assert self._loop
             self.passes = Passes(self._loop)
         return self._loop
@@ -166,18 +169,29 @@ class TrainerLoop:
         """Counts a step, and exchanges if that is due. `trainer_state` must already include this step."""
         loop = self.loop
         if not loop.ended:
-            loop.count_step()
+            self.count_step()
             self.passes.describe(*self.description())
             self._report_early_stop()
         if not loop.ended and loop.rounds.due:
             loop.rounds.exchange()
 
+    def count_step(self) -> None:
+        self.loop.count_step()
+
+    @property
+    def place(self) -> int:
+        """The step for which the trainer evaluates or saves."""
+        return self.loop.position.step
+
+    def take_common_model(self) -> None:
+        self.loop.average()
+
     def average(self) -> None:
         """Gives the trainer the common model, at most once per step."""
-        if self.training and not self.loop.ended and self._averaged_at != self.loop.position.step:
-            self._averaged_at = self.loop.position.step
+        if self.training and not self.loop.ended and self._averaged_at != self.place:
+            self._averaged_at = self.place
             self._report_early_stop()
-            self.loop.average()
+            self.take_common_model()
             self.after_average()
 
     def after_average(self) -> None:
@@ -223,8 +237,8 @@ class TrainerLoop:
     def report_validation(self, loss: Any) -> None:
         """Sends the loss of the trainer's evaluation to the run, also after the last round. The first loss of each step counts."""
         loop = self._loop
-        if loop and loop.started and loss is not None and self._validated_at != loop.position.step:
-            self._validated_at, loop.status.validation_loss = loop.position.step, float(loss)
+        if loop and loop.started and loss is not None and self._validated_at != self.place:
+            self._validated_at, loop.status.validation_loss = self.place, float(loss)
             loop.channel.send({"progress": True, "validated": self._validated_at, "loss": float(loss)})
 
     def _report_early_stop(self) -> None:

@@ -1,5 +1,7 @@
 package laconic.app.terminal;
 
+import java.util.stream.Collectors;
+import java.util.Map;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -8,6 +10,9 @@ import laconic.node.LoopProgress.Field;
 
 /** Formats the progress of training loops (step, epoch, throughput) for the terminal. */
 public final class LoopText {
+
+    /** The shares of more workers would not fit a line. */
+    private static final int SHARES_MAX = 8;
 
     private LoopText() {}
 
@@ -25,14 +30,20 @@ public final class LoopText {
         // The two overlap, because updates travel while the workers train.
         add(parts, "trains %.0f%% of the time", 100 * loops.mean(Field.TRAIN_SHARE));
         add(parts, "link load %.0f%%", 100 * loops.max(Field.LINK_BUSY_SHARE));
+        Map<Integer, Double> shares = loops.shares();
+        if (!shares.isEmpty() && shares.size() <= SHARES_MAX) {
+            parts.add(shares.entrySet().stream()
+                    .map(each -> each.getKey() + ": " + Math.round(100 * each.getValue()) + "%")
+                    .collect(Collectors.joining(" ", "steps by worker ", "")));
+        }
         return parts;
     }
 
     /** Those of the {@link #parts} that stay true while the loops stand still. */
     static List<String> position(LoopProgress loops, double loss) {
         List<String> parts = new ArrayList<>();
-        add(parts, "step %.0f", loops.min(Field.STEP));
-        add(parts, "epoch %.2f", loops.min(Field.EPOCH));
+        add(parts, "step %.0f", loops.position(Field.STEP));
+        add(parts, "epoch %.2f", loops.position(Field.EPOCH));
         add(parts, "loss %.4g", loops.mean(Field.TRAIN_LOSS));
         add(parts, "eval %.4g", Double.isNaN(loss) ? loops.mean(Field.VALIDATION_LOSS) : loss);
         return parts;

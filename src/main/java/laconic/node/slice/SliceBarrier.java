@@ -58,6 +58,6 @@ record SliceBarrier(Barrier barrier, SliceServer server) implements RoundPolicy 
 
     @Override
     public Responders weigh(int[] workers, int[] members, IntToDoubleFunction responseRate) {
-        return barrier.weigh(workers, members, responseRate);
+        return barrier.weigh(workers, members, responseRate).withRateOfSum(server.rateOfSum());
     }
 }

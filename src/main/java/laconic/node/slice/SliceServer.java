@@ -87,6 +87,10 @@ final class SliceServer extends ForwardingOutbox {
         return halted;
     }
 
+    double rateOfSum() {
+        return owner.rateOfSum();
+    }
+
     boolean isOvertaken() {
         return node.nextRound() < owner.newestRound();
     }

@@ -531,4 +531,8 @@ public final class SlicedNode implements Node {
     Observer observer() {
         return observer;
     }
+
+    double rateOfSum() {
+        return data.rateOfSum();
+    }
 }

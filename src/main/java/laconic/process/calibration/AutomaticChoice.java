@@ -96,6 +96,16 @@ public record AutomaticChoice(int steps, int fragments, int bits) {
         return Math.min(OUTER_RATE_MAX, 1 + workers / 8.0);
     }
 
+    /**
+     * The factor on the sum of the workers' displacements, if each trains at its own pace. With a mean, a slow worker's short displacement
+     * would dilute the others'.
+     *
+     * @param workers all workers' steps in a second, divided by those of the fastest
+     */
+    public static double rateOfSum(double workers) {
+        return Math.min(OUTER_RATE_MAX, 1 + (workers - 1) / 6) / workers;
+    }
+
     /** The section {@code method} of an experiment with this compression. */
     public String method(double outerRate) {
         String compressor = bits == DENSE ? "{ type = identity }" : "{ type = block-signs, bits = " + bits + " }";

@@ -1,5 +1,6 @@
 package laconic.process.loop;
 
+import java.util.SortedMap;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -62,7 +63,7 @@ public final class LoopHub extends NodeWrapper {
     private final RemoteCalls calls;
     private final LinkClock link = new LinkClock();
     private final TimeMeter meter;
-    private final Pace pace;
+    private final Noticeboard board;
     private final boolean everyModel;
     private long rounds;
     private long modelRound;
@@ -83,8 +84,9 @@ public final class LoopHub extends NodeWrapper {
         this.everyModel = everyModel;
         this.plan = plan;
         calls = new RemoteCalls(plan, plan.hub(), process, this::answer);
-        pace = new Pace(plan.n(), text -> host().report(
+        Pace pace = new Pace(plan.n(), text -> host().report(
                         new Report.Script(Report.Script.Kind.UNDERSTOOD, plan.hub(), rounds, 0, text)));
+        board = new Noticeboard(plan.n(), pace);
         meter = new TimeMeter(
                 plan.n(),
                 link,
@@ -94,8 +96,10 @@ public final class LoopHub extends NodeWrapper {
     }
 
     private CompletableFuture<byte[]> answer(String topic, byte[] argument) {
-        if (topic.equals(Pace.POST)) {
-            return CompletableFuture.completedFuture(pace.answer(argument, nanos()));
+        if (topic.equals(Note.TOPIC)) {
+            byte[] answer = board.answer(argument, nanos());
+            meter.setDealt(board.deals());
+            return CompletableFuture.completedFuture(answer);
         }
         if (topic.equals(REFUSE)) {
             finish(new Report.Finished(
@@ -136,6 +140,7 @@ public final class LoopHub extends NodeWrapper {
         on(out, () -> {
             if (timer.equals(TimeMeter.POLL) && end == null) {
                 meter.onTimer(rounds, out);
+                board.warnOfBatches(rounds, this::warn);
             } else if (!calls.onTimer(timer, out) && end == null) {
                 node.onTimer(timer, this);
             }
@@ -146,6 +151,7 @@ public final class LoopHub extends NodeWrapper {
     public void onPeers(BitSet reachable, Outbox out) {
         on(out, () -> {
             calls.onPeers(reachable);
+            board.onPeers(reachable);
             if (end == null) {
                 node.onPeers(reachable, this);
             }
@@ -186,6 +192,7 @@ public final class LoopHub extends NodeWrapper {
         }
         end = finished;
         meter.report(rounds, host());
+        board.warnOfBatches(rounds, this::warn);
         if (lowTurnoutRounds > 0) {
             warn(
                     "At most half of the workers trained in " + lowTurnoutRounds + " of " + rounds
@@ -246,8 +253,22 @@ public final class LoopHub extends NodeWrapper {
                 conclude(worker, exits.get(worker).join(), errors);
             }
             boolean failed = end.outcome() == Report.Outcome.STOPPED && !errors.isEmpty();
-            host().report(failed ? end.failed(errors.get(0)) : end);
+            long present = exits.stream().filter(exit -> exit.join() != null).count();
+            host().report(failed ? end.failed(errors.get(0)) : withEarlyEnds(present));
         });
+    }
+
+    /** The run has ended early if all its scripts have. If only some have, the others have trained to the end. */
+    private Report.Finished withEarlyEnds(long scripts) {
+        SortedMap<Integer, String> early = board.early();
+        if (early.isEmpty() || !end.isDeserted()) {
+            return end;
+        }
+        if (early.size() >= scripts || end.reason().startsWith("worker ")) {
+            return end.endedEarly(early.get(early.firstKey()));
+        }
+        early.forEach((worker, why) -> warn("Worker " + worker + " has ended before the others: " + why + "."));
+        return end;
     }
 
     private void conclude(int worker, byte[] answer, List<String> errors) {

@@ -1,5 +1,9 @@
 package laconic.process.loop;
 
+import laconic.process.deal.Hand;
+import laconic.process.deal.DealChannel;
+import java.util.Objects;
+import java.util.Map;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -41,7 +45,9 @@ public final class LoopNode extends NodeWrapper {
 
     private TrainingLoop loop;
     private boolean refused;
-    private boolean posting;
+    private boolean isNoteOpen;
+    private boolean isHubSilent;
+    private String toldEarly;
     /** Whether a slice on another node has sent anything. No slice learns of a process that returns after the last round. */
     private boolean knownToSlices;
 
@@ -184,13 +190,13 @@ public final class LoopNode extends NodeWrapper {
             calls.flush(out);
         }
         super.on(out, event);
-        if (loop.isLeaving() && node.leave(this)) {
+        if (mayLeave() && node.leave(this)) {
             loop.onLeft();
         }
         checkFinalModel.run();
         work.forEach(each -> out.wakeWhenDone(callback(each), RemoteCalls.FLUSH));
         work.clear();
-        postStep();
+        sendNote();
         Long checkpoint = loop.takeCheckpoint();
         if (checkpoint != null) {
             calls.call(plan.hub(), LoopHub.KEPT + " " + checkpoint, JsonChannel.NO_BYTES);
@@ -199,16 +205,36 @@ public final class LoopNode extends NodeWrapper {
         calls.flush(out);
     }
 
-    /** Posts the loop's step to the hub. Only one call is open at a time, so a slow link carries only the newest step. */
-    private void postStep() {
-        byte[] post = posting ? null : loop.takePost();
-        if (post != null) {
-            posting = true;
-            calls.call(plan.hub(), Pace.POST, post).thenAccept(reply -> {
-                posting = false;
-                loop.onSlowest(reply);
-            });
+    /** Only one note is under way at a time, so a slow link carries only the newest state. */
+    private void sendNote() {
+        if (isNoteOpen) {
+            return;
         }
+        byte[] post = loop.takePost();
+        String early = loop.earlyEnd();
+        DealChannel deals = loop.deals();
+        Map<Integer, Hand.Note> hands = deals == null ? Map.of() : deals.takeNotes(calls::wake);
+        if (post == null && hands.isEmpty() && Objects.equals(early, toldEarly)) {
+            return;
+        }
+        isNoteOpen = true;
+        toldEarly = early;
+        calls.call(plan.hub(), Note.TOPIC, Note.bytes(Note.of(worker, post, early, hands)))
+                .thenAccept(reply -> {
+                    Board board = Board.of(reply);
+                    isNoteOpen = false;
+                    isHubSilent = reply == null;
+                    loop.onBoard(board.slowest(), board.effectiveWorkers());
+                    if (deals != null) {
+                        deals.onBoards(board.hands());
+                    }
+                });
+    }
+
+    /** A worker that went before the hub knows of its last steps would look like a lost one, and they would be trained again. */
+    private boolean mayLeave() {
+        DealChannel deals = loop.deals();
+        return loop.isLeaving() && (deals == null || deals.isReported() || isHubSilent);
     }
 
     private void sendReports(Outbox out) {

@@ -1,10 +1,5 @@
 package laconic.process.loop;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -20,13 +15,6 @@ import laconic.node.Report;
  */
 final class Pace {
 
-    /**
-     * Call to the hub. The argument is a JSON object: {@code worker}, {@code host}, the reported {@code round}, and the seconds for which
-     * its process was {@code held} so far. If the others should wait for the worker, also its {@code step}, and the steps {@code taken} in
-     * the round. The result is the JSON list of the slowest other worker's round, step and steps taken; null if there is none.
-     */
-    static final String POST = "level";
-
     /** A worker whose last post is this many rounds old is lost, or misses rounds. */
     private static final int AGE_ROUNDS = 6;
 
@@ -34,7 +22,9 @@ final class Pace {
     private static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(4);
 
     private static final double SHARE = 0.1;
-    private static final ObjectMapper JSON = new ObjectMapper();
+
+    /** A worker is named only if its steps take this many times as long as the fastest worker's. The others also wait for a lost one. */
+    private static final double SLOWER = 1.2;
 
     private static final class Worker {
         private final int number;
@@ -50,6 +40,8 @@ final class Pace {
         private double held;
         private double unmeteredHeld;
         private boolean isInWindow;
+        private long windowSteps;
+        private double windowTrained;
         /** The seconds of this window for which the others have waited for this worker. */
         private double cost;
 
@@ -60,6 +52,11 @@ final class Pace {
 
         Worker(int number) {
             this.number = number;
+        }
+
+        /** NaN without a step in this window. */
+        double stepSeconds() {
+            return windowSteps > 0 && windowTrained > 0 ? windowTrained / windowSteps : Double.NaN;
         }
     }
 
@@ -73,19 +70,9 @@ final class Pace {
         this.announce = announce;
     }
 
-    /** The result of {@link #POST}. */
-    byte[] answer(byte[] argument, long nanos) {
-        JsonNode post;
-        try {
-            post = JSON.readTree(argument);
-        } catch (IOException e) {
-            return null;
-        }
-        int number = post.path("worker").asInt(-1);
-        if (number < 0 || number >= workers.size()) {
-            return null;
-        }
-        Worker asker = workers.get(number);
+    /** The slowest other worker's round, step and steps taken; null if there is none. */
+    long[] answer(Note post, long nanos) {
+        Worker asker = workers.get(post.worker());
         record(asker, post);
         closeWindowIfDue(nanos);
         Worker slowest = workers.stream()
@@ -96,23 +83,23 @@ final class Pace {
             return null;
         }
         asker.awaited = slowest;
-        return Arrays.toString(new long[] {slowest.round, slowest.step, slowest.taken})
-                .getBytes(StandardCharsets.UTF_8);
+        return new long[] {slowest.round, slowest.step, slowest.taken};
     }
 
-    private static void record(Worker worker, JsonNode post) {
-        double held = post.path("held").asDouble();
+    private static void record(Worker worker, Note post) {
+        double held = post.held();
         double added = Math.max(0, held - worker.held); // A new process counts from 0 again.
         worker.held = held;
         worker.unmeteredHeld += added;
         if (worker.awaited != null) {
             worker.awaited.cost += added;
         }
-        String host = post.path("host").asText();
-        worker.host = host.matches("[\\w.-]{1,253}") ? host : "";
-        worker.round = post.path("round").asLong();
-        worker.step = post.path("step").asLong(-1);
-        worker.taken = post.path("taken").asLong();
+        worker.host = post.host() != null && post.host().matches("[\\w.-]{1,253}") ? post.host() : "";
+        worker.round = post.round();
+        worker.step = post.step() == null ? -1 : post.step();
+        worker.taken = post.taken();
+        worker.windowSteps += post.taken();
+        worker.windowTrained += post.trained();
         worker.isInWindow = true;
     }
 
@@ -124,13 +111,20 @@ final class Pace {
         long others = workers.stream().filter(each -> each.isInWindow).count() - 1;
         double seconds = Math.max(1, others) * (nanos - windowNanos) / 1e9;
         windowNanos = nanos;
+        double fastest = workers.stream()
+                .mapToDouble(Worker::stepSeconds)
+                .filter(Double::isFinite)
+                .min()
+                .orElse(Double.NaN);
         for (Worker worker : workers) {
-            double share = Math.min(1, worker.cost / seconds);
+            double slower = worker.stepSeconds() / fastest;
+            double share = slower >= SLOWER ? Math.min(1 - 1 / slower, worker.cost / seconds) : 0;
             if (Math.min(share, worker.lastShare) >= SHARE && !worker.isAnnounced) {
                 worker.isAnnounced = true;
                 announce.accept(String.format(
                         Locale.ROOT,
-                        "%sworker %d%s: the others wait for it for %.0f %% of their time",
+                        "%sworker %d%s: the others wait for it for %.0f %% of their time."
+                                + " With pace=\"own\" in laconic.sync or laconic.prepare, nobody waits.",
                         Report.Script.PACE,
                         worker.number,
                         worker.host.isEmpty() ? "" : " on " + worker.host,
@@ -139,6 +133,8 @@ final class Pace {
             worker.lastShare = share;
             worker.cost = 0;
             worker.isInWindow = false;
+            worker.windowSteps = 0;
+            worker.windowTrained = 0;
         }
     }
 

@@ -10,6 +10,7 @@ import static laconic.node.LoopProgress.Field.SAMPLES_PER_S;
 import static laconic.node.LoopProgress.Field.SENT_MBIT_PER_S;
 import static laconic.node.LoopProgress.Field.STEP;
 import static laconic.node.LoopProgress.Field.STEP_S;
+import static laconic.node.LoopProgress.Field.STEP_SHARE;
 import static laconic.node.LoopProgress.Field.TIME_S;
 import static laconic.node.LoopProgress.Field.TOKENS_PER_S;
 import static laconic.node.LoopProgress.Field.TRAIN_LOSS;
@@ -91,6 +92,7 @@ final class TimeMeter {
     private Map<Integer, LinkClock.Sum> links = Map.of();
 
     private boolean started;
+    private boolean isDealt;
 
     /**
      * {@code link} and {@code nanos} are the hub's. {@code held} is {@link Pace#takeHeld}. {@code call} takes a worker and a topic, and
@@ -112,6 +114,11 @@ final class TimeMeter {
     /** An alarm has no effect in virtual time, so a simulation measures nothing and sends nothing. */
     void onStart(Outbox out) {
         out.alarm(POLL).run();
+    }
+
+    /** Says whether the workers train at their own pace. The reports then have their shares of the steps. */
+    void setDealt(boolean whether) {
+        isDealt = whether;
     }
 
     /** Reports the latest replies, and polls again. */
@@ -182,9 +189,11 @@ final class TimeMeter {
         workers.forEach(each ->
                 each.reported = each.unreported.isEmpty() ? each.reported.plus(each.unreported) : each.unreported);
         List<LoopProgress.Line> lines = lines(each -> each.reported);
+        double rates = lines.stream().mapToDouble(line -> line.steps() / line.get(WINDOW_S)).sum();
         for (LoopProgress.Line line : lines) {
             Worker worker = workers.get(line.worker());
             double seconds = line.get(WINDOW_S);
+            line.set(STEP_SHARE, isDealt ? line.steps() / seconds / rates : Double.NaN);
             if (worker.unreported.isEmpty()) {
                 line.set(WINDOW_S, 0);
             } else {

@@ -1,0 +1,233 @@
+package laconic.process.deal;
+
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.DoubleSummaryStatistics;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Deals ascending {@link Numbers} to the workers' {@link Hand}s. Each number goes to the worker that would get to it first, so all workers
+ * are at about the same position, and finish a pass together.
+ *
+ * <p>Without failures each number is trained once. The numbers of a lost worker are dealt again, unless they are done. So they are trained
+ * at least once, or counted as {@link #missed}.
+ *
+ * <p>A dealer stores nothing. A new one learns from the notes where the dealing stands.
+ */
+public final class Dealer {
+
+    /** A worker waits this long for the others to draw the last numbers of a pass. Then they give these numbers back. */
+    private static final long PATIENCE_NANOS = 200_000_000;
+
+    /** The last steps of a worker that has left still travel, so it stays an effective worker for this long. */
+    private static final long LEFT_NANOS = 10_000_000_000L;
+
+    private final Map<Integer, Seat> seats = new TreeMap<>();
+
+    /** The numbers below {@link #next} that wait for a worker. */
+    private final TreeSet<Long> pool = new TreeSet<>();
+
+    /** Those of the pool whose worker was lost or has left, and whether its script had received them. */
+    private final TreeMap<Long, Boolean> orphans = new TreeMap<>();
+
+    /** By pass, the number after its last one. */
+    private final TreeMap<Long, Long> limits = new TreeMap<>();
+
+    private long next;
+    private long repeated;
+    private long missed;
+    private double effectiveWorkers;
+    private long steppedNanos;
+
+    /** @return null for a note that is older than the last one */
+    public Hand.Board answer(int worker, Hand.Note note, long nanos) {
+        Seat seat = seats.get(worker);
+        if (seat == null || seat.note.process() != note.process()) {
+            seat = seat(worker, note, nanos);
+        } else if (note.count() <= seat.note.count()) {
+            return null;
+        }
+        // The others are judged as of this worker's last note. Else a pause of the hub would make them all look silent.
+        long heard = seat.heardNanos;
+        boolean hasStepped = note.speed() != seat.note.speed();
+        seat.hear(note, nanos);
+        learn(seat, note);
+        List<Seat> players = seats.values().stream()
+                .filter(each -> each.takesPart() && !each.isSilent(heard))
+                .toList();
+        if (seat.takesPart()) {
+            hurryEndOfPass(seat, heard, nanos);
+            deal(seat, players);
+        }
+        if (hasStepped || note.count() == 0) {
+            countEffectiveWorkers(nanos);
+        }
+        long undrawn = lowest(seats.values().stream().map(each -> each.held), note.floor());
+        long settled = lowest(seats.values().stream().flatMap(each -> each.owned().stream()), 0);
+        return new Hand.Board(note.count(), Numbers.packed(seat.held), seat.recalled, undrawn, settled);
+    }
+
+    /** If no other worker is there, the model may have returned to a checkpoint. The dealing returns with it. */
+    private Seat seat(int worker, Hand.Note note, long nanos) {
+        onLost(worker);
+        if (seats.values().stream().allMatch(each -> each.isLost)) {
+            seats.clear();
+            pool.clear();
+            orphans.clear();
+            next = note.settled();
+        }
+        Seat seat = new Seat(note, nanos);
+        seats.put(worker, seat);
+        return seat;
+    }
+
+    /** The worker cannot be reached. */
+    public void onLost(int worker) {
+        Seat seat = seats.get(worker);
+        if (seat != null) {
+            seat.isLost = true;
+            revoke(seat, Long.MAX_VALUE);
+        }
+    }
+
+    private void revoke(Seat seat, long end) {
+        for (TreeSet<Long> owned : seat.owned()) {
+            Collection<Long> numbers = owned.headSet(end);
+            numbers.forEach(number -> orphans.put(number, owned == seat.received));
+            seat.revoked.addAll(owned == seat.received ? List.of() : numbers);
+            pool.addAll(numbers);
+            numbers.clear();
+        }
+    }
+
+    private void learn(Seat seat, Hand.Note note) {
+        pool.headSet(note.settled()).clear();
+        // A script that waits in a later pass has left the earlier ones by break, or is in a run that continues.
+        next = Math.max(next, Math.max(note.settled(), note.waits() ? note.floor() : 0));
+        for (long number : Numbers.unpacked(note.returned())) {
+            if (seat.remove(number) && pool.add(number) && note.hasLeft() && number >= note.floor()) {
+                orphans.put(number, false);
+            }
+        }
+        Numbers.unpacked(note.drawn()).forEach(number -> claim(seat, number, seat.drawn));
+        Numbers.unpacked(note.received()).forEach(number -> claim(seat, number, seat.received));
+        Numbers.unpacked(note.done()).forEach(number -> claim(seat, number, new TreeSet<>()));
+        if (note.limit() != Hand.NO_LIMIT) {
+            limits.put(Numbers.pass(note.limit()), note.limit());
+        }
+        limits.headMap(Numbers.pass(note.settled())).clear();
+        pool.removeIf(this::isBeyondItsPass);
+        seats.values().forEach(each -> each.held.removeIf(this::isBeyondItsPass));
+        next = isBeyondItsPass(next) ? Numbers.nextPass(next) : next;
+        orphans.keySet().retainAll(pool);
+    }
+
+    /** A worker gets back the numbers that nobody else has yet. It also has numbers that an earlier dealer has dealt. */
+    private void claim(Seat seat, long number, TreeSet<Long> now) {
+        while (next <= number && Numbers.pass(next) == Numbers.pass(number)) {
+            pool.add(next++);
+        }
+        if (seat.remove(number) || pool.remove(number)) {
+            now.add(number);
+            seat.revoked.remove(number);
+        } else if (now != seat.drawn && seat.revoked.remove(number)) {
+            repeated++;
+        }
+    }
+
+    private boolean isBeyondItsPass(long number) {
+        return number >= limits.getOrDefault(Numbers.pass(number), Long.MAX_VALUE);
+    }
+
+    /** A pass cannot be entered again. So its numbers leave a silent worker long before that worker is known to be lost. */
+    private void hurryEndOfPass(Seat asker, long heard, long nanos) {
+        long end = asker.end();
+        for (Seat other : seats.values()) {
+            if (other == asker || next < end || asker.note.floor() >= end) {
+                continue;
+            }
+            if (other.isSilent(heard)) {
+                revoke(other, end);
+            } else if (asker.starves() && nanos - asker.sinceNanos >= PATIENCE_NANOS) {
+                other.recalled = Math.max(other.recalled, end);
+            }
+        }
+    }
+
+    private void deal(Seat asker, List<Seat> players) {
+        double fastest =
+                players.stream().mapToDouble(each -> each.note.speed()).filter(speed -> speed > 0).max().orElse(1);
+        for (long number : List.copyOf(pool)) {
+            if (give(number, players, fastest)) {
+                pool.remove(number);
+                repeated += Boolean.TRUE.equals(orphans.remove(number)) ? 1 : 0;
+            } else if (seats.values().stream().noneMatch(each -> each.takesPart() && each.note.floor() <= number)) {
+                pool.remove(number);
+                missed += orphans.remove(number) == null ? 0 : 1;
+            }
+        }
+        while (asker.held.size() < asker.wanted() && next >= asker.note.floor() && give(next, players, fastest)) {
+            next = isBeyondItsPass(next + 1) ? Numbers.nextPass(next) : next + 1;
+        }
+    }
+
+    /** Returns whether a worker can take the number. One whose speed is not known yet counts as the fastest. */
+    private static boolean give(long number, List<Seat> players, double fastest) {
+        Seat first = players.stream()
+                .filter(each -> Math.max(each.note.floor(), each.recalled) <= number)
+                .filter(each -> each.held.size() < Seat.HAND_MAX || each.starves() && number < each.end())
+                .min(Comparator.comparingDouble(each -> each.starves() && number < each.end()
+                        ? 0
+                        : (each.before(number) + 0.5)
+                                / (each.note.speed() > 0 ? each.note.speed() : fastest)))
+                .orElse(null);
+        if (first != null) {
+            first.held.add(number);
+            first.revoked.remove(number);
+        }
+        return first != null;
+    }
+
+    /** The lowest number from {@code from} on that is in one of the sets, in the pool, or not dealt yet. */
+    private long lowest(Stream<TreeSet<Long>> sets, long from) {
+        return Stream.concat(sets, Stream.of(pool))
+                .map(each -> each.ceiling(from))
+                .filter(Objects::nonNull)
+                .reduce(next, Math::min);
+    }
+
+    private void countEffectiveWorkers(long nanos) {
+        steppedNanos = nanos;
+        List<Seat> present = seats.values().stream()
+                .filter(each -> each.takesPart() || !each.isLost && nanos - each.sinceNanos < LEFT_NANOS)
+                .toList();
+        DoubleSummaryStatistics speeds =
+                present.stream().mapToDouble(each -> each.note.speed()).summaryStatistics();
+        effectiveWorkers = speeds.getMax() > 0 ? speeds.getSum() / speeds.getMax() : present.size();
+    }
+
+    /** All workers' steps in a second, divided by those of the fastest. It stays as it is while nobody takes a step; 0 at first. */
+    public double effectiveWorkers() {
+        return effectiveWorkers;
+    }
+
+    /** When {@link #effectiveWorkers} was last counted. */
+    public long steppedNanos() {
+        return steppedNanos;
+    }
+
+    /** How many numbers are known to be trained twice. A killed worker may have begun some more after its last note. */
+    public long repeated() {
+        return repeated;
+    }
+
+    /** How many numbers of lost workers came back when all workers had left their pass. */
+    public long missed() {
+        return missed;
+    }
+}

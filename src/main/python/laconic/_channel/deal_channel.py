@@ -1,0 +1,42 @@
+"""A socket to the JVM, on which a script with `pace="own"` draws its numbers at any time. `DealChannel.java` describes the requests."""
+
+from __future__ import annotations
+
+import json
+import socket
+import threading
+from contextlib import suppress
+from typing import Any
+
+from laconic._channel.channel import bind
+
+WAIT, OVER = -1, -2
+"""What a draw gives in place of a number."""
+
+NO_LIMIT = -1
+
+
+class DealChannel:
+    def __init__(self, path: str) -> None:
+        """Listens at a path in the handshake's private folder. The JVM connects once, and removes the path."""
+        self._listener = socket.socket(socket.AF_UNIX)
+        bind(self._listener, path)
+        self._listener.listen(1)
+        self._lock = threading.RLock()  # A loader may be read by a prefetching thread.
+
+    def accept(self) -> None:
+        with self._listener:
+            self._connection = self._listener.accept()[0]
+        self._replies = self._connection.makefile("rb")
+
+    def tell(self, do: str, lane: int, **fields: Any) -> None:
+        with self._lock, suppress(OSError):  # The main channel notices that the JVM is gone.
+            self._connection.sendall(json.dumps({"do": do, "lane": lane, **fields}).encode() + b"\n")
+
+    def draw(self, lane: int, floor: int, limit: int, settled: int) -> tuple[int, int]:
+        """A number, `WAIT` or `OVER`; and the number below which all are in the common model."""
+        with self._lock, suppress(OSError, ValueError):
+            self.tell("draw", lane, floor=floor, limit=limit, settled=settled)
+            number, settled = json.loads(self._replies.readline())
+            return number, settled
+        return WAIT, settled

@@ -1,0 +1,34 @@
+"""Implements `run.every`: tells a script of each multiple that the run's position has reached, although the position may jump."""
+
+from __future__ import annotations
+
+from collections.abc import Hashable
+
+from laconic.errors import UsageError
+
+
+class Multiples:
+    def __init__(self) -> None:
+        self.told: dict[int, int] = {}  # by interval, the highest multiple for which a call was true; it is saved
+        self.last: tuple[int, int] | None = None  # the interval and the multiple of the last true call
+        self._inherited: dict[int, int] = {}  # `told` of an earlier process or of another worker
+        self._calls: dict[tuple[int, Hashable], int] = {}  # by interval and line, its last multiple
+
+    def is_due(self, interval: int, line: Hashable, before: int, now: int) -> bool:
+        """line: the place of the call in the script. before, now: the position before this iteration, and after it."""
+        if type(interval) is not int or interval < 1:
+            raise UsageError(f"run.every got {interval!r}: it takes a whole number of steps, from 1")
+        told = self._calls.setdefault((interval, line), self._inherited.get(interval, before - before % interval))
+        multiple = max(told, self._inherited.get(interval, 0)) + interval
+        if multiple <= now:
+            self._calls[interval, line], self.last = multiple, (interval, multiple)
+            self.told[interval] = max(self.told.get(interval, 0), multiple)
+        return multiple <= now
+
+    def restore(self, told: dict[int, int]) -> None:
+        self.told, self._inherited, self._calls, self.last = dict(told), dict(told), {}, None
+
+    def skip_to(self, multiple: int) -> None:
+        """The last true call has met workers that were at this multiple. A worker that stayed behind would wait at every step."""
+        if self.last and multiple > self.last[1]:
+            self._inherited[self.last[0]] = self.told[self.last[0]] = multiple - multiple % self.last[0]

@@ -1,0 +1,155 @@
+"""Connects the `Trainer` of Hugging Face to a run with `pace="own"`, where `global_step` is the run's position."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from importlib import import_module
+from typing import Any
+
+from laconic._data.deal import END
+from laconic._data.sized_iterable import SizedIterable
+from laconic._loop.own_pace import OwnPace, Pass
+from laconic._trainers.hugging_face import HuggingFaceLoop
+from laconic._trainers.trainer_loop import Method, wrap
+
+EVENTS = "should_log", "should_evaluate", "should_save"
+
+
+class OwnPaceLoop(HuggingFaceLoop):
+    """After a step, `global_step` moves to this worker's next step. It stops at each multiple at which the trainer has something to do."""
+
+    has_own_pace = True
+
+    def __init__(self, trainer: Any) -> None:
+        super().__init__(trainer)
+        self._pass: Pass | None = None
+        self._at = self._goal = 0  # `global_step`, and where it is moving to
+        self._has_moved = self._is_epoch_over = False
+        self._losses: dict[str, tuple[Any, int]] = {}  # the sums and counts of this worker's steps since the last log, and of all
+        self._own_steps = 0  # of the last logged loss
+        self._counted = 0, 0.0  # the tokens and operations at the last meeting
+        transformers = import_module("transformers")
+        self._flow = transformers.DefaultFlowCallback()
+        hooks = {"on_step_end": lambda *_, **__: self._after_own_step(), "on_epoch_end": lambda *_, **__: self._after_epoch()}
+        trainer.callback_handler.callbacks.insert(0, type("LaconicPosition", (transformers.TrainerCallback,), hooks)())
+        wrap(trainer, "_maybe_log_save_evaluate", self._raise_events)
+
+    @property
+    def _pace(self) -> OwnPace:
+        assert self.loop.pace
+        return self.loop.pace
+
+    @property
+    def _counted_workers(self) -> int:
+        return 1
+
+    def trainer_state(self) -> dict[str, Any]:
+        return {**super().trainer_state(), "counted": self._counted}
+
+    def first_batch(self) -> tuple[int, int] | None:
+        first = super().first_batch()
+        return first and (first[0], 0)
+
+    def shard(self, loader: Any) -> SizedIterable[Any]:
+        def batches() -> Iterator[Any]:
+            if not self.training or self.should_stop or not self.first_batch():
+                return
+            seed, epoch, shard = self.loop.sharing.seed, self._epoch, self.passes.shard(loader)
+            self.passes.seed_own(seed, epoch, self._at)
+            steps = range(epoch * self._steps_per_epoch if self._steps_per_epoch else self._epoch_began, self.trainer.state.max_steps)
+            accumulation = self.trainer.args.gradient_accumulation_steps
+            self._pass = dealt = self._pace.open_epoch(shard, (seed, epoch, 0), self.passes.next, epoch, steps, accumulation)
+            while (batch := dealt.deal.load()) is not END:
+                self._pace.receive(dealt)
+                yield batch
+
+        return SizedIterable(loader, batches, lambda: self.passes.shard(loader).count())
+
+    def _on_train_begin(self) -> None:
+        self._counted = tuple(self.restored["counted"]) if self.restored else self._counted
+        super()._on_train_begin()
+        self._at = self._goal = self.trainer.state.global_step
+
+    def _after_own_step(self) -> None:
+        """Runs before the trainer's other callbacks."""
+        self.trainer.state.global_step = self._at  # A state may be saved while this worker waits for its next number.
+        self._losses = {each: _added(self._losses.get(each), self._loss) for each in ("loss", "train_loss")}
+        if not self.loop.ended:
+            self.loop.count_step()
+            self._goal = max(self._goal, self._pace.upcoming())
+        self._has_moved = self._move()
+
+    def count_step(self) -> None:
+        """`_after_own_step` has done that."""
+
+    def _move(self) -> bool:
+        """Goes to the next stop on the way to the goal. Returns whether there was one."""
+        state, before = self.trainer.state, self._at
+        intervals = [int(each) for each in (state.logging_steps, state.eval_steps, state.save_steps) if each and each >= 1]
+        self._at = state.global_step = min([self._goal, *(before - before % each + each for each in intervals)])
+        self.loop.position.step = max(self.loop.position.step, self._at)
+        state.epoch = self._at / self._steps_per_epoch if self._steps_per_epoch else self._epoch + self._at / state.max_steps
+        return self._at > before
+
+    def _after_epoch(self) -> None:
+        """The trainer stops after an epoch without a batch. That is right only if no worker had one."""
+        dealt, self._pass, self._is_epoch_over = self._pass, None, True
+        state, control = self.trainer.state, self.trainer.control
+        if dealt and not self.should_stop and not (dealt.batches and control.should_training_stop):
+            self._goal = max(self._goal, self._pace.upcoming())
+            control.should_training_stop &= not dealt.deal.end
+            state.epoch = self._goal / self._steps_per_epoch if self._steps_per_epoch else state.epoch
+        if dealt:
+            self._pace.close(dealt)
+
+    def _next_epoch(self) -> None:
+        super()._next_epoch()
+        self._epoch_began = self._goal
+
+    def _raise_events(self, handle: Method, *arguments: Any, **named: Any) -> None:
+        """Logs, evaluates and saves at each stop. The events of an epoch's end come last."""
+        trainer, is_epoch_over, self._is_epoch_over = self.trainer, self._is_epoch_over, False
+        flagged = {each: getattr(trainer.control, each) for each in EVENTS}
+        if not is_epoch_over and self._has_moved:
+            handle(*arguments, **named)
+        vars(trainer.control).update(dict.fromkeys(EVENTS, False))
+        while not self.should_stop and not self.stops_early() and self._move():
+            self._flow.on_step_end(trainer.args, trainer.state, trainer.control)
+            handle(*arguments, **named)
+        if is_epoch_over:
+            vars(trainer.control).update(flagged)
+            handle(*arguments, **named)
+
+    def take_common_model(self) -> None:
+        """A worker that has been away may be behind the others by a stop. It would stay so, and wait at every step."""
+        self._at = max(self._at, self.loop.average(mark=self._at))
+        self._goal = max(self._goal, self._at)
+
+    @property
+    def place(self) -> int:
+        step: int = self.trainer.state.global_step
+        return step
+
+    def _totals(self, tokens: Sequence[int], operations: Sequence[float]) -> tuple[int, float]:
+        """Each worker has added its own counts to the totals of the last meeting."""
+        before = self._counted
+        self._counted = before[0] + sum(each - before[0] for each in tokens), before[1] + sum(each - before[1] for each in operations)
+        return self._counted
+
+    def _log(self, log: Method, logs: dict[str, Any], *more: Any, **named: Any) -> None:
+        """The trainer divides its loss by the growth of `global_step`, which includes the other workers' steps."""
+        name = next((each for each in ("loss", "train_loss") if each in logs and self.training), None)
+        if name:
+            total, self._own_steps = self._losses.pop(name, (0.0, 0))
+            logs[name] = float(total) / max(1, self._own_steps)
+        if name != "loss" or self._own_steps:
+            super()._log(log, logs, *more, **named)
+        else:
+            self.trainer.control.should_log = False
+
+    def _steps_taken(self) -> int:
+        return self._own_steps
+
+
+def _added(so_far: tuple[Any, int] | None, loss: Any) -> tuple[Any, int]:
+    return (so_far[0] + loss, so_far[1] + 1) if so_far else (loss, 1)
