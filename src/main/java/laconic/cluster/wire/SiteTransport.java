@@ -2,6 +2,8 @@ package laconic.cluster.wire;
 
 import akka.NotUsed;
 import akka.actor.AbstractActor;
+import akka.actor.ActorCell;
+import akka.actor.ActorRefWithCell;
 import akka.actor.ExtendedActorSystem;
 import akka.actor.Props;
 import akka.actor.typed.ActorRef;
@@ -11,7 +13,7 @@ import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
 import akka.actor.typed.javadsl.Adapter;
 import akka.io.Tcp;
-import akka.io.TcpExt;
+import akka.japi.pf.ReceiveBuilder;
 import akka.remote.RemoteActorRefProvider;
 import akka.remote.artery.tcp.ArteryTcpTransport;
 import akka.stream.BoundedSourceQueue;
@@ -37,7 +39,7 @@ import scala.concurrent.Future;
 /**
  * Carries an actor system's remote messages through a {@link Site} instead of TCP, so that the system has no open port.
  *
- * <p>Akka 2.8.5 has no interface for a transport. So this class replaces the actor that opens its TCP connections, and feeds the flow that
+ * <p>Akka 2.8.5 has no interface for a transport. So this class takes over from the actor that opens its TCP connections, and feeds the flow that
  * serves its accepted ones. Akka writes whole frames and expects that some are lost, so the site needs no state for a connection.
  */
 public final class SiteTransport implements Extension, Site.Endpoint {
@@ -82,11 +84,15 @@ public final class SiteTransport implements Extension, Site.Endpoint {
         Option<?> binding =
                 (Option<?>) field(ArteryTcpTransport.class, "serverBinding").get(transport.artery);
         ((akka.stream.scaladsl.Tcp.ServerBinding) binding.get()).unbind();
-        field(TcpExt.class, "manager")
-                .set(
-                        Tcp.get(classic),
-                        classic.systemActorOf(
-                                Props.create(Connector.class, () -> new Connector(site)), "site-connector"));
+        akka.actor.ActorRef connector =
+                classic.systemActorOf(Props.create(Connector.class, () -> new Connector(site)), "site-connector");
+        // Akka holds its TCP manager in a final field, so the manager stays, and forwards. It is idle: the port is
+        // bound, and
+        // nothing is sent yet.
+        ActorCell manager = (ActorCell) ((ActorRefWithCell) Tcp.get(classic).manager()).underlying();
+        manager.become(ReceiveBuilder.create()
+                .matchAny(command -> connector.forward(command, manager))
+                .build());
         classic.registerOnTermination(site.attach(Addresses.hostPort(system.address()), transport));
     }
 
