@@ -12,7 +12,7 @@ import tokenize
 from collections.abc import Sequence
 from importlib.machinery import ModuleSpec, PathFinder
 from types import ModuleType
-from typing import Any
+from typing import Any, Callable
 
 from laconic._channel import group, sigterm
 from laconic._data import generators
@@ -34,7 +34,7 @@ def main() -> None:
     group.start()
     if group.current.size == 1:
         _set_ranks(script)
-    _seed(int(os.environ.pop("LACONIC_SEED")))
+    _prepare_libraries(int(os.environ.pop("LACONIC_SEED")))
     module = sys.modules["__main__"] = ModuleType("__main__")
     module.__file__ = script
     try:
@@ -76,17 +76,19 @@ def _set_ranks(script: str) -> None:
             os.environ.pop(name, None)
 
 
-def _seed(seed: int) -> None:
-    """Gives a script that sets no seed the same initial model and the same data split in all workers."""
+def _prepare_libraries(seed: int) -> None:
+    """Gives a script that sets no seed the same initial model and data split in all workers, and keeps a group's store off the network."""
     generators.seed_all(seed, "script")
-    sys.meta_path.insert(0, _TorchSeeder(generators.seed_of(seed, "script")))
+    if "torch" in sys.modules:
+        group.keep_store_private(sys.modules["torch"])
+    sys.meta_path.insert(0, _TorchHooks(lambda torch: torch.manual_seed(generators.seed_of(seed, "script")), group.keep_store_private))
 
 
-class _TorchSeeder:
-    """Seeds torch when the script imports it. An earlier import would miss environment variables that the script sets for torch."""
+class _TorchHooks:
+    """Runs functions when the script has imported torch. An earlier import would miss environment variables that the script sets."""
 
-    def __init__(self, seed: int) -> None:
-        self._seed = seed
+    def __init__(self, *hooks: Callable[[Any], object]) -> None:
+        self._hooks = hooks
 
     def find_spec(self, name: str, path: Sequence[str] | None, target: ModuleType | None = None) -> ModuleSpec | None:
         spec = PathFinder.find_spec(name, path, target) if name == "torch" else None
@@ -94,9 +96,10 @@ class _TorchSeeder:
             loader: Any = spec.loader
             execute = loader.exec_module
 
-            def execute_and_seed(module: Any) -> None:
+            def execute_with_hooks(module: Any) -> None:
                 execute(module)
-                module.manual_seed(self._seed)
+                for hook in self._hooks:
+                    hook(module)
 
-            loader.exec_module = execute_and_seed
+            loader.exec_module = execute_with_hooks
         return spec

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import sys
 
 import pytest
 
@@ -59,6 +60,31 @@ def test_all_processes_share_the_rows_and_end_with_one_model(new_run, order):
     assert len({step["noise"] for step in steps}) == len(steps)
     assert [run.answers[0][worker]["loss"] for worker in range(2)] == [0.5, 2.5]
     assert run.understood[0].startswith("2 workers of 2 processes; 4 batches of 2 in each epoch")
+
+
+PORTS = """
+    import socket
+    import torch.distributed as dist
+
+    def listening_addresses():
+        for descriptor in map(int, os.listdir("/proc/self/fd")):
+            if os.path.exists(path := f"/proc/self/fd/{descriptor}") and os.readlink(path).startswith("socket:"):
+                with socket.socket(fileno=os.dup(descriptor)) as each:
+                    if each.family != socket.AF_UNIX and each.getsockopt(socket.SOL_SOCKET, socket.SO_ACCEPTCONN):
+                        yield each.getsockname()[0]
+
+    for method in "env://", "tcp://localhost:29500":
+        dist.init_process_group("gloo", method, rank=int(os.environ["RANK"]), world_size=2)
+        dist.barrier()
+        print(*listening_addresses(), os.environ["NCCL_SOCKET_IFNAME"], file=open("addresses", "a"), flush=True)
+        dist.destroy_process_group()
+"""
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="reads /proc")
+def test_a_group_listens_only_on_the_loopback_however_often_it_meets(new_run):
+    run = new_run(PORTS + script(), workers=1, processes=2).start().train().finish()
+    assert set((run.folder / "addresses").read_text().split()) - {"127.0.0.1"} == {"lo"}
 
 
 def test_a_group_ends_with_any_of_its_processes_and_resumes_at_the_runs_step(new_run):

@@ -7,11 +7,13 @@ message from the JVM, and the parameters whenever an exchange has changed them. 
 from __future__ import annotations
 
 import functools
+import itertools
 import os
 import signal
 import socket
 import subprocess
 import sys
+import tempfile
 import threading
 import time
 from collections.abc import Iterable
@@ -89,7 +91,9 @@ class Leader(Group):
         self._failed = threading.Event()
         os.environ.update(_torchrun_variables(size))
         if sys.platform == "linux":  # The group is on one machine.
-            os.environ.setdefault("GLOO_SOCKET_IFNAME", "lo")
+            for name in "GLOO_SOCKET_IFNAME", "NCCL_SOCKET_IFNAME":
+                os.environ[name] = os.environ.get(name) or "lo"
+            os.environ["LACONIC_STORE"] = _unnamed_file()
         for process in range(1, size):
             self._start(process)
 
@@ -221,6 +225,26 @@ def start() -> None:
     current = Follower(int(leader)) if leader else Leader(size) if size > 1 else Group()
 
 
+def keep_store_private(torch: Any) -> None:
+    """Makes `init_process_group` meet in the leader's file. Its TCPStore would listen on all interfaces, whatever MASTER_ADDR says.
+
+    A file works with every version of torch. A loopback socket would need `master_listen_fd`, which torch 2.0 lacks.
+    """
+    path = os.environ.pop("LACONIC_STORE", None)
+    if path is None or not torch.distributed.is_available():
+        return
+    rendezvous: Any = sys.modules["torch.distributed.rendezvous"]
+    create_tcp_store, meetings = rendezvous._create_c10d_store, itertools.count()
+
+    def create_store(hostname: str, port: int, rank: int, world_size: int, *more: Any, **named: Any) -> Any:
+        if world_size != current.size:
+            return create_tcp_store(hostname, port, rank, world_size, *more, **named)
+        # With the prefix, a script that destroys its process group and makes another finds no old keys.
+        return torch.distributed.PrefixStore(str(next(meetings)), torch.distributed.FileStore(path, -1))
+
+    rendezvous._create_c10d_store = create_store
+
+
 def runs_on_leader(method: Method) -> Method:
     """The method runs in the leader. All processes get its result."""
 
@@ -262,6 +286,13 @@ def _torchrun_variables(size: int) -> dict[str, str]:
         "MASTER_PORT": str(port),
         "TORCHELASTIC_RUN_ID": "laconic",
     }
+
+
+def _unnamed_file() -> str:
+    """The path of a private file that ends with this process, however that ends. A cluster's TMPDIR may have no file locks."""
+    descriptor, name = tempfile.mkstemp(dir="/dev/shm" if os.access("/dev/shm", os.W_OK) else None)
+    os.unlink(name)
+    return f"{os.path.realpath('/proc/self')}/fd/{descriptor}"
 
 
 def _exit_code(returned: int) -> int:
