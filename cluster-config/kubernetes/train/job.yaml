@@ -27,8 +27,13 @@ spec:
   completionMode: Indexed
   completions: 3
   parallelism: 3
-  # A pod that fails is replaced, and the others go on. A drained node costs no retry. An error of the script, or bad input, ends the job.
-  backoffLimit: 30
+  # A pod that fails is replaced, and the others go on. An error of the script, or bad input, ends the job.
+  # A pod that has waited in vain for the others, or has lost the first pod, ends with code 3. That costs one of its own retries.
+  # A pod on a drained node costs no retry.
+  backoffLimitPerIndex: 30
+  # The first pod has the result. A pod that is replaced at the end of the run would find nobody to join.
+  successPolicy:
+    rules: [{succeededIndexes: "0"}]
   podReplacementPolicy: Failed
   podFailurePolicy:
     rules:
@@ -59,6 +64,8 @@ spec:
           env:
             - {name: NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
             - {name: LACONIC_STATE, value: /run/train/state}
+            # A pod may have learnt the address of a first pod that is gone. Its replacement asks DNS again, while the first pod still waits.
+            - {name: LACONIC_JOIN_TIMEOUT, value: 2m}
             - {name: LACONIC_METRICS_HOST, value: 0.0.0.0}
             - {name: LACONIC_METRICS_PORT, value: "9551"}
             # For the caches of PyTorch and Hugging Face. PyTorch asks for a user's name, which this user has not.

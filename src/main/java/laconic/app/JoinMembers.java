@@ -144,14 +144,20 @@ final class JoinMembers {
         }
     }
 
-    /** Resolves the server's name with retries: a machine that starts later, such as a pod, may have no name yet. */
+    /**
+     * Resolves the server's name with retries: a machine that starts later, such as a pod, may have no name yet. So a name that stays
+     * unknown does not count as bad input, which would end a scheduler's job.
+     */
     private static InetSocketAddress address(String server, Duration timeout)
             throws ClusterException, InterruptedException {
         long began = System.nanoTime();
         InetSocketAddress address = ClientSystem.contact("--server", server);
         while (address.isUnresolved()) {
             if (System.nanoTime() - began > timeout.toNanos()) {
-                throw new BadInputException("--server " + server + ": there is no host " + address.getHostString());
+                throw new ClusterException(
+                        ClusterException.NOT_FINISHED,
+                        "--server " + server + ": there is no host " + address.getHostString() + " after "
+                                + timeout.toSeconds() + " s");
             }
             Thread.sleep(1000);
             address = ClientSystem.contact("--server", server);

@@ -136,6 +136,11 @@ class KubernetesFilesTest {
     }
 
     @Test
+    void theTrainingImageHasACompilerForTorchCompile() throws IOException {
+        assertThat(Files.readString(FILES.resolve("train/Dockerfile"))).containsPattern("apt-get install .* g\\+\\+");
+    }
+
+    @Test
     void unknownFieldsAndWrongTypesAreFound() throws IOException {
         JsonObject deployment = objects().stream()
                 .filter(it -> kind(it).equals("apps/v1 Deployment"))
