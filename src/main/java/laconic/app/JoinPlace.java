@@ -1,8 +1,8 @@
 package laconic.app;
 
 import java.nio.file.Path;
-import laconic.cluster.client.ClientSystem;
 import laconic.cluster.protocol.ClusterException;
+import laconic.cluster.site.HostPort;
 import laconic.cluster.site.Token;
 import laconic.experiment.BadInputException;
 import picocli.CommandLine.Option;
@@ -18,7 +18,8 @@ final class JoinPlace {
             names = "--invite",
             paramLabel = "HOST:PORT",
             description =
-                    "On the first machine: how the others reach it. It becomes the server, and prints their command.")
+                    "On the first machine: how the others reach it, with an IPv6 address in brackets. It becomes the server, and"
+                            + " prints their command.")
     private String invite;
 
     @Option(
@@ -57,7 +58,7 @@ final class JoinPlace {
     private boolean plaintext;
 
     /** Refuses options that contradict each other. {@code LACONIC_TOKEN} counts only if no option names a way. */
-    void check() throws ClusterException {
+    void check() {
         int ways = (invite == null ? 0 : 1) + (token == null ? 0 : 1) + (server == null ? 0 : 1);
         if (ways > 1
                 || ways == 0 && System.getenv().getOrDefault(TOKEN_VARIABLE, "").isBlank()) {
@@ -72,8 +73,11 @@ final class JoinPlace {
             throw new BadInputException(
                     "--listen " + listen + " is not allowed; it takes a port in 1 … 65535, with --invite or a token");
         }
-        if (invite != null
-                && ClientSystem.contact("--invite", invite).getHostString().equals("0.0.0.0")) {
+        if (invite != null && HostPort.parse(invite) == null) {
+            throw new BadInputException("--invite " + invite
+                    + " is not of the form HOST:PORT or [IPV6-ADDRESS]:PORT, with a port in 1 … 65535");
+        }
+        if (invite != null && HostPort.parse(invite).isWildcard()) {
             throw new BadInputException("--invite " + invite
                     + " is no address that others can dial; give this machine's public address or name");
         }
@@ -86,7 +90,7 @@ final class JoinPlace {
 
     /** The port that the first machine opens. */
     int invitePort() {
-        return listen != null ? listen : Integer.parseInt(invite.substring(invite.indexOf(':') + 1));
+        return listen != null ? listen : HostPort.parse(invite).port();
     }
 
     /** Null unless this machine joins with a token. */

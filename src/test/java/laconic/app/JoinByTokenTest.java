@@ -173,6 +173,9 @@ class JoinByTokenTest {
                 List.of("--invite", "127.0.0.1:1", "--server", "127.0.0.1:1"), "join needs exactly one of",
                 List.of("--invite", "127.0.0.1:1", "--plaintext"), "--plaintext is for --server",
                 List.of("--invite", "0.0.0.0:1"), "is no address that others can dial",
+                List.of("--invite", "[::]:1"), "is no address that others can dial",
+                List.of("--invite", "::1:2551"), "or [IPV6-ADDRESS]:PORT",
+                List.of("--invite", "[::1]:1"), "--members N is missing",
                 List.of("--server", "127.0.0.1:1", "--listen", "2"), "--listen 2 is not allowed");
         refused.forEach((words, sentence) -> {
             var result =

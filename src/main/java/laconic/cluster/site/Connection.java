@@ -6,7 +6,6 @@ import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import javax.net.ssl.SSLContext;
@@ -27,7 +26,6 @@ final class Connection implements AutoCloseable {
     /** The last byte is the version. */
     private static final int GREETING = 'L' << 24 | 's' << 16 | 't' << 8 | 1;
 
-    private static final int CONNECT_MILLIS = 5000;
     private static final int TEXT_MAX = 4 << 20;
 
     /** What a connection is for. */
@@ -86,17 +84,21 @@ final class Connection implements AutoCloseable {
         out = new DataOutputStream(new BufferedOutputStream(secured.getOutputStream(), RECORD));
     }
 
-    /** Nothing is sent before the other end has shown the certificate that {@code context} expects. */
-    static Connection dial(InetSocketAddress address, SSLContext context) throws IOException {
-        Socket socket = new Socket();
+    /**
+     * Nothing is sent before the other end has shown the certificate that {@code context} expects.
+     *
+     * @param proxy null for a direct connection
+     */
+    static Connection dial(HostPort address, Proxy proxy, SSLContext context) throws IOException {
+        Socket socket = proxy == null ? address.connect() : proxy.connect(address);
         try {
-            socket.connect(address, CONNECT_MILLIS);
             return new Connection(socket, context, true);
         } catch (IOException e) {
             close(socket);
             throw e.getCause() instanceof Identity.Unexpected
                     ? new Refused(
-                            "has another certificate than the token names: the token's run has ended, or this is another machine")
+                            "has another certificate than the token names: the token's run has ended, or this is another machine"
+                                    + (proxy == null ? "" : ", or " + proxy + " inspects TLS"))
                     : e;
         }
     }
@@ -192,7 +194,7 @@ final class Connection implements AutoCloseable {
         return Identity.fingerprint(secured.getSession().getPeerCertificates()[0]);
     }
 
-    /** The other end's address, as this machine sees it. */
+    /** The other end's address, as this machine sees it. With a proxy in between, it is the proxy's. */
     String host() {
         return plain.getInetAddress().getHostAddress();
     }

@@ -1,14 +1,12 @@
 package laconic.cluster.site;
 
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
 import laconic.cluster.site.Connection.Hello;
 import laconic.cluster.site.Connection.Purpose;
 import laconic.cluster.site.Connection.Welcome;
-import laconic.cluster.tls.PortProbe;
 
 /** Opens links to one other site. */
 final class Dialer {
@@ -19,11 +17,13 @@ final class Dialer {
     private final String peer;
     private final SSLContext context;
     private final Token token;
+    private final ProxySettings proxies;
 
-    Dialer(String peer, SSLContext context, Token token) {
+    Dialer(String peer, SSLContext context, Token token, ProxySettings proxies) {
         this.peer = peer;
         this.context = context;
         this.token = token;
+        this.proxies = proxies;
     }
 
     /**
@@ -36,9 +36,12 @@ final class Dialer {
      */
     Link open(String address, String name, int port, Link.Receiver receiver, Consumer<Welcome> welcomed)
             throws IOException {
-        InetSocketAddress at = PortProbe.at(address);
+        HostPort given = parse(address);
+        Proxy proxy = proxies.proxyFor(given);
         long number = new SecureRandom().nextLong();
-        Connection control = Connection.dial(at, context);
+        Connection control = Connection.dial(given, proxy, context);
+        // Of a name's addresses, the bulk connections take the one that has answered.
+        HostPort at = proxy == null ? new HostPort(control.host(), given.port()) : given;
         long began = System.nanoTime();
         Welcome welcome = control.greet(new Hello(token.secret(), name, Purpose.CONTROL, number, port));
         long count = Math.min(Link.BULK_CONNECTIONS_MAX, 1 + (System.nanoTime() - began) / NANOS_PER_CONNECTION);
@@ -46,15 +49,15 @@ final class Dialer {
         Link link = new Link(peer, number, control, receiver);
         for (int k = 0; k < count; k++) {
             boolean isNeeded = k == 0;
-            link.threads().start(() -> addBulk(link, at, welcome.name(), isNeeded));
+            link.threads().start(() -> addBulk(link, at, proxy, welcome.name(), isNeeded));
         }
         return link;
     }
 
     /** Opens a bulk connection. A link needs only one, so the others may fail, as behind a router that limits connections. */
-    private void addBulk(Link link, InetSocketAddress at, String name, boolean isNeeded) throws IOException {
+    private void addBulk(Link link, HostPort at, Proxy proxy, String name, boolean isNeeded) throws IOException {
         try {
-            Connection connection = Connection.dial(at, context);
+            Connection connection = Connection.dial(at, proxy, context);
             connection.greet(new Hello(token.secret(), name, Purpose.BULK, link.number(), 0));
             link.addBulk(connection);
         } catch (IOException e) {
@@ -64,13 +67,19 @@ final class Dialer {
         }
     }
 
-    /** Whether the site answers at this address. */
-    boolean probe(String address, String name) {
-        try (Connection connection = Connection.dial(PortProbe.at(address), context)) {
+    /** Returns if the site answers at this address. */
+    void probe(String address, String name) throws IOException {
+        HostPort at = parse(address);
+        try (Connection connection = Connection.dial(at, proxies.proxyFor(at), context)) {
             connection.greet(new Hello(token.secret(), name, Purpose.PROBE, 0, 0));
-            return true;
-        } catch (IOException e) {
-            return false;
         }
+    }
+
+    private static HostPort parse(String address) throws IOException {
+        HostPort parsed = HostPort.parse(address);
+        if (parsed == null) {
+            throw new IOException(address + " is no address of this machine's network");
+        }
+        return parsed;
     }
 }

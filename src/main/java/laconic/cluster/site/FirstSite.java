@@ -1,5 +1,6 @@
 package laconic.cluster.site;
 
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -38,7 +39,7 @@ public final class FirstSite extends Site {
      * @param terms what every site learns of the run when it connects
      */
     public FirstSite(Invitation invitation, int port, String terms) throws ClusterException {
-        super(invitation.identity(), invitation.token(""));
+        super(invitation.identity(), invitation.token(""), new ProxySettings(System.getenv()));
         this.terms = terms;
         Listener listener = listener(port);
         this.port = listener.port();
@@ -94,20 +95,26 @@ public final class FirstSite extends Site {
             publish();
         });
         threads().start(() -> {
-            address.complete(hello.port() == 0 ? "" : probed(link, control.host() + ":" + hello.port()));
+            address.complete(
+                    hello.port() == 0 ? "" : probed(link, new HostPort(control.host(), hello.port()).toString()));
             publish();
         });
         return new Welcome(link.peer(), terms);
     }
 
     private String probed(Link link, String address) {
-        if (dialer(link.peer()).probe(address, name())) {
+        try {
+            dialer(link.peer()).probe(address, name());
             return address;
+        } catch (IOException e) {
+            String text = "the first machine cannot connect to this one at " + address
+                    + (e instanceof Proxy.Failed ? " through its proxy (see NO_PROXY there)" : "")
+                    + ", so --listen has no effect";
+            link.send(
+                    new Packet(Packet.Kind.NOTICE, name(), link.peer(), text.getBytes(StandardCharsets.UTF_8)),
+                    sent -> {});
+            return "";
         }
-        String text = "the first machine cannot connect to this one at " + address + ", so --listen has no effect";
-        link.send(
-                new Packet(Packet.Kind.NOTICE, name(), link.peer(), text.getBytes(StandardCharsets.UTF_8)), sent -> {});
-        return "";
     }
 
     @Override

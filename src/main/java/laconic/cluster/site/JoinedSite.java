@@ -1,7 +1,6 @@
 package laconic.cluster.site;
 
 import java.io.IOException;
-import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Set;
@@ -23,15 +22,27 @@ public final class JoinedSite extends Site {
     /** The wait before a site is dialled again. Meanwhile the first site relays the frames. */
     private static final long PEER_RETRY_MILLIS = 5000;
 
+    /** The wait after a proxy's denial during a run. Frequent wrong passwords may lock an account. */
+    private static final long DENIED_RETRY_MILLIS = 30_000;
+
+    /** The proxy on the way to the first site; null for none. */
+    private final Proxy proxy;
+
     private final Consumer<String> notices;
     private final CompletableFuture<Welcome> welcome = new CompletableFuture<>();
     private final CompletableFuture<String> refusal = new CompletableFuture<>();
     private final Set<String> dialled = ConcurrentHashMap.newKeySet();
     private volatile Directory directory = Directory.EMPTY;
-    private volatile String obstacle = "";
+    /** Why the last attempt to reach the first site has failed; null if none has. */
+    private volatile IOException obstacle;
 
-    private JoinedSite(Token token, Consumer<String> notices) {
-        super(Identity.create(), token);
+    private JoinedSite(Token token, ProxySettings proxies, Consumer<String> notices) throws ClusterException {
+        super(Identity.create(), token, proxies);
+        try {
+            proxy = proxies.proxyFor(HostPort.parse(token.address()));
+        } catch (Proxy.Denied e) {
+            throw new ClusterException(ClusterException.BAD_INPUT, e.getMessage(), e);
+        }
         this.notices = notices;
     }
 
@@ -39,11 +50,19 @@ public final class JoinedSite extends Site {
      * Returns when the first site has admitted this one.
      *
      * @param port on which to listen; null for none, 0 for any
-     * @throws ClusterException if the first site refuses the token, or does not answer in time
+     * @throws ClusterException if the first site refuses the token or does not answer in time, or the proxy denies the connection
      */
     public static JoinedSite open(Token token, Integer port, Duration timeout, Consumer<String> notices)
             throws ClusterException, InterruptedException {
-        JoinedSite site = new JoinedSite(token, notices);
+        return open(token, port, timeout, new ProxySettings(System.getenv()), notices);
+    }
+
+    static JoinedSite open(Token token, Integer port, Duration timeout, ProxySettings proxies, Consumer<String> notices)
+            throws ClusterException, InterruptedException {
+        JoinedSite site = new JoinedSite(token, proxies, notices);
+        if (site.proxy != null) {
+            notices.accept("this machine connects through " + site.proxy);
+        }
         Listener listener = port == null ? null : site.listener(port);
         site.threads().start(() -> site.stayConnected(listener == null ? 0 : listener.port()));
         if (listener != null) {
@@ -71,7 +90,15 @@ public final class JoinedSite extends Site {
     }
 
     private String causes() {
-        return " (" + obstacle + "): the token's run has ended or is not started, or a firewall blocks that port"
+        IOException last = obstacle;
+        if (last instanceof Proxy.Unusable) {
+            return ": " + last.getMessage();
+        }
+        return " (" + (last == null ? "no answer" : last.getMessage())
+                + "): the token's run has ended or is not started, or "
+                + (proxy == null
+                        ? "a firewall blocks that port"
+                        : "the proxy cannot reach that port (NO_PROXY names the hosts that need no proxy)")
                 + ", or the port is mapped to another and the first machine lacks --listen";
     }
 
@@ -81,14 +108,25 @@ public final class JoinedSite extends Site {
             try {
                 String reason = use(dialer.open(
                         token().address(), welcome.isDone() ? name() : "", port, this::onPacket, welcome::complete));
+                obstacle = null;
                 LOG.debug("the link to the first machine has ended: {}", reason);
             } catch (Connection.Refused e) {
                 refusal.complete("the machine at " + token().address() + " " + e.getMessage());
                 return;
+            } catch (Proxy.Denied e) {
+                if (!welcome.isDone()) {
+                    refusal.complete(e.getMessage());
+                    return;
+                }
+                notices.accept(e.getMessage() + "; retrying");
+                Thread.sleep(DENIED_RETRY_MILLIS);
             } catch (IOException e) {
-                boolean isFirst = obstacle.isEmpty() && !welcome.isDone();
-                obstacle = e instanceof UnknownHostException ? "there is no such host" : String.valueOf(e.getMessage());
-                if (isFirst) {
+                // During a run the member reports a lost server, but it knows of no proxy.
+                boolean isNews = e instanceof Proxy.Unusable
+                        ? !(obstacle instanceof Proxy.Unusable)
+                        : !welcome.isDone() && (obstacle == null || obstacle instanceof Proxy.Unusable);
+                obstacle = e;
+                if (isNews) {
                     notices.accept(silence() + " yet" + causes() + "; retrying");
                 }
             }
@@ -120,7 +158,7 @@ public final class JoinedSite extends Site {
                 }
             } catch (IOException e) {
                 LOG.debug("frames to {} pass the first machine", peer, e);
-                pause = PEER_RETRY_MILLIS;
+                pause = e instanceof Proxy.Denied ? DENIED_RETRY_MILLIS : PEER_RETRY_MILLIS;
             }
             Thread.sleep(pause);
         }

@@ -46,15 +46,17 @@ public abstract sealed class Site implements AutoCloseable permits FirstSite, Jo
 
     private final Identity identity;
     private final Token token;
+    private final ProxySettings proxies;
     private final Threads threads = new Threads("site");
     private final Map<String, Link> links = new ConcurrentHashMap<>();
     private final Map<String, Endpoint> endpoints = new ConcurrentHashMap<>();
     private final AtomicInteger ports = new AtomicInteger(new SecureRandom().nextInt(PORTS));
     private final LinkRates rates = new LinkRates();
 
-    Site(Identity identity, Token token) {
+    Site(Identity identity, Token token, ProxySettings proxies) {
         this.identity = identity;
         this.token = token;
+        this.proxies = proxies;
     }
 
     /** The site's name, which is the host name of this process's members. */
@@ -194,7 +196,8 @@ public abstract sealed class Site implements AutoCloseable permits FirstSite, Jo
                 peer,
                 identity.context(
                         shown -> isFirst ? Arrays.equals(shown, token.fingerprint()) : Identity.proves(shown, peer)),
-                token);
+                token,
+                proxies);
     }
 
     /** Binds a port on all of this machine's addresses; 0 for any. */

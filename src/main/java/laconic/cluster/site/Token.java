@@ -41,7 +41,7 @@ public final class Token {
             byte[] fingerprint = take(in, FINGERPRINT_BYTES);
             String address = new String(take(in, in.remaining() - Integer.BYTES), StandardCharsets.UTF_8);
             Token token = new Token(address, fingerprint, secret);
-            if (token.text().equals(given) && address.matches("[^:/@\\s]+:[0-9]{1,5}")) {
+            if (token.text().equals(given) && HostPort.parse(address) != null) {
                 return token;
             }
         }
@@ -71,7 +71,7 @@ public final class Token {
                         .encodeToString(out.putInt((int) sum.getValue()).array());
     }
 
-    /** The first machine, as host:port. */
+    /** The first machine, as the text of a {@link HostPort}. */
     public String address() {
         return address;
     }

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -161,10 +162,11 @@ class SiteTest {
     @Test
     void aSiteCannotTakeAnotherSitesName() throws Exception {
         String name = join().name();
-        Dialer dialer = new Dialer(first.name(), Identity.create().context(shown -> true), token());
+        Dialer dialer = new Dialer(
+                first.name(), Identity.create().context(shown -> true), token(), new ProxySettings(Map.of()));
 
-        assertThat(dialer.probe(relay.address(), "")).isTrue();
-        assertThat(dialer.probe(relay.address(), name)).isFalse();
+        dialer.probe(relay.address(), "");
+        assertThatThrownBy(() -> dialer.probe(relay.address(), name)).isInstanceOf(IOException.class);
     }
 
     @Test
