@@ -68,6 +68,8 @@ final class ClusterProgram implements Program.Assembler {
     private volatile int membersMax;
     /** The program of this process's workers; null except in the server of {@code laconic join}. */
     private volatile ClusterProgram ownWorkers;
+    /** Null except in the server of {@code laconic join}. */
+    private volatile OrderlyStop lastStop;
     /** Null except in a member of {@code laconic join} that hosts workers. */
     private volatile Takeover.Command command;
 
@@ -131,10 +133,16 @@ final class ClusterProgram implements Program.Assembler {
     }
 
     /** The server of {@code laconic join} refuses more than these members, and has workers in its process. */
-    ClusterProgram ofJoin(int members, ClusterProgram workers) {
+    ClusterProgram ofJoin(int members, ClusterProgram workers, OrderlyStop stop) {
+        lastStop = stop;
         ownWorkers = workers;
         membersMax = members;
         return this;
+    }
+
+    @Override
+    public Report corrected(Report report) {
+        return lastStop == null ? report : lastStop.apply(report);
     }
 
     @Override
@@ -151,7 +159,13 @@ final class ClusterProgram implements Program.Assembler {
     private Trial trial(String text, List<Integer> nodes) {
         Path here = Path.of("").toAbsolutePath();
         try {
-            return trial(Experiment.parse(text, SUBMITTED, here, List.of()), nodes);
+            ScriptQuestion question = ScriptQuestion.parse(text);
+            return trial(
+                    Experiment.parse(question.experiment(), SUBMITTED, here, List.of()),
+                    question.ifServed() == null
+                            ? null
+                            : Experiment.parse(question.ifServed(), SUBMITTED, here, List.of()),
+                    nodes);
         } catch (BadInputException e) {
             String reason = e.getMessage().replaceFirst("^" + SUBMITTED + "(, line \\d+)?: ", "");
             throw new BadInputException(
@@ -162,13 +176,13 @@ final class ClusterProgram implements Program.Assembler {
         }
     }
 
-    private Trial trial(Experiment experiment, List<Integer> nodes) {
+    private Trial trial(Experiment experiment, Experiment ifServed, List<Integer> nodes) {
         if (hosts && scripts == null && experiment.hasScript()) {
             throw new BadInputException(
                     "it runs no scripts; process { scripts = DIR } in its file, or LACONIC_SCRIPTS, names those that it"
                             + " may");
         }
-        return Trial.of(experiment, null, hosts && scripts != null ? scripts.forWorkers(nodes) : null);
+        return Trial.ofEither(experiment, ifServed, hosts && scripts != null ? scripts.forWorkers(nodes) : null);
     }
 
     /** A text for {@link #resolve} that starts a worker's script before its run is submitted. Earlier releases decline it. */
@@ -267,6 +281,13 @@ final class ClusterProgram implements Program.Assembler {
         return checkpoints != null && WorkerFolders.hasCheckpoint(checkpoints);
     }
 
+    /** As {@link OrderlyStop#record}, in case this machine becomes the first. */
+    void recordStop(String said) {
+        if (checkpoints != null) {
+            OrderlyStop.record(checkpoints, said);
+        }
+    }
+
     /** As {@link Trial#depart}. */
     CompletableFuture<Void> depart() {
         Trial trial = hosted.get();
@@ -307,6 +328,7 @@ final class ClusterProgram implements Program.Assembler {
         checkpoints = command == null || trial.slices() == null ? null : folder.get();
         if (checkpoints != null) {
             command.writeTo(checkpoints, text);
+            recordStop(null);
         }
         SortedMap<String, String> contract = new TreeMap<>();
         contract.put("version", COMPUTES_AS);

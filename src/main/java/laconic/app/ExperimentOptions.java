@@ -10,7 +10,6 @@ import java.util.stream.Collectors;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Catalogue;
 import laconic.experiment.Experiment;
-import laconic.process.Script;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -100,8 +99,8 @@ final class ExperimentOptions {
         return read(false, more);
     }
 
-    /** @param links whether the workers are on several machines */
-    private Experiment read(boolean links, String... more) {
+    /** @param automatic whether a script gets the automatic settings although no override asks for them */
+    private Experiment read(boolean automatic, String... more) {
         List<String> all = overrides();
         all.addAll(List.of(more));
         String name = file == null ? QUICK_START : file;
@@ -115,19 +114,44 @@ final class ExperimentOptions {
                 throw new BadInputException(name + " does not exist: a Python script is needed");
             }
         }
-        return isScript(name) ? ofScript(path.toAbsolutePath(), all, links) : Experiment.read(path, all);
+        return isScript(name) ? ofScript(path.toAbsolutePath(), all, automatic) : Experiment.read(path, all);
     }
 
-    /** For a run on several machines: the overrides that turn a script's automatic settings off, unless the user names a method. */
-    Optional<String> whyNotAutomatic() {
-        String keys = keys(OF_ROUNDS);
-        if (keys.isEmpty()
-                || !keys(CHOOSES_METHOD + "|" + AUTOMATIC).isEmpty()
-                || !named()
-                || !isScript(file)
-                || !Script.seemsToSync(Path.of(file))) {
+    /** Whether the command names a script, and no override decides on its rounds. On a cluster the script's first answer then decides. */
+    private boolean leavesSettingsOpen() {
+        return named() && isScript(file) && overrides.stream().noneMatch(each -> each.matches(OF_ROUNDS));
+    }
+
+    /** What replaces {@link #readForCluster} if the script turns out to have no training loop; null if nothing does. */
+    Experiment ifServed() {
+        try {
+            return leavesSettingsOpen() && readForCluster().isAutomatic() ? checkedForCluster(read()) : null;
+        } catch (BadInputException e) { // An override needs the automatic settings, and so a training loop.
+            return null;
+        }
+    }
+
+    /**
+     * For a run on several machines: why a training loop has no automatic settings, unless the user names a method.
+     *
+     * @param answered the experiment with the script's first answer
+     */
+    Optional<String> whyNotAutomatic(Experiment answered) {
+        if (!answered.hasLoop() || answered.isAutomatic() || !named() || !isScript(file)) {
             return Optional.empty();
         }
+        if (leavesSettingsOpen()) {
+            try {
+                read(true);
+                return Optional.empty(); // The run has one worker, or an earlier release has begun it.
+            } catch (BadInputException e) {
+                return Optional.of("the automatic settings are off, so nothing is compressed: " + e.getMessage());
+            }
+        }
+        if (!keys(CHOOSES_METHOD + "|" + AUTOMATIC).isEmpty()) {
+            return Optional.empty();
+        }
+        String keys = keys(OF_ROUNDS);
         String contradicting = keys(CONTRADICTING);
         return Optional.of(
                 "--set " + keys + " turns the automatic settings off, so nothing is compressed. To get them back, "
@@ -153,9 +177,8 @@ final class ExperimentOptions {
         return file.endsWith(".py");
     }
 
-    private static Experiment ofScript(Path script, List<String> overrides, boolean links) {
-        boolean automatic = overrides.stream().anyMatch(each -> each.matches(AUTOMATIC))
-                || links && overrides.stream().noneMatch(each -> each.matches(OF_ROUNDS)) && Script.seemsToSync(script);
+    private static Experiment ofScript(Path script, List<String> overrides, boolean unasked) {
+        boolean automatic = unasked || overrides.stream().anyMatch(each -> each.matches(AUTOMATIC));
         String name = script.getFileName().toString();
         String text = OF_SCRIPT.formatted(
                 ConfigUtil.quoteString(name.replaceFirst("\\.py$", "")), ConfigUtil.quoteString(name));
@@ -170,9 +193,17 @@ final class ExperimentOptions {
         return experiment;
     }
 
-    /** @throws BadInputException also if the experiment injects crashes */
+    /**
+     * The experiment on several machines. A script is taken to have a training loop; {@link #ifServed} is for the other case.
+     *
+     * @throws BadInputException also if the experiment injects crashes
+     */
     Experiment readForCluster() {
-        return checkedForCluster(read(true));
+        try {
+            return checkedForCluster(read(leavesSettingsOpen()));
+        } catch (BadInputException e) { // What only the automatic settings refuse may suit a served model.
+            return checkedForCluster(read());
+        }
     }
 
     /** Applies the check of {@link #readForCluster} to a submitted experiment. */

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
@@ -48,7 +49,7 @@ final class JoinCommand extends Subcommand {
     /** How long a run that fails at once waits for the other machines, to notify them. */
     private static final Duration LATE_MEMBER_TIMEOUT = Duration.ofSeconds(30);
 
-    static final String SERVER_STOPPED = "the server's member was stopped";
+    static final String SERVER_STOPPED = "the first machine was stopped";
 
     /** A run with enough members waits this long after each arrival, for machines that were started together. */
     private static final Duration NEXT_MEMBER_TIMEOUT = Duration.ofSeconds(3);
@@ -76,7 +77,7 @@ final class JoinCommand extends Subcommand {
             names = "--out",
             paramLabel = "DIR",
             description =
-                    "On the server: the run directory: new, empty, or of this command's unfinished run; by default runs/NAME-TIMESTAMP.")
+                    "On the first machine: the run directory: new, empty, or of this command's unfinished run; by default runs/NAME-TIMESTAMP.")
     private Path out;
 
     @Option(names = "--strict", description = ShowOptions.STRICT)
@@ -84,7 +85,7 @@ final class JoinCommand extends Subcommand {
 
     @Option(
             names = "--new",
-            description = "On the server: begins a new run even if this command has an unfinished one.")
+            description = "On the first machine: begins a new run even if this command has an unfinished one.")
     private boolean anew;
 
     @Option(
@@ -97,7 +98,7 @@ final class JoinCommand extends Subcommand {
     @Option(
             names = "--allow-different",
             description =
-                    "This machine runs its own script and arguments, even if the server has others. The run warns of the difference.")
+                    "This machine runs its own script and arguments, even if the first machine has others. The run warns of the difference.")
     private boolean allowDifferent;
 
     /** The range of members. A machine with a token has null until the first machine has told it the range. */
@@ -112,7 +113,13 @@ final class JoinCommand extends Subcommand {
     /** Null unless this is the first machine of a run with a token. */
     private FirstSite site;
 
-    /** Whether a signal has stopped the server's machine. */
+    /** Null except on the first machine. */
+    private Path stateFolder;
+
+    /** What a stop by a signal has cost, as the end of a sentence; empty if that is not known. */
+    private volatile String stopCost = "";
+
+    /** Whether a signal has stopped the first machine. */
     private volatile boolean isStopped;
 
     @Override
@@ -130,7 +137,6 @@ final class JoinCommand extends Subcommand {
         }
         members = typedMembers == null ? null : MemberRange.parse(typedMembers);
         notices = ProgressLine.notices(false, err());
-        experiment.whyNotAutomatic().ifPresent(notices);
         return token != null ? joinWith(token) : place.invite() != null ? invite() : joinByAddress();
     }
 
@@ -145,7 +151,7 @@ final class JoinCommand extends Subcommand {
             } catch (BindException e) {
                 return hostWorkers(checked, place.server(), new CompletableFuture<>());
             }
-            try (JoinState state = JoinState.open(checked, members, out, anew)) {
+            try (JoinState state = JoinState.open(checked, ifServed(), members, out, anew)) {
                 return serve(checked, members.grows() && leavesSharesOpen(checked), state);
             }
         }
@@ -160,11 +166,11 @@ final class JoinCommand extends Subcommand {
         if (takesOver) {
             notices.accept("this machine becomes the first, with its checkpoint in "
                     + takeover.folders().path(takeover.session()) + "; the run waits for " + members.min() + " of its "
-                    + members.max() + " machines, which --members can change");
+                    + members.max() + (members.max() == 1 ? " machine" : " machines") + ", which --members can change");
         }
         try (JoinState state = takesOver
                 ? takeover.open(given, members, out, place.invite())
-                : JoinState.open(given, members, out, anew)) {
+                : JoinState.open(given, ifServed(), members, out, anew)) {
             Invitation invitation = state.invitation();
             try (FirstSite first = new FirstSite(invitation, place.invitePort(), check.terms())) {
                 site = first;
@@ -238,6 +244,19 @@ final class JoinCommand extends Subcommand {
 
     /** @param more overrides that follow the user's */
     private Experiment experiment(List<String> more) {
+        return options(more).readForCluster();
+    }
+
+    /** As {@link ExperimentOptions#ifServed}. */
+    private Experiment ifServed() {
+        return options(List.of()).ifServed();
+    }
+
+    private String question(Experiment checked) {
+        return ScriptQuestion.of(checked, ifServed()).text();
+    }
+
+    private ExperimentOptions options(List<String> more) {
         List<String> overrides = new ArrayList<>();
         if (experiment.named() && ExperimentOptions.isScript(experiment.file())) {
             overrides.add("workers=" + members.max());
@@ -253,7 +272,7 @@ final class JoinCommand extends Subcommand {
             checkSlices(given);
         }
         overrides.addAll(more);
-        return ExperimentOptions.of(experiment.file(), overrides).readForCluster();
+        return ExperimentOptions.of(experiment.file(), overrides);
     }
 
     /** Refuses a slice whose worker may never come. */
@@ -261,7 +280,8 @@ final class JoinCommand extends Subcommand {
         int certain = Roster.bounds(given.workers(), members.max())[members.min()];
         if (!leavesSharesOpen(given) && Collections.max(given.sliceLayout().hosts()) >= certain) {
             throw new BadInputException("--members " + members + " may begin with " + certain
-                    + " workers, so only these can serve slices; give the others 0 in slice-shares");
+                    + (certain == 1 ? " worker, so only that one" : " workers, so only these")
+                    + " can serve slices; give the others 0 in slice-shares");
         }
     }
 
@@ -294,13 +314,14 @@ final class JoinCommand extends Subcommand {
             notices.accept("this machine runs a server at " + settings.seed() + ", and looks for its cluster");
         }
         workers.besideServer();
+        stateFolder = state.folder().checkpoint();
         // The script starts while the cluster forms.
         CompletableFuture<Experiment> complete = CompletableFuture.supplyAsync(
                 () -> completed(checked, state), task -> new Thread(task, "laconic-script").start());
         ClusterProgram hubs = new ClusterProgram(false, settings.isPersistent(), null)
                 .in(site)
                 .checking(check)
-                .ofJoin(members.max(), workers);
+                .ofJoin(members.max(), workers, new OrderlyStop(stateFolder));
         if (site != null) { // A continued run may place its workers before this machine's member has its port.
             hubs.assignFirstWorkers(List.of(site.name()));
         }
@@ -318,19 +339,24 @@ final class JoinCommand extends Subcommand {
             if ((choosesSlices || members.grows()) && !state.isResumed()) {
                 hubs.assignFirstWorkers(awaitMembers(hub, hubs.firstMembers(), complete));
             }
-            Experiment placed = choosesSlices && !state.isResumed() && !complete.isCompletedExceptionally()
+            // A failed script needs no shares, and a served model has no slices.
+            boolean needsShares = complete.handle((first, e) -> e == null && first.isAutomatic())
+                    .getNow(true);
+            Experiment placed = choosesSlices && !state.isResumed() && needsShares
                     ? withShares(checked, hubs.firstMembers())
                     : checked;
             CompletableFuture<Experiment> ready = placed == checked
                     ? complete
                     : complete.thenApplyAsync(
-                            first -> completed(placed, state), task -> new Thread(task, "laconic-script").start());
+                            first -> first.isAutomatic() ? completedWithShares(placed, state) : first,
+                            task -> new Thread(task, "laconic-script").start());
             if (placed.needsScript()
                     && placed.localSteps() > 0
                     && placed.workers() == members.max()
                     && !state.isResumed()) {
-                startOtherScripts(hub, hubs.firstMembers(), placed.textForScript(), ready);
+                startOtherScripts(hub, hubs.firstMembers(), question(placed), ready);
             }
+            options(List.of()).whyNotAutomatic(ready.join()).ifPresent(notices);
             code = train(ready.join(), checked.script(), state, settings.client(hubs.localClient()));
         } catch (Exception e) {
             if (!isStopped) { // The signal's handler has stopped the server, and has said so.
@@ -343,7 +369,7 @@ final class JoinCommand extends Subcommand {
                     code,
                     code == ExitCodes.DONE
                             ? "the run has ended"
-                            : "the run has ended with exit code " + code + "; the server's machine says why"));
+                            : "the run has ended with exit code " + code + "; the first machine says why"));
             if (own != null) {
                 own.leave();
                 own.await();
@@ -405,8 +431,15 @@ final class JoinCommand extends Subcommand {
         if (shares.equals(SliceShares.ofFirst(checked.workers()))) {
             return checked;
         }
-        notices.accept("the workers serve the model in the shares " + shares + ", by their links");
         return experiment(SliceShares.overrides(shares));
+    }
+
+    private Experiment completedWithShares(Experiment placed, JoinState state) {
+        if (site != null) {
+            notices.accept("the workers serve the model in the shares "
+                    + placed.settings().get(ExperimentKeys.SLICE_SHARES) + ", by their links");
+        }
+        return completed(placed, state);
     }
 
     /** Starts the other members' scripts as soon as all have joined and so know their workers, unless this machine's is ready first. */
@@ -430,7 +463,7 @@ final class JoinCommand extends Subcommand {
         }
         notices.accept("starting the script and waiting for its first answer");
         return Experiment.parse(
-                workers.resolve(announced(checked.textForScript())), "the script's answer", Path.of(""), List.of());
+                workers.resolve(announced(question(checked))), "the script's answer", Path.of(""), List.of());
     }
 
     private String announced(String text) {
@@ -474,7 +507,10 @@ final class JoinCommand extends Subcommand {
         checkpointAndExport();
         hub.dismissAll(new Control.Dismiss(
                 ExitCodes.UNFINISHED,
-                SERVER_STOPPED + (settings.isPersistent() ? ", and the run with it; " + JoinState.RESUME_HINT : "")));
+                SERVER_STOPPED
+                        + (settings.isPersistent()
+                                ? ", and the run with it" + stopCost + "; " + JoinState.RESUME_HINT
+                                : "")));
         hub.await();
     }
 
@@ -482,16 +518,18 @@ final class JoinCommand extends Subcommand {
     private synchronized Report.ModelFile checkpointAndExport() {
         if (!isStopped) {
             isStopped = true;
-            workers.processes()
-                    .map(each -> each.checkpoint(JoinedMachine.DEPARTURE))
-                    .ifPresent(notices);
+            Optional<String> cost = workers.processes().map(each -> each.checkpoint(JoinedMachine.DEPARTURE));
+            cost.ifPresent(notices);
+            stopCost = cost.map(each -> "; " + each).orElse("");
+            OrderlyStop.record(stateFolder, stopCost);
         }
         return workers.newestModel();
     }
 
     private int hostWorkers(Experiment checked, String server, CompletableFuture<String> refusal) throws Exception {
         String takeover = "laconic join --invite ADDRESS --continue " + training(experiment.typed());
-        return new JoinedMachine(settings.worker(), workers, checked.name(), takeover.strip(), notices)
+        return new JoinedMachine(
+                        settings.worker().namingServer(server), workers, checked.name(), takeover.strip(), notices)
                 .run(server, refusal);
     }
 }

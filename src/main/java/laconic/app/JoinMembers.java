@@ -23,7 +23,7 @@ import laconic.store.WorkerFolders;
 
 /**
  * Builds the member configurations for one {@code laconic join} process. It reads the same environment variables as the files in
- * {@code cluster-config/}. On the server's machine the server gets the configured ports, and the workers' member the next ones.
+ * {@code cluster-config/}. On the first machine the server gets the configured ports, and the workers' member the next ones.
  */
 final class JoinMembers {
 

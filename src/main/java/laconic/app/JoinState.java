@@ -28,6 +28,10 @@ final class JoinState implements AutoCloseable {
     /** Marks a run that {@code --new} has superseded. Only {@code --out} still finds it. */
     private static final String REPLACED = "replaced";
 
+    /** Ends the stored command. Earlier releases lack it. */
+    private static final String BY_COMMAND =
+            "# These settings follow from the command alone, and not from the script's text.\n";
+
     private static final String INVITATION = "invitation";
 
     private final RunFolder folder;
@@ -53,24 +57,24 @@ final class JoinState implements AutoCloseable {
     /**
      * The unfinished run of this command, or a new one.
      *
+     * @param ifServed as {@link ExperimentOptions#ifServed}. Earlier releases stored it unless the script's text showed a loop
      * @param out the directory that the user has named; null for none
      * @param anew whether to start a new run although an unfinished one exists
      */
-    static JoinState open(Experiment experiment, MemberRange members, Path out, boolean anew) throws IOException {
-        Experiment anywhere = experiment.hasScript()
-                ? experiment.withScript(experiment.script().getFileName())
-                : experiment;
-        String command = "# laconic join --members " + members + "\n" + anywhere.text();
-        RunFolder earlier = out == null ? newestOf(command) : RunFolder.existing(out);
+    static JoinState open(Experiment experiment, Experiment ifServed, MemberRange members, Path out, boolean anew)
+            throws IOException {
+        String command = command(experiment, members);
+        String former = ifServed == null ? null : command(ifServed, members);
+        RunFolder earlier = out == null ? newestOf(command, former) : RunFolder.existing(out);
         Invitation unused = null;
         if (earlier != null && isIn(earlier)) {
             JoinState state = new JoinState(earlier, true);
             if (!state.hasBegun()) {
-                unused = !anew && isOf(earlier, command)
+                unused = !anew && isOf(earlier, command, former)
                         ? state.storedInvitation()
                         : null; // Machines may wait with its token.
                 state.close();
-            } else if (!anew && isOf(earlier, command)) {
+            } else if (!anew && isOf(earlier, command, former)) {
                 return state;
             } else {
                 state.leave(out != null, anew);
@@ -79,13 +83,20 @@ final class JoinState implements AutoCloseable {
         RunFolder folder = out == null ? RunFolder.named(experiment.name(), Clock.systemUTC()) : RunFolder.at(out);
         Files.writeString(
                 RunFolder.makePrivate(folder.checkpoint()).resolve(COMMAND),
-                command,
+                command + BY_COMMAND,
                 StandardOpenOption.CREATE,
                 StandardOpenOption.SYNC);
         if (unused != null) {
             unused.write(folder.checkpoint().resolve(INVITATION));
         }
         return new JoinState(folder, false);
+    }
+
+    private static String command(Experiment experiment, MemberRange members) {
+        Experiment anywhere = experiment.hasScript()
+                ? experiment.withScript(experiment.script().getFileName())
+                : experiment;
+        return "# laconic join --members " + members + "\n" + anywhere.text();
     }
 
     /** The run's invitation, which ends with its state. */
@@ -104,19 +115,20 @@ final class JoinState implements AutoCloseable {
     }
 
     /** The stored experiment is read again, so that keys which a later release has added make no difference. */
-    private static boolean isOf(RunFolder folder, String command) throws IOException {
+    private static boolean isOf(RunFolder folder, String command, String former) throws IOException {
         String stored = Files.readString(folder.checkpoint().resolve(COMMAND));
         try {
             String text =
                     Experiment.parse(stored, COMMAND, Path.of(""), List.of()).text();
-            return command.equals(stored.substring(0, stored.indexOf('\n') + 1) + text);
+            String found = stored.substring(0, stored.indexOf('\n') + 1) + text;
+            return found.equals(command) || found.equals(former) && !stored.endsWith(BY_COMMAND);
         } catch (BadInputException e) {
             return false;
         }
     }
 
     /** Null if there is none. */
-    private static RunFolder newestOf(String command) throws IOException {
+    private static RunFolder newestOf(String command, String former) throws IOException {
         if (!Files.isDirectory(RunFolder.RUNS)) {
             return null;
         }
@@ -125,7 +137,7 @@ final class JoinState implements AutoCloseable {
                     .map(RunFolder::existing)
                     .toList()) {
                 if (isIn(each)
-                        && isOf(each, command)
+                        && isOf(each, command, former)
                         && !Files.exists(each.checkpoint().resolve(REPLACED))) {
                     return each;
                 }

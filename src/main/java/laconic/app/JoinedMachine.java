@@ -29,6 +29,9 @@ final class JoinedMachine {
     /** After this time without a server, the user learns what to do if the server is gone for good. */
     private static final Duration ADVICE_AFTER = Duration.ofSeconds(30);
 
+    /** {@link JoinCommand#SERVER_STOPPED} of earlier releases. */
+    private static final String FORMER_SERVER_STOPPED = "the server's member was stopped";
+
     private static final long POLL_MILLIS = 200;
 
     private final MemberConfig config;
@@ -59,7 +62,7 @@ final class JoinedMachine {
         notices.accept("this machine looks for its cluster at " + server);
         ClusterMember member = ClusterMember.start(config.holdingLonger(RESCUE), Version.text(), workers);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> leave(member), "laconic-leave"));
-        notices.accept("this machine has joined; the server's machine shows the progress");
+        notices.accept("this machine has joined; the first machine shows the progress");
         CompletableFuture<Control.Dismiss> dismissal = member.dismissal();
         CompletableFuture<Integer> end =
                 CompletableFuture.supplyAsync(member::await, task -> new Thread(task, "laconic-member").start());
@@ -72,14 +75,15 @@ final class JoinedMachine {
         member.leave();
         int code = end.join();
         if (dismissal.isDone() && dismissal.join().exitCode() != ExitCodes.DONE) {
-            if (dismissal.join().reason().startsWith(JoinCommand.SERVER_STOPPED)) {
+            String reason = dismissal.join().reason();
+            if (reason.startsWith(JoinCommand.SERVER_STOPPED) || reason.startsWith(FORMER_SERVER_STOPPED)) {
+                workers.recordStop(reason);
                 advise("if the first machine will not come back");
             }
-            throw new ClusterException(
-                    dismissal.join().exitCode(), dismissal.join().reason());
+            throw new ClusterException(dismissal.join().exitCode(), reason);
         }
         if (dismissal.isDone()) {
-            notices.accept("the run has ended; the server's machine has the result");
+            notices.accept("the run has ended; the first machine has the result");
         }
         return code;
     }

@@ -34,7 +34,7 @@ final class RunText {
     private final Set<String> shown = new HashSet<>();
     private final Set<String> told = new HashSet<>();
     private boolean understood;
-    private String timeRemark = "";
+    private boolean isClockRestarted;
 
     /** @param experiment as requested, before assembly */
     RunText(Experiment experiment, RunFolder folder, ShowOptions options, PrintWriter out, PrintWriter err) {
@@ -67,16 +67,17 @@ final class RunText {
     private static String absence(Experiment resolved) {
         int least = resolved.workersMin();
         int all = resolved.workers();
-        return least + " of the " + all + " workers suffice. "
+        return least + " of the " + all + (least == 1 ? " workers suffices. " : " workers suffice. ")
                 + (resolved.hasLoop()
-                        ? "An absent worker's batches are skipped: with " + least + " workers an epoch trains "
+                        ? "An absent worker's batches are skipped: with " + least
+                                + (least == 1 ? " worker" : " workers") + " an epoch trains "
                                 + Math.round(100.0 * least / all) + " % of the rows"
                         : "An absent worker's data are left out");
     }
 
     /** Notes that the run's clock has started again with this process. */
     void onClockRestart() {
-        timeRemark = " since it was continued";
+        isClockRestarted = true;
     }
 
     /** Prints a script's output, but not to standard output under {@code --json}. */
@@ -129,9 +130,11 @@ final class RunText {
                     ? "ended because nothing was left to happen"
                     : finished.ending() + (finished.ending().startsWith("stopped because") ? "," : "");
             boolean diverged = finished != null && finished.outcome() == Report.Outcome.DIVERGED;
-            String computed = Units.seconds(seconds) + timeRemark;
+            String computed = Units.seconds(seconds) + (isClockRestarted ? " since it was continued" : "");
+            long rounds = Math.max(row.round(), recorder.modelRound());
+            String after = " after " + rounds + (isClockRestarted ? " rounds in all, and " : " rounds in ");
             out.println(end
-                    + (diverged ? " in " : " after " + Math.max(row.round(), recorder.modelRound()) + " rounds in ")
+                    + (diverged ? " in " : after)
                     + (virtual ? Units.seconds(row.get(Column.TIME_S)) + " of virtual time, computed in " : "")
                     + computed
                     + (diverged ? stepHint(row) : missed(finished, row)));

@@ -102,7 +102,7 @@ record SourceFile(String name, String digest, String lines) {
     String difference(SourceFile servers) {
         int digit = Arrays.mismatch(lines.toCharArray(), servers.lines.toCharArray());
         boolean known = digit >= 0 && !lines.isEmpty() && !servers.lines.isEmpty();
-        return name + " differs from the server's" + (name.equals(servers.name) ? "" : " " + servers.name)
+        return name + " differs from the first machine's" + (name.equals(servers.name) ? "" : " " + servers.name)
                 + (known ? " in line " + (digit / LINE_DIGITS + 1) : "");
     }
 }

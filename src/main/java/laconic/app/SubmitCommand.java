@@ -7,8 +7,10 @@ import java.util.List;
 import java.util.function.Consumer;
 import laconic.app.terminal.ProgressLine;
 import laconic.cluster.client.ClusterSubmission;
+import laconic.cluster.protocol.ClusterException;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
+import laconic.experiment.LocalConfig;
 import laconic.trial.Trial;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -60,19 +62,30 @@ final class SubmitCommand extends Subcommand {
         }
         Experiment checked = experiment.readForCluster();
         Consumer<String> notices = ProgressLine.notices(output.quiet(), err());
-        experiment.whyNotAutomatic().ifPresent(notices);
         if (checked.needsScript()) {
             notices.accept("asking a member for the script's model; one must join within a minute");
-            ClusterSubmission.Resolved resolved =
-                    ClusterSubmission.resolve(cluster, client.client(), checked.textForScript(), first, notices);
+            ClusterSubmission.Resolved resolved = resolve(ScriptQuestion.of(checked, experiment.ifServed()), notices);
             checked = Experiment.parse(resolved.text(), "the member's answer", Path.of(""), List.of());
             first = resolved.member();
+            experiment.whyNotAutomatic(checked).ifPresent(notices);
         }
         if (detach) {
             return detached(checked, notices);
         }
         return new Training(checked, output.folder(checked.name()), output, this)
                 .onCluster(cluster, trial -> submit(trial, notices));
+    }
+
+    private ClusterSubmission.Resolved resolve(ScriptQuestion question, Consumer<String> notices) throws Exception {
+        try {
+            return ClusterSubmission.resolve(cluster, client.client(), question.text(), first, notices);
+        } catch (ClusterException e) {
+            if (question.ifServed() == null || !e.getMessage().contains(LocalConfig.ONLY_FOR_LOOPS)) {
+                throw e;
+            }
+            // A member of an earlier release has read only the first experiment.
+            return ClusterSubmission.resolve(cluster, client.client(), question.ifServed(), first, notices);
+        }
     }
 
     private ClusterSubmission submit(Trial trial, Consumer<String> notices) throws Exception {

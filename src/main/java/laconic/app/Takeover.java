@@ -84,14 +84,14 @@ record Takeover(WorkerFolders folders, long session, MemberRange members, boolea
      * @param typed the experiment of this command, which has the quorum of its members
      */
     JoinState open(Experiment typed, MemberRange now, Path out, String cluster) throws Exception {
-        JoinState earlier = JoinState.open(typed, now, out, false);
+        JoinState earlier = JoinState.open(typed, null, now, out, false);
         if (earlier.isResumed() && ClusterRun.of(earlier.folder()).session() == session) {
             return earlier;
         }
         if (earlier.isResumed()) {
             earlier.close();
         }
-        JoinState state = earlier.isResumed() ? JoinState.open(typed, now, out, true) : earlier;
+        JoinState state = earlier.isResumed() ? JoinState.open(typed, null, now, out, true) : earlier;
         try {
             store(withQuorumOf(typed), now, state, cluster);
             return state;
@@ -123,6 +123,8 @@ record Takeover(WorkerFolders folders, long session, MemberRange members, boolea
         Files.writeString(state.folder().file(FILE), experiment);
         RoundsCsv.create(state.folder().file("rounds.csv")).close();
         new ClusterRun(next, cluster).writeTo(state.folder());
+        Path stop = folders.path(session).resolve(OrderlyStop.FILE);
+        OrderlyStop.record(state.folder().checkpoint(), Files.exists(stop) ? Files.readString(stop) : null);
         folders.rename(session, next);
         state.markResumed();
     }

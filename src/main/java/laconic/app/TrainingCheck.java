@@ -102,8 +102,8 @@ final class TrainingCheck implements Program.Survey {
         Optional<String> answer = own.difference(servers)
                 .map(difference -> difference
                         + (allowsDifferent && script != null
-                                ? "; with --allow-different this member runs its own script and arguments, in the server's experiment"
-                                : "; the server's experiment and arguments apply"
+                                ? "; with --allow-different this member runs its own script and arguments, in the first machine's experiment"
+                                : "; the first machine's experiment and arguments apply"
                                         + (script == null ? "" : ", to this member's own files")));
         answer.ifPresent(this::warn);
         return answer.orElse("");

@@ -50,7 +50,7 @@ record TrainingDescription(
             return JSON.readValue(text, TrainingDescription.class);
         } catch (JsonProcessingException e) {
             throw new BadInputException(
-                    "the server describes its training in an unknown form: install the same release on all machines",
+                    "the first machine describes its training in an unknown form: install the same release on all machines",
                     e);
         }
     }
@@ -76,6 +76,7 @@ record TrainingDescription(
                 .or(() -> inArguments(server))
                 .or(() -> differing("--members", members, server.members))
                 .or(() -> inSetting("problem.type", server))
+                .or(() -> inSetting("local.steps", server)) // The automatic settings change many other keys.
                 .or(() -> inSettings(server));
     }
 
@@ -98,7 +99,7 @@ record TrainingDescription(
                 .filter(name -> own.containsKey(name) != servers.containsKey(name))
                 .findFirst()
                 .map(name -> "the script's folder differs: " + name + " is " + (own.containsKey(name) ? "not" : "only")
-                        + " on the server");
+                        + " on the first machine");
     }
 
     private Map<String, SourceFile> imports() {
@@ -144,6 +145,6 @@ record TrainingDescription(
         return Objects.equals(own, servers)
                 ? Optional.empty()
                 : Optional.of(what + " differs: it is " + Objects.toString(own, "not given") + ", but "
-                        + Objects.toString(servers, "not given") + " on the server");
+                        + Objects.toString(servers, "not given") + " on the first machine");
     }
 }

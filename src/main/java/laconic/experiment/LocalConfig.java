@@ -29,6 +29,9 @@ public final class LocalConfig {
     /** A server step that applies less than this fraction of the local displacement is probably a mistake. */
     private static final double FOLLOWS = 0.5;
 
+    /** In the refusal of the automatic settings for a served model. A client also reads it from members of earlier releases. */
+    public static final String ONLY_FOR_LOOPS = "a run chooses its settings only for a script";
+
     private LocalConfig() {}
 
     static Kind<Long> orAuto(Kind<Long> number) {
@@ -76,8 +79,8 @@ public final class LocalConfig {
         if (isAutomatic(experiment)) {
             throw experiment
                     .place(ExperimentKeys.METHOD)
-                    .refuse("is missing: a run chooses its settings only for a script with laconic.sync or"
-                            + " laconic.steps; take method.type = sgd with a step");
+                    .refuse("is missing: " + ONLY_FOR_LOOPS
+                            + " with laconic.sync or laconic.steps; take method.type = sgd with a step");
         }
         if (delay(local) != 0) {
             throw local.place(DELAY)

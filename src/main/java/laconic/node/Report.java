@@ -171,6 +171,12 @@ public sealed interface Report {
         /** Follows the name of what was lost, in a warning that the run's summary is also made from. */
         public static final String RUN_RETURNS = " lost. The run returns to ";
 
+        /** Replaces {@link #RUN_RETURNS} after an orderly stop. */
+        public static final String STOPPED_RUN_RETURNS = " stopped. The run returns to ";
+
+        /** Replaces {@link #RUN_RETURNS} after an orderly stop that has cost no round. */
+        public static final String RUN_CONTINUES = " stopped. The run continues from ";
+
         /** Whether the text says that a late worker takes part from now on, or at which step a stopped run goes on. */
         public boolean namesArrival() {
             return kind == Kind.UNDERSTOOD && (text.startsWith("Worker ") || text.startsWith("The run goes on "));

@@ -5,10 +5,15 @@ package laconic.node;
  * releases skip. They could not decode a report of a new kind.
  *
  * @param step the trainer's finished steps
+ * @param accuracy as the trainer reports it; NaN for none
  */
-public record Validation(long step, double loss) {
+public record Validation(long step, double loss, double accuracy) {
 
     private static final String PREFIX = "validation ";
+
+    public Validation(long step, double loss) {
+        this(step, loss, Double.NaN);
+    }
 
     /** The validation in a report; null for any other report. */
     public static Validation in(Report.Script report) {
@@ -16,11 +21,14 @@ public record Validation(long step, double loss) {
             return null;
         }
         String[] words = report.text().split(" ");
-        return new Validation(Long.parseLong(words[1]), Double.parseDouble(words[2]));
+        return new Validation(
+                Long.parseLong(words[1]),
+                Double.parseDouble(words[2]),
+                words.length > 3 ? Double.parseDouble(words[3]) : Double.NaN);
     }
 
     /** The text of the report. */
     public String text() {
-        return PREFIX + step + " " + loss;
+        return PREFIX + step + " " + loss + (Double.isNaN(accuracy) ? "" : " " + accuracy);
     }
 }

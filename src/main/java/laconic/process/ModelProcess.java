@@ -380,7 +380,9 @@ public final class ModelProcess implements AutoCloseable {
             return requests.onProgress(line, lines);
         }
         Validation validation = new Validation(
-                fields.get("validated").longValue(), fields.get("loss").doubleValue());
+                fields.get("validated").longValue(),
+                fields.get("loss").doubleValue(),
+                fields.path("accuracy").asDouble(Double.NaN));
         published.addNotice(Report.Script.Kind.PROGRESS, validation.text());
         return null;
     }

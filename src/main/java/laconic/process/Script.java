@@ -43,7 +43,6 @@ public record Script(
     static final String LAUNCHER = "laconic_launch.py";
 
     private static final Pattern LOOPS = Pattern.compile("\\blaconic\\.(sync|steps|prepare)\\(");
-    private static final Pattern SYNCS = Pattern.compile("\\blaconic\\.(sync|prepare)\\(");
     private static final Pattern SERVES = Pattern.compile("\\bserve\\(");
 
     public Script {
@@ -99,16 +98,6 @@ public record Script(
             return SERVES.matcher(text).find() && !LOOPS.matcher(text).find();
         } catch (IOException e) {
             return true; // Starting it will report the error.
-        }
-    }
-
-    /** Whether a file's text calls {@code laconic.sync} or {@code laconic.prepare}. */
-    public static boolean seemsToSync(Path file) {
-        try {
-            return SYNCS.matcher(Files.readString(file, StandardCharsets.ISO_8859_1))
-                    .find();
-        } catch (IOException e) {
-            return false; // Starting it will report the error.
         }
     }
 

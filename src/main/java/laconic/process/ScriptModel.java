@@ -18,6 +18,12 @@ public record ScriptModel(
                 : new ServedModel(processes, evaluator, number, rounds.steps(), weightDecay);
     }
 
+    /** Gives the same processes another plan. Call it before any request. */
+    public ScriptModel with(LocalStepPlan plan) {
+        processes.setAutomatic(plan.automatic(processes.workers(), description().dimension()));
+        return new ScriptModel(processes, evaluator, plan, weightDecay, isAlone);
+    }
+
     public ModelDescription description() {
         return processes.begun().join();
     }

@@ -372,7 +372,10 @@ public final class Recorder implements Consumer<Report> {
         summary.put("warnings", warnings);
         SummaryJson.write(directory.resolve("summary.json"), summary);
         laconic.report.page.RunReport.write(
-                RunDirectory.read(directory), RunDirectory.progress(directory), directory.resolve("report.html"));
+                RunDirectory.read(directory),
+                RunDirectory.progress(directory),
+                script.validations(),
+                directory.resolve("report.html"));
     }
 
     /** Whether a run that ended as planned is degraded: a node was absent, failures cost work, or the loss rose. Valid once closed. */

@@ -96,6 +96,10 @@ final class ScriptRecord {
         Files.writeString(directory.resolve(name), text, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     }
 
+    List<Validation> validations() {
+        return validations.all();
+    }
+
     int exitCode() {
         return exitCode;
     }

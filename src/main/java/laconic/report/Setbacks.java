@@ -24,8 +24,8 @@ public record Setbacks(List<String> suffered, OptionalDouble rowsTrained) {
 
     private static final Pattern LOST_SLICE =
             Pattern.compile(Report.Script.SLICE_LOST.formatted("(\\d+)", ".*?", ".*?", "(\\d+)"));
-    private static final Pattern RETURN =
-            Pattern.compile(Report.Script.RUN_RETURNS + "(?:\\w+ checkpoint of round (\\d+)|its start)");
+    private static final Pattern RETURN = Pattern.compile("(?:" + Report.Script.RUN_RETURNS + "|"
+            + Report.Script.STOPPED_RUN_RETURNS + ")(?:\\w+ checkpoint of round (\\d+)|its start)");
     private static final int NAMED_MAX = 10;
 
     /** A loop's first steps may be missing from its measurements. */

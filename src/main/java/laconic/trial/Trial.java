@@ -103,7 +103,16 @@ public record Trial(
      * @throws BadInputException if data or settings cannot be used
      */
     public static Trial of(Experiment experiment, Path cache, Scripts scripts) {
-        return TrialAssembler.of(experiment, cache, scripts);
+        return TrialAssembler.of(experiment, null, cache, scripts);
+    }
+
+    /**
+     * Starts the script once, and lets its first answer choose between two experiments with the same problem.
+     *
+     * @param ifServed takes the place of {@code experiment} if the script has no training loop; null for none
+     */
+    public static Trial ofEither(Experiment experiment, Experiment ifServed, Scripts scripts) {
+        return TrialAssembler.of(experiment, ifServed, null, scripts);
     }
 
     /** The same trial with a fixed time-out for retries, for a host that knows how long an answer takes at most. */

@@ -60,7 +60,7 @@ final class TrialAssembler {
 
     private TrialAssembler() {}
 
-    static Trial of(Experiment read, Path cache, Scripts scripts) {
+    static Trial of(Experiment read, Experiment ifServed, Path cache, Scripts scripts) {
         Experiment experiment = ProcessProblem.evaluating(read, scripts);
         int n = experiment.workers();
         Randomness randomness = new SeededRandomness(experiment.seed(), n);
@@ -84,6 +84,16 @@ final class TrialAssembler {
                 experiment.wire());
         Problems.Made made = part.entry().builder().make(part.settings(), given);
         try {
+            if (ifServed != null
+                    && made.script() != null
+                    && !made.script().description().loop()) {
+                experiment = ProcessProblem.evaluating(ifServed, scripts);
+                made = new Problems.Made(
+                        made.problem(),
+                        made.settings(),
+                        made.script().with(LocalConfig.rounds(experiment)),
+                        made.rows());
+            }
             Trial trial =
                     of(RangeRules.withDefaultRange(experiment, made.problem().dimension()), cache, made, randomness);
             if (made.script() != null && made.script().isAlone()) {

@@ -30,7 +30,7 @@ final class TrialNotes {
         boolean script = experiment.hasScript();
         return experiment.name() + ": " + (experiment.hasLoop() ? "" : experiment.methodName() + " on ")
                 + (script ? experiment.script().getFileName() : experiment.problemName()) + ", " + n
-                + (experiment.gossips() ? " peers, " : " workers, ")
+                + (experiment.gossips() ? " peer" : " worker") + (n == 1 ? ", " : "s, ")
                 + (script ? dimension + " parameters" : "d = " + dimension) + ", seed " + experiment.seed();
     }
 

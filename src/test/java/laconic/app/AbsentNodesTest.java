@@ -81,6 +81,15 @@ class AbsentNodesTest {
     }
 
     @Test
+    void needsNoRestartIfTheOthersSuffice() {
+        String gone = "faults={ crash = [ { node = worker-1, at = 300ms } ] }";
+
+        Cli ran = train("simulate", SERVER, gone, "stop={ rounds = 200 }", "workers-min=2");
+
+        assertThat(ran.err()).contains("were missing at the end").doesNotContain("Restart missing");
+    }
+
+    @Test
     void isExitCodeOneWhereOneIsStrict() throws IOException {
         Cli ran = train("run", SERVER, NEVER_THERE, "stop={ rounds = 20 }", "--strict", "--json");
 

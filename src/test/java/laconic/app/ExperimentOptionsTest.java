@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import laconic.process.PythonScripts;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +29,13 @@ class ExperimentOptionsTest {
         return ExperimentOptions.of(script().toString(), overrides);
     }
 
+    /** @param loop the script's first answer */
+    private Optional<String> whyNot(List<String> overrides, boolean loop) throws IOException {
+        List<String> answered = new ArrayList<>(overrides);
+        answered.add("problem.loop=" + loop);
+        return options(overrides).whyNotAutomatic(options(answered).readForCluster());
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             stop.rounds=9 seed=2                      | stop.rounds                         |
@@ -40,7 +48,7 @@ class ExperimentOptionsTest {
         List<String> overrides = new ArrayList<>(List.of(typed.split(" ")));
 
         assertThat(options(overrides).readForCluster().isAutomatic()).isFalse();
-        assertThat(options(overrides).whyNotAutomatic())
+        assertThat(whyNot(overrides, true))
                 .hasValue("--set " + keys
                         + " turns the automatic settings off, so nothing is compressed. To get them back, "
                         + (leftOut == null ? "" : "leave out " + leftOut + " and ") + "add --set local.steps=auto");
@@ -48,21 +56,26 @@ class ExperimentOptionsTest {
         overrides.removeIf(each -> each.startsWith(leftOut + "="));
         overrides.add("local.steps=auto");
         assertThat(options(overrides).readForCluster().isAutomatic()).isTrue();
-        assertThat(options(overrides).whyNotAutomatic()).isEmpty();
+        assertThat(whyNot(overrides, true)).isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"seed=2", "slice-shares=[1,1,1,0]", "method.type=ef-sgd"})
     void otherKeysAndAChosenMethodNeedNoWord(String override) throws IOException {
-        assertThat(options(List.of(override)).whyNotAutomatic()).isEmpty();
+        assertThat(whyNot(List.of(override), true)).isEmpty();
     }
 
     @Test
-    void joinSaysSoBeforeItOpensAPort() throws IOException {
-        Cli ran = Cli.run("join", "--server", "127.0.0.1:1", "--members", 2, "--set", "stop.runds=9", script());
+    void aServedModelNeedsNoWord() throws IOException {
+        assertThat(whyNot(List.of("stop.rounds=9"), false)).isEmpty();
+    }
 
-        assertThat(ran.code()).isEqualTo(2);
-        assertThat(ran.err()).contains("--set stop.runds turns the automatic settings off");
+    @Test
+    void aCountOfRoundsCountsRoundsOfSixteenStepsWhateverTheScriptAnswers() throws IOException {
+        ExperimentOptions options = options(List.of("stop.rounds=9"));
+
+        assertThat(options.readForCluster().localSteps()).isEqualTo(16);
+        assertThat(options.ifServed()).isNull();
     }
 
     @Test

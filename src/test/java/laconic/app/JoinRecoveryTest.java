@@ -173,9 +173,9 @@ class JoinRecoveryTest {
         assertThat(lines.subList(1, lines.size()))
                 .containsExactlyInAnyOrder(
                         "this machine looks for its cluster at 127.0.0.1:" + port,
-                        "this machine has joined; the server's machine shows the progress",
+                        "this machine has joined; the first machine shows the progress",
                         "this machine runs workers 2 to 3",
-                        "the run has ended; the server's machine has the result");
+                        "the run has ended; the first machine has the result");
         assertThat(fileLog("worker")).content().contains("INFO", "released workers 2 to 3");
     }
 
@@ -205,7 +205,7 @@ class JoinRecoveryTest {
         server.destroy();
         assertEndsWith(3, worker);
         assertEndsWith(143, server);
-        assertThat(log("worker")).contains("laconic: the server's member was stopped");
+        assertThat(log("worker")).contains("laconic: the first machine was stopped");
         Path moved = Files.move(runs().get(0), directory.resolve("moved"));
 
         assertEndsWith(2, join("server", Map.of(), "--out", "moved", "--set", "seed=2", "mine.conf"));

@@ -179,7 +179,7 @@ class JoinTest {
                 laconic join --token "$token" --allow-different other/mine.py second && wait $first
                 """));
 
-        String difference = "the script's argument 1 differs: it is \"second\", but \"first\" on the server; ";
+        String difference = "the script's argument 1 differs: it is \"second\", but \"first\" on the first machine; ";
         assertThat(printed)
                 .containsSubsequence(difference + "all machines", "exit code 2", "warning: " + difference + "with");
         assertThat(directory.resolve("first.txt")).content().contains(difference);

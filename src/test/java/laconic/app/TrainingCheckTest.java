@@ -81,27 +81,29 @@ class TrainingCheckTest {
     @Test
     void theFirstDifferingLineIsNamed() throws IOException {
         write("second/train.py", SCRIPT.replace("= 1", "= -1"));
-        assertRefused("the script train.py differs from the server's in line 2", ARGUMENTS);
+        assertRefused("the script train.py differs from the first machine's in line 2", ARGUMENTS);
         write("second/train.py", SCRIPT + "exit()\n");
-        assertRefused("the script train.py differs from the server's in line 4", ARGUMENTS);
+        assertRefused("the script train.py differs from the first machine's in line 4", ARGUMENTS);
     }
 
     @Test
     void importedFilesAreCompared() throws IOException {
         write("second/nets/layers.py", "A = 1\nB = 3\n");
-        assertRefused("the script's module nets/layers.py differs from the server's in line 2", ARGUMENTS);
+        assertRefused("the script's module nets/layers.py differs from the first machine's in line 2", ARGUMENTS);
         Files.delete(directory.resolve("second/nets/layers.py"));
-        assertRefused("the script's folder differs: nets/layers.py is only on the server", ARGUMENTS);
+        assertRefused("the script's folder differs: nets/layers.py is only on the first machine", ARGUMENTS);
     }
 
     @Test
     void argumentsAndSettingsAreCompared() {
-        assertRefused("the script's argument 1 differs: it is not given, but \"--lr\" on the server");
+        assertRefused("the script's argument 1 differs: it is not given, but \"--lr\" on the first machine");
         assertRefused(
-                "the script's argument 2 differs: it is \"0.1\", but \"0.01\" on the server",
+                "the script's argument 2 differs: it is \"0.1\", but \"0.01\" on the first machine",
                 ARGUMENTS.replace("0.01", "0.1"));
         assertRefused(
-                "the experiment's local.steps differs: it is 8, but 16 on the server", ARGUMENTS, "local.steps=8");
+                "the experiment's local.steps differs: it is 8, but auto on the first machine",
+                ARGUMENTS,
+                "local.steps=8");
     }
 
     @Test
@@ -123,8 +125,9 @@ class TrainingCheckTest {
         server.onAnswer("host:1", member.answer(server.question()));
         server.onAnswer("host:1", member.answer(server.question()));
 
-        String sentence = "the script other.py differs from the server's train.py in line 1; the server's experiment"
-                + " and arguments apply, to this member's own files";
+        String sentence =
+                "the script other.py differs from the first machine's train.py in line 1; the first machine's experiment"
+                        + " and arguments apply, to this member's own files";
         assertThat(printed).containsExactly("warning: " + sentence, "warning: member host:1: " + sentence);
         assertThat(started(member).file()).isEqualTo(directory.resolve("second/train.py"));
         assertThat(started(member).arguments()).containsExactly("--lr", "0.01");

@@ -91,6 +91,18 @@ class ScriptRecordTest {
     }
 
     @Test
+    void thePageBeginsWithTheValidationLossAndHasTheAccuracy() throws IOException {
+        record(Kind.PROGRESS, new Validation(10, 0.5).text(), new Validation(20, 0.25, 0.875).text());
+
+        assertThat(file("validation.csv").lines())
+                .containsExactly("step,worker,loss,accuracy", "10,0,0.5,NaN", "20,0,0.25,0.875");
+        assertThat(file("report.html"))
+                .containsSubsequence(
+                        "Validation accuracy", "87.5 %", "<section id=\"validation\">", "<section id=\"explorer\"")
+                .containsSubsequence("Validation loss against steps", "Validation accuracy against steps");
+    }
+
+    @Test
     void theFileAndTheLinesOfAnEarlierReleaseGetAllColumns() throws IOException {
         Files.writeString(directory.resolve("progress.csv"), EARLIER_HEADER + "\n5,0,20,,,,,,,0.25,1,0,0,0,5\n10,0,4");
         record(Kind.PROGRESS, "10,0,40,,,,,,,0.25,1,0,0,0,5\n", "15,1,60,,,,,,,0.25,1,0,0,0,5,0.085,0.0421\n");

@@ -64,6 +64,11 @@ public record Program(
             return null;
         }
 
+        /** For a server: a report of its run, corrected by what only this process knows. */
+        default Report corrected(Report report) {
+            return report;
+        }
+
         /** For a server: the client in its own process. By default no client is registered there. */
         default LocalClient localClient() {
             return new LocalClient();

@@ -332,12 +332,13 @@ public final class ClusterMember {
             leaving = true;
             dismissal.complete(new Control.Dismiss( // unless it has come
                     ClusterException.NOT_FINISHED,
-                    "this member has missed the end of the run; the server's machine has the run's exit code"));
+                    "this member has missed the end of the run; the first machine has the run's exit code"));
         } else if (membership.strayed() || reason instanceof CoordinatedShutdown.ClusterDowningReason$) {
             LOG.warn(
+                    "{}; joining again. Any workers and scripts here have ended, and start anew",
                     membership.strayed()
-                            ? "found a server that is not in this member's cluster; joining again"
-                            : "the other members have removed this one; joining again");
+                            ? "the server's cluster has gone on without this member"
+                            : "the other members have removed this one");
             try {
                 enter();
             } catch (ClusterException e) {

@@ -114,7 +114,7 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
         sharesPage = context.getSystem().settings().config().getBoolean(AkkaSettings.SHARE_PAGE);
         givesUp = context.getSystem().settings().config().hasPath(AkkaSettings.ONE_RUN);
         // A resumed run waits one time-out for the members that it knew, and a second one for any members.
-        resumeWait = new MemberWait(plan.host().membersTimeout().multipliedBy(2), this::notice);
+        resumeWait = MemberWait.beforeContinuing(plan.host().membersTimeout().multipliedBy(2), this::notice);
         memberWait = new MemberWait(plan.host().membersTimeout(), this::notice);
         hub = context.spawn(plan.hub(), "hub", AkkaSettings.HUB_DISPATCHER);
         int known = KnownMembers.hosts(plan.host().states(), program.peerToPeer());

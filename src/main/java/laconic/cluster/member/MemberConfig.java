@@ -301,7 +301,16 @@ public record MemberConfig(
 
     /** A copy for a member of {@code laconic join}. */
     public MemberConfig forOneRun() {
-        Config marked = akka.withFallback(ConfigFactory.parseMap(Map.of(AkkaSettings.ONE_RUN, true)));
+        return withAkka(AkkaSettings.ONE_RUN, true);
+    }
+
+    /** A copy whose messages give this address for the first machine of {@code laconic join}. */
+    public MemberConfig namingServer(String address) {
+        return withAkka(AkkaSettings.SERVER_NAME, address);
+    }
+
+    private MemberConfig withAkka(String key, Object value) {
+        Config marked = akka.withFallback(ConfigFactory.parseMap(Map.of(key, value)));
         return new MemberConfig(
                 role, host, port, seeds, joinTimeout, membersTimeout, metrics, recovery, scripts, marked, site);
     }

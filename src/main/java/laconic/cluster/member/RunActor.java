@@ -349,7 +349,8 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
         boolean keepsFailed = isOneRun() && run.holdsNodes();
         PersistentRun stored = run;
         Consumer<Report> watched = watching;
-        return report -> {
+        return reported -> {
+            Report report = host.assembler().corrected(reported);
             if (report instanceof Report.Checkpointed) {
                 hasTraining[0] = true;
                 host.metrics().checkpointedByWorker();

@@ -11,6 +11,7 @@ import akka.cluster.Cluster;
 import akka.cluster.ClusterEvent;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
+import com.typesafe.config.Config;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collection;
@@ -26,6 +27,7 @@ import laconic.cluster.client.ClusterSubmission;
 import laconic.cluster.client.ExclusionProbe;
 import laconic.cluster.protocol.Addresses;
 import laconic.cluster.tls.PortProbe;
+import laconic.cluster.wire.AkkaSettings;
 import laconic.cluster.wire.SiteTransport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -83,6 +85,9 @@ final class ServerWatch extends AbstractBehavior<ServerWatch.Command> {
     private final Cluster cluster;
     private final Set<String> servers = new TreeSet<>();
     private final String seed;
+    /** The address that the user knows; null except in {@code laconic join}. */
+    private final String firstMachine;
+
     private final BooleanSupplier holding;
     private final Runnable strayed;
     private final ForeignListener foreignListener;
@@ -105,8 +110,9 @@ final class ServerWatch extends AbstractBehavior<ServerWatch.Command> {
         servers.addAll(seeds);
         seed = seeds.stream().findFirst().orElse("");
         cluster = Cluster.get(Adapter.toClassic(context.getSystem()));
-        foreignListener = new ForeignListener(
-                context.getSystem().settings().config().getDuration(STRAY_AFTER).toNanos());
+        Config settings = context.getSystem().settings().config();
+        firstMachine = settings.hasPath(AkkaSettings.SERVER_NAME) ? settings.getString(AkkaSettings.SERVER_NAME) : null;
+        foreignListener = new ForeignListener(settings.getDuration(STRAY_AFTER).toNanos());
     }
 
     /**
@@ -154,10 +160,10 @@ final class ServerWatch extends AbstractBehavior<ServerWatch.Command> {
         servers.addAll(up);
         if (up.isEmpty() && !alone) {
             LOG.warn(
-                    "no server answers: this member is not ready. It keeps its workers and peers, and retries at {}",
-                    servers);
+                    "no server answers: this member retries at {}. Its workers wait; they restart if the run goes on without them",
+                    firstMachine == null ? String.join(", ", servers) : firstMachine + ", the first machine");
         } else if (!up.isEmpty() && alone) {
-            NOTICES.info("the server {} is there", up.get(0));
+            NOTICES.info("the server {} is there", firstMachine == null ? up.get(0) : firstMachine);
         }
         alone = up.isEmpty();
         if (!alone) {

@@ -11,6 +11,7 @@ public final class MemberWait {
 
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss z", Locale.ROOT);
 
+    private final String waits;
     private final Duration timeout;
     private final Consumer<String> notices;
     /** Null while the run does not wait. */
@@ -20,6 +21,16 @@ public final class MemberWait {
     private String until;
 
     public MemberWait(Duration timeout, Consumer<String> notices) {
+        this("the run has too few workers; it waits", timeout, notices);
+    }
+
+    /** The wait of a continued run for its members, which is no fault. */
+    public static MemberWait beforeContinuing(Duration timeout, Consumer<String> notices) {
+        return new MemberWait("to continue, the run waits", timeout, notices);
+    }
+
+    private MemberWait(String waits, Duration timeout, Consumer<String> notices) {
+        this.waits = waits;
         this.timeout = timeout;
         this.notices = notices;
     }
@@ -37,8 +48,7 @@ public final class MemberWait {
             until = TIME.format(now.plus(timeout));
         }
         if (missing != null && !missing.equals(awaited)) {
-            notices.accept("the run has too few workers; it waits until " + until + " (LACONIC_MEMBERS_TIMEOUT) for "
-                    + missing);
+            notices.accept(waits + " until " + until + " (LACONIC_MEMBERS_TIMEOUT) for " + missing);
         } else if (missing == null && awaited != null) {
             notices.accept("the run has enough workers again");
         }

@@ -239,8 +239,9 @@ public final class Placement<M, N> {
             if (there < terms.least() && !terms.resumes) {
                 end(
                         ClusterException.NOT_FINISHED,
-                        "the run needs " + terms.least() + " members for workers, and the cluster has " + there
-                                + "; it has waited for " + terms.timeout.toSeconds() + " s");
+                        "the run needs " + terms.least() + (terms.least() == 1 ? " member" : " members")
+                                + " for workers, and the cluster has " + there + "; it has waited for "
+                                + terms.timeout.toSeconds() + " s");
             }
         } else if (phase != Phase.RUNNING && phase != Phase.OVER && now >= deadline) {
             end(ClusterException.NOT_FINISHED, timeoutReason);
@@ -478,7 +479,7 @@ public final class Placement<M, N> {
     public String missingMembers() {
         int here = roster.reachableMembers().size();
         return (phase == Phase.RECALLING || phase == Phase.WAITING) && here < terms.least()
-                ? (terms.least() - here) + " of its " + terms.least() + " members"
+                ? (terms.least() == 1 ? "a member" : (terms.least() - here) + " of its " + terms.least() + " members")
                 : null;
     }
 
@@ -540,7 +541,8 @@ public final class Placement<M, N> {
             roster.confirmedHosts().forEach(this::begin);
         } else if (open.isEmpty()) {
             for (M member : extra) {
-                effects.notice(name.apply(member) + " is refused: the run has its " + terms.most + " members");
+                effects.notice(name.apply(member) + " is refused: the run has its " + terms.most
+                        + (terms.most == 1 ? " member" : " members"));
                 roster.decline(member);
                 refused.add(member);
                 refuse(member);

@@ -34,6 +34,9 @@ public final class AkkaSettings {
     /** Set if the cluster exists for one run, and so does not wait forever for its members. */
     public static final String ONE_RUN = "laconic.one-run";
 
+    /** In {@code laconic join}: the first machine's address as the user knows it. */
+    public static final String SERVER_NAME = "laconic.server-name";
+
     /** An object with the oldest and the newest of {@link FrameVersions}, which narrows {@link FrameVersions#OURS}. */
     static final String WIRE = "laconic.wire";
 

@@ -41,6 +41,8 @@ abstract class Coordinator implements Node {
     final BitSet lost = new BitSet();
     final BitSet reachable = new BitSet();
     private final BitSet left = new BitSet();
+    /** The peers that have left because their scripts had finished training. They are not missing. */
+    private final BitSet finished = new BitSet();
     /** The peers that the host can reach, including those that have left. */
     private final BitSet hosted = new BitSet();
     /** The peers whose models count once no peer trains any more. */
@@ -111,7 +113,7 @@ abstract class Coordinator implements Node {
     private List<Report.Absent> absent() {
         BitSet present = present();
         return IntStream.range(0, plan.n())
-                .filter(i -> !present.get(i))
+                .filter(i -> !present.get(i) && !finished.get(i))
                 .mapToObj(i -> new Report.Absent(i, statuses[i].tick()))
                 .toList();
     }
@@ -239,6 +241,7 @@ abstract class Coordinator implements Node {
             return;
         }
         left.set(peer);
+        finished.set(peer, why.endsWith(Report.Finished.LOOP_OVER));
         reachable.clear(peer);
         if (method.survives()) {
             lose(peer, "it has left: " + why, out);
@@ -289,6 +292,7 @@ abstract class Coordinator implements Node {
     void onPeerJoined(int peer, long process, Outbox out) {
         if (left.get(peer) && process >= newest[peer]) {
             left.clear(peer);
+            finished.clear(peer);
             reachable.set(peer);
         }
         if (process <= newest[peer]) {

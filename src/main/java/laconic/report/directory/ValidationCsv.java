@@ -10,7 +10,7 @@ import java.util.OptionalDouble;
 import java.util.TreeMap;
 import laconic.node.Validation;
 
-/** Keeps {@code validation.csv}: the loss of each evaluation by a script's trainer. Of each step it has the first worker's loss. */
+/** Keeps {@code validation.csv}: the loss and accuracy of each evaluation by a script's trainer. Of each step it has the first worker's. */
 public final class ValidationCsv {
 
     /** The fields of {@code summary.json} with the last and the lowest loss. */
@@ -18,7 +18,7 @@ public final class ValidationCsv {
 
     public static final String BEST = "best_validation_loss";
 
-    private record Line(long step, int worker, double loss) {}
+    private record Line(long step, int worker, double loss, double accuracy) {}
 
     private final Path file;
     private final TreeMap<Long, Line> lines = new TreeMap<>();
@@ -30,8 +30,11 @@ public final class ValidationCsv {
         for (int k = 1; k < texts.size(); k++) {
             String[] cells = texts.get(k).split(",");
             try {
-                Line line =
-                        new Line(Long.parseLong(cells[0]), Integer.parseInt(cells[1]), Double.parseDouble(cells[2]));
+                Line line = new Line(
+                        Long.parseLong(cells[0]),
+                        Integer.parseInt(cells[1]),
+                        Double.parseDouble(cells[2]),
+                        cells.length > 3 ? Double.parseDouble(cells[3]) : Double.NaN);
                 lines.put(line.step, line);
             } catch (NumberFormatException | IndexOutOfBoundsException e) {
                 throw new InvalidRunException(file + ", line " + (k + 1) + ": a step, a worker and a loss are needed");
@@ -44,11 +47,21 @@ public final class ValidationCsv {
         lines.tailMap(validation.step()).values().removeIf(line -> line.worker == worker);
         lines.merge(
                 validation.step(),
-                new Line(validation.step(), worker, validation.loss()),
+                new Line(validation.step(), worker, validation.loss(), validation.accuracy()),
                 (known, added) -> known.worker < worker ? known : added);
-        StringBuilder text = new StringBuilder("step,worker,loss\n");
-        lines.values().forEach(line -> text.append(line.step + "," + line.worker + "," + line.loss + "\n"));
+        boolean hasAccuracy = lines.values().stream().anyMatch(line -> !Double.isNaN(line.accuracy));
+        StringBuilder text = new StringBuilder("step,worker,loss" + (hasAccuracy ? ",accuracy\n" : "\n"));
+        lines.values()
+                .forEach(line -> text.append(line.step + "," + line.worker + "," + line.loss
+                        + (hasAccuracy ? "," + line.accuracy : "") + "\n"));
         AtomicFile.write(file, text.toString());
+    }
+
+    /** The evaluations, by step. */
+    public List<Validation> all() {
+        return lines.values().stream()
+                .map(line -> new Validation(line.step, line.loss, line.accuracy))
+                .toList();
     }
 
     /** Adds the last and the lowest loss, with their steps, to the fields of {@code summary.json}. */

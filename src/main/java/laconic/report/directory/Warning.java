@@ -40,7 +40,7 @@ public record Warning(String text, List<Report.Absent> nodes) {
                 .collect(Collectors.joining(", "));
         String more = nodes.size() > NAMED_MAX ? " and " + (nodes.size() - NAMED_MAX) + " more" : "";
         String who = nodes.size() + " of " + trial.n() + " " + kind + "s were missing at the end: " + named + more;
-        return new Warning(who + ". " + meaning(trial), nodes);
+        return new Warning(who + ". " + meaning(trial, nodes.size()), nodes);
     }
 
     /**
@@ -81,17 +81,20 @@ public record Warning(String text, List<Report.Absent> nodes) {
         }
     }
 
-    private static String meaning(Trial trial) {
+    private static String meaning(Trial trial, int absent) {
         if (!(trial.method() instanceof ServerMethod method)) {
             return "The model is the mean of the remaining peers and follows only their data. Peers that restart "
                     + "during the run rejoin it.";
         }
-        String back = ". Restart missing workers during the run, or make rounds wait for them (participation.quorum, "
-                + "participation.deadline)";
+        boolean areEnough = trial.n() - absent >= trial.experiment().workersMin(); // as after laconic join --continue
+        String back = areEnough
+                ? ""
+                : ". Restart missing workers during the run, or make rounds wait for them (participation.quorum, "
+                        + "participation.deadline)";
         if (trial.experiment().participation().lost() == Plan.Lost.LEAVE || !method.remembers()) {
             return "The model follows only the data of the other workers; loss and gap include all data" + back + ".";
         }
         return "The server still uses their last gradients, which can keep the model far from the optimum" + back
-                + ", or train without their data (participation.lost = leave).";
+                + (areEnough ? ". Train" : ", or train") + " without their data (participation.lost = leave).";
     }
 }

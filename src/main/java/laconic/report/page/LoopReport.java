@@ -5,9 +5,12 @@ import static laconic.report.page.Page.escape;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.DoubleFunction;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import laconic.node.LoopProgress;
 import laconic.node.LoopProgress.Field;
+import laconic.node.Validation;
 import laconic.report.directory.NumberText;
 
 /** Builds the section of a run's HTML report on its training loops; empty for a run without them. */
@@ -21,7 +24,10 @@ final class LoopReport {
     private final LoopProgress progress;
     private final LoopProgress workers;
 
-    LoopReport(LoopProgress progress) {
+    private final List<Validation> validations;
+
+    LoopReport(LoopProgress progress, List<Validation> validations) {
+        this.validations = validations;
         this.progress = progress;
         workers = progress.merged();
     }
@@ -31,8 +37,16 @@ final class LoopReport {
     }
 
     String tiles() {
-        return tile("Training loss", workers.mean(Field.TRAIN_LOSS), value -> NumberText.number(value, 4))
-                + tile("Validation loss", workers.mean(Field.VALIDATION_LOSS), value -> NumberText.number(value, 4))
+        Validation last = validations.isEmpty()
+                ? new Validation(0, workers.mean(Field.VALIDATION_LOSS))
+                : validations.get(validations.size() - 1);
+        return tile("Validation loss", last.loss(), value -> NumberText.number(value, 4))
+                // A trainer may report a share, or percent.
+                + tile(
+                        "Validation accuracy",
+                        last.accuracy(),
+                        value -> NumberText.number(value > 1 ? value : 100 * value, 4) + " %")
+                + tile("Training loss", workers.mean(Field.TRAIN_LOSS), value -> NumberText.number(value, 4))
                 + tile("Steps", workers.max(Field.STEP), value -> NumberText.number(value, 15))
                 + tile("Epochs", workers.max(Field.EPOCH), value -> NumberText.number(value, 3))
                 + tile("Samples per second", workers.sum(Field.SAMPLES_PER_S), value -> NumberText.quantity(value, ""))
@@ -49,12 +63,19 @@ final class LoopReport {
         return Double.isNaN(share) ? "–" : Math.round(100 * share) + " %";
     }
 
-    /** The table of the workers, and the {@link #plots}. */
+    /** A trainer's validation curves, the table of the workers, and their training loss. */
     String sections() {
-        if (isEmpty()) {
-            return "";
+        int first = validationPlots().size();
+        StringBuilder html = new StringBuilder();
+        if (first > 0) {
+            html.append("<section id=\"validation\"><h2>Validation</h2>\n");
+            IntStream.range(0, first).forEach(number -> html.append(Page.plot(number)));
+            html.append("</section>\n");
         }
-        StringBuilder html = new StringBuilder("<section id=\"workers\"><h2>Workers</h2>\n");
+        if (isEmpty()) {
+            return html.toString();
+        }
+        html.append("<section id=\"workers\"><h2>Workers</h2>\n");
         workers.findings().forEach(each -> html.append("<p class=\"finding\">%s</p>\n".formatted(escape(each))));
         html.append("""
                 <div class="scroll"><table>
@@ -66,7 +87,8 @@ final class LoopReport {
                 """);
         workers.lines().forEach(line -> html.append(row(line)));
         html.append("</tbody></table></div></section>\n");
-        return html + (plots().isEmpty() ? "" : "<section><h2>Training</h2>\n" + Page.plot(0) + "</section>\n");
+        return html
+                + (trainingPlots().isEmpty() ? "" : "<section><h2>Training</h2>\n" + Page.plot(first) + "</section>\n");
     }
 
     private String row(LoopProgress.Line line) {
@@ -97,8 +119,32 @@ final class LoopReport {
         return "<i class=\"" + kind + "\" style=\"width:" + NumberText.number(100 * share, 3) + "%\"></i>";
     }
 
-    /** Each worker's training loss, if the script logs it. */
+    /** In the order of the page. */
     List<Plot> plots() {
+        return Stream.concat(validationPlots().stream(), trainingPlots().stream())
+                .toList();
+    }
+
+    private List<Plot> validationPlots() {
+        return Stream.concat(validationPlot("loss", Validation::loss), validationPlot("accuracy", Validation::accuracy))
+                .toList();
+    }
+
+    private Stream<Plot> validationPlot(String name, ToDoubleFunction<Validation> value) {
+        List<Validation> known = validations.stream()
+                .filter(each -> Double.isFinite(value.applyAsDouble(each)))
+                .toList();
+        return known.isEmpty()
+                ? Stream.empty()
+                : Stream.of(new Plot(
+                        "Validation " + name + " against steps",
+                        new Plot.Axis("steps", false),
+                        new Plot.Axis("validation " + name, false),
+                        List.of(Plot.curve("validation " + name, known, Validation::step, value))));
+    }
+
+    /** Each worker's training loss, if the script logs it. */
+    private List<Plot> trainingPlots() {
         List<Plot.Curve> curves = new ArrayList<>();
         progress.byWorker().forEach((worker, lines) -> {
             List<LoopProgress.Line> known = lines.stream()

@@ -13,6 +13,7 @@ import java.util.Optional;
 import laconic.node.Column;
 import laconic.node.LoopProgress;
 import laconic.node.Report;
+import laconic.node.Validation;
 import laconic.report.directory.MeanModel;
 import laconic.report.directory.NumberText;
 import laconic.report.directory.Run;
@@ -22,10 +23,16 @@ import laconic.report.directory.TopologyFile;
 public final class RunReport {
     private RunReport() {}
 
-    /** Writes the self-contained page atomically. */
+    /** Writes the page of a run without a trainer's evaluations. */
     public static void write(Run run, LoopProgress progress, Path file) throws IOException {
+        write(run, progress, List.of(), file);
+    }
+
+    /** Writes the self-contained page atomically. */
+    public static void write(Run run, LoopProgress progress, List<Validation> validations, Path file)
+            throws IOException {
         List<Run> runs = List.of(run);
-        LoopReport loops = new LoopReport(progress);
+        LoopReport loops = new LoopReport(progress, validations);
         String body = header(run, loops)
                 + "<main>\n"
                 + warnings(run)

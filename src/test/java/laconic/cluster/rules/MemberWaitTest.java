@@ -32,6 +32,15 @@ class MemberWaitTest {
     }
 
     @Test
+    void aContinuedRunWaitsWithoutAComplaint() {
+        MemberWait.beforeContinuing(Duration.ofMinutes(20), notices::add).update("a member", 0, NOON);
+
+        assertThat(notices)
+                .containsExactly(
+                        "to continue, the run waits until 12:20:00 UTC (LACONIC_MEMBERS_TIMEOUT) for a member");
+    }
+
+    @Test
     void eachWaitHasItsOwnTime() {
         at(0, "b");
         assertThat(at(599, null)).isNull();

@@ -56,6 +56,21 @@ class CoordinatorReturnTest {
         }
     }
 
+    @Test
+    void aPeerThatHasFinishedFirstIsNotMissing() {
+        CoordinatorNode coordinator = begun();
+        coordinator.onMessage(0, new Message.NodeFailure(Report.Outcome.STOPPED, Report.Finished.LOOP_OVER), out);
+        coordinator.onMessage(1, new Message.NodeFailure(Report.Outcome.STOPPED, "it was told to leave"), out);
+        for (long tick = 10; tick <= 100; tick += 10) {
+            reportPaused(coordinator, tick, 2);
+        }
+
+        assertThat(out.reports)
+                .filteredOn(Report.Finished.class::isInstance)
+                .flatMap(end -> ((Report.Finished) end).absent())
+                .containsExactly(new Report.Absent(1, 0));
+    }
+
     private List<Long> granted() {
         return out.sent.stream()
                 .filter(sent -> sent.message() instanceof Message.Grant)

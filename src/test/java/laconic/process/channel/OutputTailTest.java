@@ -15,6 +15,19 @@ import org.junit.jupiter.api.io.TempDir;
 class OutputTailTest {
 
     @Test
+    void leavesOutEscapeCodesAndTheInnerBarOfATrainersEvaluation(@TempDir Path directory) throws IOException {
+        Path file = directory.resolve("script.txt");
+        try (OutputTail tail = new OutputTail(file)) {
+            Files.writeString(
+                    file,
+                    "\r0/2\r1/2\n\re0\033[A\n\re1\033[A\r   \r\n\r  \r\033[A{'eval_loss': 1}\n"
+                            + "\r1/2\n\re1\033[A\n\r  \033[A\r2/2\n\n\033[1;32mA\033[0m\n");
+
+            assertThat(tail.next(false)).isEqualTo("1/2\n{'eval_loss': 1}\n1/2\n2/2\n\nA\n");
+        }
+    }
+
+    @Test
     void givesNewLinesWithTheLastStateOfAProgressBar(@TempDir Path directory) throws IOException {
         Path file = Files.writeString(directory.resolve("script.txt"), "of an earlier run\n");
         byte[] printed = "one\r\n\r 10 %\r100 %\nπ\nno end".getBytes(StandardCharsets.UTF_8);
