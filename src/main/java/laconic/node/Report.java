@@ -179,6 +179,12 @@ public sealed interface Report {
         public static final String MISSED =
                 "A worker was lost before round %s, and had %s batches that the model may lack. Their epoch is over, so nobody trains them.";
 
+        /** Replaces {@link #RUN_RETURNS} after an orderly stop. */
+        public static final String STOPPED_RUN_RETURNS = " stopped. The run returns to ";
+
+        /** Replaces {@link #RUN_RETURNS} after an orderly stop that has cost no round. */
+        public static final String RUN_CONTINUES = " stopped. The run continues from ";
+
         /** Whether the text says that a late worker takes part from now on, or at which step a stopped run goes on. */
         public boolean namesArrival() {
             return kind == Kind.UNDERSTOOD && (text.startsWith("Worker ") || text.startsWith("The run goes on "));
