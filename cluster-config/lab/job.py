@@ -85,6 +85,16 @@ class Machine:
                     self._steps_read += len(line)
         return self._steps
 
+    def pad(self, seconds: float) -> None:
+        """From now on a step lasts this long."""
+        (self.folder / "padding.new").write_text(str(seconds))
+        (self.folder / "padding.new").replace(self.folder / witness.PADDING)
+
+    def longest_pause(self, until: float) -> float:
+        """The most seconds between two steps, up to a time of `time.monotonic`."""
+        times = [step.time for step in self.steps() if step.time <= until]
+        return max(later - earlier for earlier, later in zip(times, times[1:]))
+
     def usage(self) -> str:
         """The memory and the open files of all its processes, and its disk."""
         memory = files = disk = 0
@@ -154,7 +164,7 @@ class Job:
             machine.folder.mkdir(parents=True)
             for file in *self._files, Path(witness.__file__):
                 shutil.copyfile(file, machine.folder / file.name)
-            (machine.folder / witness.PADDING).write_text(str(self._padding))
+            machine.pad(self._padding)
         self._cleanup.enter_context(switch.hosts(len(self.machines)))
         return self
 

@@ -1,4 +1,4 @@
-"""The README's form of a script, with a schedule. Its argument: the epochs."""
+"""The README's form of a script, with a schedule. Its arguments: the epochs, and `own` for that pace."""
 
 import sys
 
@@ -11,12 +11,14 @@ model = task.Model()
 optimizer = torch.optim.AdamW(model.parameters(), 0.01)
 loader = torch.utils.data.DataLoader(range(task.ROWS), task.BATCH, shuffle=True)
 epochs = int(sys.argv[1])
-with laconic.sync(model, optimizer) as run:
+pace = {"pace": sys.argv[2]} if sys.argv[2:] else {}  # An earlier release runs this script, too.
+with laconic.sync(model, optimizer, **pace) as run:
     total = epochs * len(run.shard(loader))
     schedule = torch.optim.lr_scheduler.LambdaLR(optimizer, lambda step: 1 - step / total)
     for epoch in run.epochs(epochs):
         for rows in run.shard(loader):
-            assert schedule.last_epoch == run.step, "the schedule has lost its place"
+            # A repeated batch may be scheduled as its neighbour.
+            assert abs(schedule.last_epoch - run.step) <= bool(pace), "the schedule has lost its place"
             witness.step(run.step, epoch, rows.tolist())
             optimizer.zero_grad()
             model(rows)["loss"].backward()

@@ -16,6 +16,7 @@ import tempfile
 from textwrap import dedent
 
 import numpy as np
+from dealer import Dealer
 from forks import TIMEOUT
 
 from laconic import tensorfile
@@ -147,7 +148,7 @@ class Run:
         self.rounds = []  # for each round and worker that took part, what its script recorded
         self.statuses = {rank: [] for rank in range(workers)}  # what each worker has told with each report
         self.pieces, self.departed = [], set()  # the replies of all side channels; the workers that have reported all their steps
-        self.x = None
+        self.x, self.dealer = None, Dealer()
         self._early = {}  # by worker, the records of a round that it has not reported yet
         self._kept = {}  # those that its last saved state includes
         self._values, self._buffers, self._replies, self._read = {}, {}, {}, {}
@@ -167,6 +168,8 @@ class Run:
         self.description.update(answers)
         for worker in new if not self.errors else ():
             worker.side.connect(f"{os.path.dirname(worker.file)}/side")
+            if answers[worker.rank].get("deals"):
+                self.dealer.serve(f"{os.path.dirname(worker.file)}/deals")
             worker.slots = np.memmap(worker.file, np.float32, "r+", shape=(2, answers[worker.rank]["range"]))
             worker.vector = np.memmap(f"{worker.file}-loop", np.float32, "w+", shape=answers[worker.rank]["dimension"])
             if self.x is None:

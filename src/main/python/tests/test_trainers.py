@@ -9,7 +9,9 @@ import pytest
 from safetensors.numpy import load_file
 from torch.utils.data import DataLoader
 
+import laconic
 from laconic._data.shard import Sharing, shard_of
+from laconic.errors import UsageError
 
 HUGGING_FACE = """
     from transformers import Trainer, TrainingArguments
@@ -233,3 +235,39 @@ def test_the_rebalanced_batches_of_a_step_stay_with_one_worker():
     shards = [shard_of(loader, Sharing(worker, 2, "shuffled", None, 1)) for worker in range(2)]
     assert [list(each.batches((1,))) for each in shards] == [[alone[at] for at in own] for own in ([0, 1, 4, 5, 8, 9], [2, 3, 6, 7, 0, 1])]
     assert [each.count() for each in shards] == [6, 6]
+
+
+def own_pace(text, arguments):
+    text = text.replace('eval_strategy="epoch",', arguments).replace('save_strategy="epoch",', "").replace("toy.record(loss=loss)", "toy.record(loss=loss, rows=labels)")
+    text = text.replace("list(range(4))))", 'list(range(4))), pace="own")').replace("range(32)", "range(36)")
+    return text + "    toy.record(history=[[each['step'], name] for each in state.log_history for name in each if name.endswith('loss')])\n"
+
+
+BY_STEPS = 'eval_strategy="steps", eval_steps=4, save_steps=4, gradient_accumulation_steps=2,'
+
+
+@pytest.mark.parametrize(
+    ("arguments", "settings", "evaluations"),
+    [(BY_STEPS, {"workers": 3}, [4, 8, 12, 15]), (BY_STEPS, {"delay": -1}, [4, 8, 12, 15]), ('eval_strategy="epoch", save_strategy=\'epoch\',', {"delay": -1}, [9, 18, 27])],
+)
+def test_hugging_face_at_its_own_pace_evaluates_at_the_runs_steps_and_ends_with_the_best_model(finished, arguments, settings, evaluations):
+    run = finished(own_pace(HUGGING_FACE, arguments), **settings)
+    best, workers = lists(load_file(run.folder / f"out-0/checkpoint-{evaluations[0]}/model.safetensors")), run.count
+    assert run.values("final") == [[best]] * workers and lists(run.model) == best and not run.warnings and not run.early
+    assert sorted(row for own in run.values("rows") for rows in own for row in rows) == sorted([*range(36)] * 3)
+    assert run.values("history") == [[[*([step, "eval_loss"] for step in evaluations), [evaluations[-1], "train_loss"]]]] * workers
+    assert [each[0][1] for each in run.values("totals")] == [sum(map(sum, run.values("tokens")))] * workers
+
+
+@pytest.mark.parametrize("rounds", [1, 2])
+def test_hugging_face_at_its_own_pace_continues_a_stream(new_run, rounds):
+    text = STREAM.replace("LABEL", "0").replace("Rows())).train()", 'Rows()), pace="own").train()').replace("max_steps=24", "max_steps=21")
+    run = new_run(text).start().train(rounds).resume().train().finish()
+    assert run.values("row") == [[0, 2, 4, 6, 1, 3, 5, 7, 0, 2, 4], [1, 3, 5, 7, 0, 2, 4, 6, 1, 3]] and not run.warnings and not run.early
+
+
+def test_lightning_refuses_its_own_pace():
+    import lightning
+
+    with pytest.raises(UsageError, match='pace="own" cannot move the step counter of Lightning'):
+        laconic.prepare(lightning.Trainer(accelerator="cpu"), pace="own")

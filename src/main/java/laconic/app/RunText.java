@@ -69,7 +69,7 @@ final class RunText {
         int all = resolved.workers();
         return least + " of the " + all + (least == 1 ? " workers suffices. " : " workers suffice. ")
                 + (resolved.hasLoop()
-                        ? "An absent worker's batches are skipped: with " + least
+                        ? "Unless the script has pace=\"own\", an absent worker's batches are skipped: with " + least
                                 + (least == 1 ? " worker" : " workers") + " an epoch trains "
                                 + Math.round(100.0 * least / all) + " % of the rows"
                         : "An absent worker's data are left out");

@@ -171,13 +171,13 @@ public sealed interface Report {
         /** Follows the name of what was lost, in a warning that the run's summary is also made from. */
         public static final String RUN_RETURNS = " lost. The run returns to ";
 
-        /** A warning, with a round and a count. A run's summary is made from this text. */
+        /** A warning, with a count of batches, and the count so far. A run's summary is made from this text. */
         public static final String REPEATED =
-                "A worker was lost before round %s, and had trained %s batches that the model may lack. The others train them again.";
+                "Batches of a lost worker were trained again, because the model may lack them: %s more, and %s so far.";
 
         /** As {@link #REPEATED}. */
         public static final String MISSED =
-                "A worker was lost before round %s, and had %s batches that the model may lack. Their epoch is over, so nobody trains them.";
+                "The model may lack batches of a lost worker, whose epoch the others had left: %s more, and %s so far.";
 
         /** Replaces {@link #RUN_RETURNS} after an orderly stop. */
         public static final String STOPPED_RUN_RETURNS = " stopped. The run returns to ";

@@ -306,6 +306,11 @@ public final class TrainingLoop implements RoundSettings.Worker {
     }
 
     @Override
+    public boolean hasOwnPace() {
+        return deals() != null;
+    }
+
+    @Override
     public void announce(String choice) {
         published.addNotice(Report.Script.Kind.CHOICE, choice);
     }

@@ -444,15 +444,16 @@ public final class Recorder implements Consumer<Report> {
                     .filter(each -> !absences.hasNeverCome(each.node()))
                     .toList();
         }
+        boolean isDealt = experiment.hasLoop() && RunDirectory.progress(directory).isDealt();
         boolean skips =
-                experiment.hasLoop() && last != null && (!absences.isEmpty() || experiment.workersMin() < trial.n());
+                experiment.hasLoop() && last != null && !isDealt && (!absences.isEmpty() || experiment.workersMin() < trial.n());
         setbacks = Setbacks.of(
                 warnings,
                 skips ? absences.missedRounds(Math.max(last.round(), modelRound()), absent) : Map.of(),
                 skips ? Setbacks.rowsTrained(RunDirectory.progress(directory), trial.n()) : OptionalDouble.empty());
         setbacks.suffered().forEach(each -> warnings.add(new Warning(each)));
         if (!absent.isEmpty()) {
-            warnings.add(Warning.absent(trial, absent));
+            warnings.add(Warning.absent(trial, absent, isDealt));
         }
     }
 

@@ -1,5 +1,6 @@
 package laconic.report;
 
+import java.util.stream.IntStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -112,7 +113,15 @@ final class ScriptRecord {
     }
 
     /** Adds the fields of {@code summary.json}. */
-    void addTo(Map<String, Object> summary) {
+    void addTo(Map<String, Object> summary) throws IOException {
+        Map<Integer, Double> shares = RunDirectory.progress(directory).shares();
+        if (!shares.isEmpty()) {
+            summary.put(
+                    "step_shares",
+                    IntStream.range(0, trial.n())
+                            .mapToObj(worker -> Math.round(1000 * shares.getOrDefault(worker, 0.0)) / 1000.0)
+                            .toList());
+        }
         validations.addTo(summary);
         if (understood != null) {
             summary.put("script", understood);

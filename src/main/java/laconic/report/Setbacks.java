@@ -26,6 +26,8 @@ public record Setbacks(List<String> suffered, OptionalDouble rowsTrained) {
             Pattern.compile(Report.Script.SLICE_LOST.formatted("(\\d+)", ".*?", ".*?", "(\\d+)"));
     private static final Pattern RETURN = Pattern.compile("(?:" + Report.Script.RUN_RETURNS + "|"
             + Report.Script.STOPPED_RUN_RETURNS + ")(?:\\w+ checkpoint of round (\\d+)|its start)");
+    private static final Pattern REPEATED = Pattern.compile(Report.Script.REPEATED.formatted("(\\d+)", "(\\d+)"));
+    private static final Pattern MISSED = Pattern.compile(Report.Script.MISSED.formatted("(\\d+)", "(\\d+)"));
     private static final int NAMED_MAX = 10;
 
     /** A loop's first steps may be missing from its measurements. */
@@ -58,7 +60,16 @@ public record Setbacks(List<String> suffered, OptionalDouble rowsTrained) {
                         .map(each -> "worker " + each.getKey() + " for " + each.getValue()
                                 + (each.getValue() == 1 ? " round" : " rounds"))
                         .toList());
+        add(suffered, "Batches were trained twice, because workers were lost", batches(REPEATED, warnings));
+        add(suffered, "Batches may be missing, because workers were lost", batches(MISSED, warnings));
         return new Setbacks(suffered, rowsTrained);
+    }
+
+    private static List<String> batches(Pattern pattern, List<Warning> warnings) {
+        long count = found(pattern, warnings).stream()
+                .mapToLong(each -> Long.parseLong(each.group(1)))
+                .sum();
+        return count == 0 ? List.of() : List.of(Long.toString(count));
     }
 
     private static List<MatchResult> found(Pattern pattern, List<Warning> warnings) {
@@ -82,8 +93,7 @@ public record Setbacks(List<String> suffered, OptionalDouble rowsTrained) {
     static OptionalDouble rowsTrained(LoopProgress progress, int workers) {
         DoubleSummaryStatistics steps = progress.byWorker().values().stream()
                 .mapToDouble(lines -> lines.stream()
-                        .mapToDouble(Setbacks::steps)
-                        .filter(Double::isFinite)
+                        .mapToDouble(LoopProgress.Line::steps)
                         .sum())
                 .summaryStatistics();
         double reached = progress.lines().stream()
@@ -91,7 +101,7 @@ public record Setbacks(List<String> suffered, OptionalDouble rowsTrained) {
                 .filter(Double::isFinite)
                 .reduce(steps.getMax(), Math::max);
         double unrecorded = progress.byWorker().values().stream()
-                .mapToDouble(lines -> lines.get(0).get(Field.STEP) - steps(lines.get(0)))
+                .mapToDouble(lines -> lines.get(0).get(Field.STEP) - lines.get(0).steps())
                 .filter(Double::isFinite)
                 .min()
                 .orElse(0);
@@ -108,9 +118,5 @@ public record Setbacks(List<String> suffered, OptionalDouble rowsTrained) {
                         Locale.ROOT,
                         "about %.0f %% of the rows up to the last step were trained",
                         100 * rowsTrained.getAsDouble());
-    }
-
-    private static double steps(LoopProgress.Line line) {
-        return line.get(Field.WINDOW_S) * line.get(Field.TRAIN_SHARE) / line.get(Field.STEP_S);
     }
 }

@@ -46,6 +46,11 @@ class BufferRounds:
         self._complete = True  # whether the last report had all that a meeting needs
         self._averages_copies = True  # false once the optimizer's copies have proved too large
 
+    @property
+    def _may_lack_steps(self) -> bool:
+        """At its own pace a worker may meet the others before its first step, when none of its buffers has changed."""
+        return bool(self._connection.sharing.dealt_to and self._buffers.names)
+
     def _chosen(self, round: int, occasion: Occasion) -> list[str]:
         buffers = self._buffers
         shared, trained = buffers.without(buffers.changed, self.only_at_end), buffers.trained
@@ -104,7 +109,7 @@ class BufferRounds:
         self._complete = set(names) >= set(self._buffers.without(changed, self.only_at_end))
         marks = ["look"] if self._evaluate_every and not self._complete else []
         marks += ["export"] if len(names) < len(changed) or self._copies and occasion != "end" else []
-        if (changed or self._copies) and not group.current.process:
+        if (changed or self._copies or self._may_lack_steps) and not group.current.process:
             packed = self._packed(names, occasion, entries) + b"".join(map(packing.mark, marks))
             self._connection.tell({"publish": "buffers", "round": round}, packed)
 
@@ -140,5 +145,5 @@ class BufferRounds:
             buffers[name].detach().add_(since[name])
 
     def load_for_meeting(self) -> None:
-        if self._buffers.without(self._buffers.changed, self.only_at_end) and not self._connection.ended:
+        if (self._buffers.without(self._buffers.changed, self.only_at_end) or self._may_lack_steps) and not self._connection.ended:
             self._buffers.load_entries(self._combined())

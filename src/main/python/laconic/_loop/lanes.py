@@ -81,7 +81,8 @@ class Lanes:
     def _draw_in_turn(self, lane: int, floor: int, count: int | None) -> int | None:
         sharing = self._connection.sharing
         floor = max(floor, self._turns.get(lane, -1) + 1)
-        self._turns[lane] = number = floor + (sharing.worker - floor) % sharing.workers
+        first = 0 if lane == 0 else self[lane].current  # Another worker begins each pass, so that all get equally many batches.
+        self._turns[lane] = number = floor + (sharing.worker - first - floor) % sharing.workers
         return number if count is None or number < count else None
 
     def receive(self, lane: int, index: int, together: int) -> None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections import Counter
 from collections.abc import Generator, Iterator
 from itertools import count
@@ -28,7 +29,6 @@ class Pass:
         """rate: None if only the script's steps can show it."""
         self.lane, self.deal, self.rate = lane, deal, rate
         self.kind = deal.length  # Passes of one length are taken to be over one loader.
-        self.index = -1  # of the batch in hand
         self.batches = self.steps = 0  # this worker's
 
 
@@ -40,7 +40,7 @@ class OwnPace:
         self._open: dict[int, Pass] = {}
         self._leading: Pass | None = None  # the pass that moves the position; a closed one while a wrapper still has its batches
         self._began = 0  # the position at the beginning of that pass
-        self._scheduled = 0  # the position for the schedules
+        self._scheduled = 0  # the position for the schedules; it stays below the pass's end, where a schedule may end
         self._own_steps = 0
         self._gaps: dict[int | None, Counter[int]] = {}  # by kind of pass: how often a step came after so many batches
         self._since_step: Counter[int | None] = Counter()
@@ -105,21 +105,23 @@ class OwnPace:
         index = dealt.deal.take_index()
         if index is None:
             return
-        dealt.index, dealt.batches = index, dealt.batches + 1
+        dealt.batches += 1
         self.lanes.receive(dealt.lane, index, dealt.deal.together)
         if dealt is self._leading:
             self._since_step[dealt.kind] += 1
             self.before = self._position.step
-            self._advance(dealt)
+            if rate := self._rate(dealt):
+                self._advance(dealt, rate)
             if self.lanes.is_training_thread:
                 self.before_step()
 
-    def _advance(self, dealt: Pass) -> None:
-        rate = self._rate(dealt)
-        if rate:
-            step = self._step_of(dealt, self.lanes[dealt.lane].reached - 1, rate)
-            self._scheduled = step if dealt.deal.end is None else max(self._began, min(step, self._end_of(dealt, rate) - rate[1]))
-            self._position.step = max(self._position.step, self._scheduled)
+    def _advance(self, dealt: Pass, rate: Rate) -> int:
+        """Moves the position to the highest batch that the script has received, and returns that batch's step."""
+        last = math.inf if dealt.deal.end is None else max(self._began, self._end_of(dealt, rate) - rate[1])
+        step = int(min(self._step_of(dealt, self.lanes[dealt.lane].reached - 1, rate), last))
+        self._position.step = max(self._position.step, step)
+        self._scheduled = int(min(self._position.step, last))
+        return step
 
     def _step_of(self, dealt: Pass, index: int, rate: Rate) -> int:
         return index if dealt.lane == STEPS else self._began + index // rate[0] * rate[1]
@@ -156,8 +158,8 @@ class OwnPace:
         if rate := self._rate(dealt):
             for kind, length in [each for each in self._unrated if each[0] == dealt.kind]:
                 self._began += self._unrated.pop((kind, length)) * (length // rate[0] * rate[1])
-            self._advance(dealt)
-            position.step = max(position.step, min(position.step + 1, self._scheduled + rate[1]))
+            after = self._advance(dealt, rate) + rate[1]
+            position.step = max(position.step, min(position.step + 1, after))
 
     def _awaits_steps(self, dealt: Pass) -> bool:
         """Whether the script still has batches of a closed pass, as with a wrapper that fetches ahead."""

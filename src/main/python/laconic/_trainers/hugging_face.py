@@ -188,11 +188,7 @@ class HuggingFaceLoop(TrainerLoop):
         metrics = self.with_common_model(evaluate, *arguments, **named)
         # After the training the script may evaluate other data, or the best checkpoint.
         if self.training or not (arguments or named or self.trainer.args.load_best_model_at_end):
-            before, accuracy = self._validated_at, metrics.get("eval_accuracy")
-            self.report_validation(metrics.get("eval_loss"))
-            if self._validated_at != before and isinstance(accuracy, (int, float)):  # This line replaces the one without accuracy.
-                line = {"validated": self._validated_at, "loss": float(metrics["eval_loss"]), "accuracy": accuracy}
-                self.loop.channel.send({"progress": True, **line})
+            self.report_validation(metrics.get("eval_loss"), metrics.get("eval_accuracy"))
         if self.training:
             self.trainer.control.should_training_stop |= self.should_stop
         return metrics

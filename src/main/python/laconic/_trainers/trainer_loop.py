@@ -234,12 +234,13 @@ class TrainerLoop:
         self.average()
         return method(*arguments, **named)
 
-    def report_validation(self, loss: Any) -> None:
+    def report_validation(self, loss: Any, accuracy: Any = None) -> None:
         """Sends the loss of the trainer's evaluation to the run, also after the last round. The first loss of each step counts."""
         loop = self._loop
         if loop and loop.started and loss is not None and self._validated_at != self.place:
             self._validated_at, loop.status.validation_loss = self.place, float(loss)
-            loop.channel.send({"progress": True, "validated": self._validated_at, "loss": float(loss)})
+            further = {"accuracy": accuracy} if isinstance(accuracy, (int, float)) else {}
+            loop.channel.send({"progress": True, "validated": self._validated_at, "loss": float(loss), **further})
 
     def _report_early_stop(self) -> None:
         if not self.should_stop and not self.has_run_dry and self.stops_early():

@@ -84,7 +84,8 @@ function workers({ findings, workers }) {
     return bar;
   };
   byId('workers').replaceChildren(...workers.map(worker => element('tr', {},
-      cell(String(worker.worker)), cell(number(worker.step, 9)), cell(`${number(worker.step_s, 3)} s`, worker.slow),
+      cell(String(worker.worker)), cell(number(worker.step, 9) + (known(worker.step_share) ? `, takes ${percent(worker.step_share)}` : '')),
+      cell(`${number(worker.step_s, 3)} s`, worker.slow),
       cell(element('div', { class: 'bar' },
           part('train', worker.train_share), part('link', worker.link_wait_share), part('peers', worker.peer_wait_share))),
       cell(percent(worker.train_share)), cell(percent(worker.link_busy_share), worker.slow_link),

@@ -4,6 +4,16 @@ import java.util.List;
 
 /** Lists deliberate protocol bugs for mutation testing, each as source lines and their replacement. */
 enum Mutant {
+    DEALER_KEEPS_A_LOST_WORKERS_NUMBERS("process/deal/Dealer.java", "pool.addAll(numbers);", ""),
+    DEALER_TAKES_AN_OLD_NOTE("process/deal/Dealer.java", "note.count() <= seat.note.count()", "false"),
+    DEALER_IGNORES_A_NEW_PROCESS("process/deal/Dealer.java", "        onLost(worker);\n", ""),
+    DEALER_WAITS_FOR_A_SILENT_WORKER("process/deal/Dealer.java", "revoke(other, end);", ""),
+    DEALER_RECALLS_NOTHING("process/deal/Dealer.java", "other.recalled = Math.max(other.recalled, end);", ""),
+    DEALER_SETTLES_WHAT_IS_ONLY_DRAWN(
+            "process/deal/Dealer.java", "flatMap(each -> each.owned().stream())", "map(each -> each.held)"),
+    HAND_HOLDS_WHAT_IT_HAS_DRAWN("process/deal/Hand.java", "sinceNote.forEach(held::remove);", ""),
+    HAND_TAKES_AN_OLD_BOARD("process/deal/Hand.java", " || board.count != sent.count", ""),
+    HAND_LEAVES_A_PASS_AT_ONCE("process/deal/Hand.java", "if (undrawn >= end) {", "if (sent != null) {"),
     NO_ACK(
             "node/server/WorkerLink.java",
             "incarnation, round, coins, applied, offers",
@@ -377,6 +387,9 @@ enum Mutant {
         if (file.startsWith("node/slice/")) {
             return Target.SLICES;
         }
+        if (file.startsWith("process/deal/")) {
+            return Target.DEALER;
+        }
         return switch (file) {
             case "node/Epoch.java" -> Target.PEERS;
             case "node/server/BufferedRounds.java" -> Target.ASYNCHRONOUS;
@@ -401,6 +414,8 @@ enum Mutant {
         FLIPS,
         /** Slices with the automatic settings, whose workers leave and return. */
         SLICES,
+        /** The dealing of steps to workers at their own pace. */
+        DEALER,
         /** The placement of slots on members. */
         PLACEMENT
     }

@@ -32,6 +32,7 @@ final class ViolationSearch implements LongFunction<String> {
             case SNAPSHOTS -> SnapshotSwarm.violation(seed);
             case FLIPS -> flipped(seed);
             case SLICES -> sliced(seed);
+            case DEALER -> new DealSimulation(seed).violation();
             case PLACEMENT -> PlacementSwarm.violation(seed);
             case ASYNCHRONOUS -> simulated(WITHOUT_BARRIER[(int) (seed % WITHOUT_BARRIER.length)], 3 * seed);
         };

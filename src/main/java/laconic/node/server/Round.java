@@ -106,7 +106,7 @@ public final class Round {
     }
 
     /** The number of answers that have arrived and count. */
-    int counted() {
+    public int counted() {
         return counted;
     }
 

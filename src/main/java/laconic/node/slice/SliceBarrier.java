@@ -49,10 +49,15 @@ record SliceBarrier(Barrier barrier, SliceServer server) implements RoundPolicy 
         }
         Verdict verdict = barrier.verdict(round, late);
         boolean allAnswered = !round.waiting().intersects(round.reachable());
+        boolean hasFailed = server.hasFailure(round.number());
+        if (verdict == Verdict.WAIT && hasFailed && allAnswered && barrier.hasQuorumOfAnswers(round) && !overtaken) {
+            // Only absent workers are awaited, which may never come. A failed script starts again in the next round.
+            return round.counted() > 0 ? Verdict.CLOSE : Verdict.HOPELESS;
+        }
         // A worker that skips a round does not count, but has not failed. All may skip, because a slice's move ends
         // their steps.
         boolean skipped = (verdict == Verdict.HOPELESS || allAnswered && barrier.hasQuorumOfAnswers(round))
-                && !server.hasFailure(round.number());
+                && !hasFailed;
         return skipped || overtaken && (late || allAnswered) ? Verdict.CLOSE : verdict;
     }
 

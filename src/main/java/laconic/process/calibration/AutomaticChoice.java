@@ -121,11 +121,20 @@ public record AutomaticChoice(int steps, int fragments, int bits) {
 
     /** The settings in words, with the seconds of a step and of an exchange. */
     public String explained(int workers, double step, double exchange) {
+        return explained("of " + outerRate(workers), step, exchange);
+    }
+
+    /** As {@link #explained(int, double, double)}, for workers that train at their own pace. */
+    String explainedForOwnPace(double slowestStep, double exchange) {
+        return explained("that follows the workers' speeds", slowestStep, exchange);
+    }
+
+    private String explained(String outerRate, double step, double exchange) {
         return String.format(
                 Locale.ROOT,
-                "%s, with an outer rate of %s; a step takes %.3g s, and an exchange %.3g s",
+                "%s, with an outer rate %s; a step takes %.3g s, and an exchange %.3g s",
                 this,
-                outerRate(workers),
+                outerRate,
                 step,
                 exchange);
     }

@@ -189,8 +189,10 @@ public final class Calibration implements RoundSettings {
         }
         Measurement news = chooser.takeNews();
         if (news != null) {
-            worker.announce(Report.Script.CHOSEN + news.choice().explained(workersMin, news.step(), news.exchange())
-                    + "\n" + news.choice().keys(workersMin));
+            String explained = worker.hasOwnPace()
+                    ? news.choice().explainedForOwnPace(news.step(), news.exchange())
+                    : news.choice().explained(workersMin, news.step(), news.exchange());
+            worker.announce(Report.Script.CHOSEN + explained + "\n" + news.choice().keys(workersMin));
         }
     }
 

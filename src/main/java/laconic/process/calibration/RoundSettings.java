@@ -27,6 +27,10 @@ public interface RoundSettings {
 
         int number();
 
+        default boolean hasOwnPace() {
+            return false;
+        }
+
         /** Calls {@link #answer} at a worker. The result is null if that worker cannot be reached. */
         CompletableFuture<byte[]> call(int worker, byte[] argument);
 

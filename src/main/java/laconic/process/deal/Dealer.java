@@ -1,5 +1,8 @@
 package laconic.process.deal;
 
+import java.util.HashSet;
+import java.util.Set;
+import java.util.Collections;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.DoubleSummaryStatistics;
@@ -27,6 +30,8 @@ public final class Dealer {
     /** The last steps of a worker that has left still travel, so it stays an effective worker for this long. */
     private static final long LEFT_NANOS = 10_000_000_000L;
 
+    private static final int REVOKED_MAX = 1 << 16;
+
     private final Map<Integer, Seat> seats = new TreeMap<>();
 
     /** The numbers below {@link #next} that wait for a worker. */
@@ -34,6 +39,9 @@ public final class Dealer {
 
     /** Those of the pool whose worker was lost or has left, and whether its script had received them. */
     private final TreeMap<Long, Boolean> orphans = new TreeMap<>();
+
+    /** The numbers that were taken from a silent or lost worker, each with the workers that have trained it. */
+    private final TreeMap<Long, Set<Seat>> revoked = new TreeMap<>();
 
     /** By pass, the number after its last one. */
     private final TreeMap<Long, Long> limits = new TreeMap<>();
@@ -99,9 +107,13 @@ public final class Dealer {
         for (TreeSet<Long> owned : seat.owned()) {
             Collection<Long> numbers = owned.headSet(end);
             numbers.forEach(number -> orphans.put(number, owned == seat.received));
-            seat.revoked.addAll(owned == seat.received ? List.of() : numbers);
+            numbers.forEach(number -> revoked.computeIfAbsent(number, absent -> new HashSet<>())
+                    .addAll(owned == seat.received ? List.of(seat) : List.of()));
             pool.addAll(numbers);
             numbers.clear();
+        }
+        while (revoked.size() > REVOKED_MAX) {
+            revoked.pollFirstEntry();
         }
     }
 
@@ -134,8 +146,9 @@ public final class Dealer {
         }
         if (seat.remove(number) || pool.remove(number)) {
             now.add(number);
-            seat.revoked.remove(number);
-        } else if (now != seat.drawn && seat.revoked.remove(number)) {
+        }
+        Set<Seat> trainers = revoked.get(number);
+        if (now != seat.drawn && trainers != null && trainers.add(seat) && trainers.size() > 1) {
             repeated++;
         }
     }
@@ -165,7 +178,7 @@ public final class Dealer {
         for (long number : List.copyOf(pool)) {
             if (give(number, players, fastest)) {
                 pool.remove(number);
-                repeated += Boolean.TRUE.equals(orphans.remove(number)) ? 1 : 0;
+                orphans.remove(number);
             } else if (seats.values().stream().noneMatch(each -> each.takesPart() && each.note.floor() <= number)) {
                 pool.remove(number);
                 missed += orphans.remove(number) == null ? 0 : 1;
@@ -188,7 +201,6 @@ public final class Dealer {
                 .orElse(null);
         if (first != null) {
             first.held.add(number);
-            first.revoked.remove(number);
         }
         return first != null;
     }
@@ -228,6 +240,8 @@ public final class Dealer {
 
     /** How many numbers of lost workers came back when all workers had left their pass. */
     public long missed() {
-        return missed;
+        boolean isOver = seats.values().stream().noneMatch(Seat::takesPart)
+                && seats.values().stream().anyMatch(each -> !each.isLost);
+        return missed + (isOver ? Collections.frequency(orphans.values(), true) : 0);
     }
 }

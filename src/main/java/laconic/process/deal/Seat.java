@@ -20,9 +20,6 @@ final class Seat {
     final TreeSet<Long> drawn = new TreeSet<>();
     final TreeSet<Long> received = new TreeSet<>();
 
-    /** The numbers that were taken from the worker while it was silent. It may have trained them all the same. */
-    final TreeSet<Long> revoked = new TreeSet<>();
-
     Hand.Note note;
     long heardNanos;
 
@@ -43,7 +40,8 @@ final class Seat {
     }
 
     void hear(Hand.Note next, long nanos) {
-        gapNanos = Math.max(GAP_DECAY * gapNanos, isLost ? 0 : nanos - heardNanos);
+        // The gap at most doubles, so one outage does not make the dealer slow to notice the next.
+        gapNanos = Math.max(GAP_DECAY * gapNanos, Math.min(nanos - heardNanos, 2 * Math.max(gapNanos, SILENT_NANOS / GAPS)));
         sinceNanos = note.waits() && next.waits() || note.hasLeft() ? sinceNanos : nanos;
         recalled = next.waits() ? 0 : recalled;
         note = next;

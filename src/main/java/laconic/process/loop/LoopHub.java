@@ -140,7 +140,7 @@ public final class LoopHub extends NodeWrapper {
         on(out, () -> {
             if (timer.equals(TimeMeter.POLL) && end == null) {
                 meter.onTimer(rounds, out);
-                board.warnOfBatches(rounds, this::warn);
+                board.warnOfBatches(this::warn);
             } else if (!calls.onTimer(timer, out) && end == null) {
                 node.onTimer(timer, this);
             }
@@ -192,7 +192,7 @@ public final class LoopHub extends NodeWrapper {
         }
         end = finished;
         meter.report(rounds, host());
-        board.warnOfBatches(rounds, this::warn);
+        board.warnOfBatches(this::warn);
         if (lowTurnoutRounds > 0) {
             warn(
                     "At most half of the workers trained in " + lowTurnoutRounds + " of " + rounds

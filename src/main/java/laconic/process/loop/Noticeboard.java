@@ -66,16 +66,16 @@ final class Noticeboard {
     }
 
     /** Gives a warning for the batches that failures have repeated or lost since the last call. */
-    void warnOfBatches(long round, Consumer<String> warn) {
+    void warnOfBatches(Consumer<String> warn) {
         long repeated = dealers.values().stream().mapToLong(Dealer::repeated).sum();
         long missed = dealers.values().stream().mapToLong(Dealer::missed).sum();
         if (repeated > toldRepeated) {
-            warn.accept(Report.Script.REPEATED.formatted(round, repeated - toldRepeated));
+            warn.accept(Report.Script.REPEATED.formatted(repeated - toldRepeated, repeated));
         }
         if (missed > toldMissed) {
-            warn.accept(Report.Script.MISSED.formatted(round, missed - toldMissed));
+            warn.accept(Report.Script.MISSED.formatted(missed - toldMissed, missed));
         }
         toldRepeated = repeated;
-        toldMissed = missed;
+        toldMissed = Math.max(toldMissed, missed);
     }
 }

@@ -33,6 +33,11 @@ public record Warning(String text, List<Report.Absent> nodes) {
 
     /** Warns of nodes that dropped out before the end, with the effect on the trial's method and a remedy. */
     public static Warning absent(Trial trial, List<Report.Absent> nodes) {
+        return absent(trial, nodes, false);
+    }
+
+    /** @param isDealt whether the workers train at their own pace */
+    public static Warning absent(Trial trial, List<Report.Absent> nodes, boolean isDealt) {
         String kind = trial.experiment().gossips() ? "peer" : "worker";
         String named = nodes.stream()
                 .limit(NAMED_MAX)
@@ -40,7 +45,7 @@ public record Warning(String text, List<Report.Absent> nodes) {
                 .collect(Collectors.joining(", "));
         String more = nodes.size() > NAMED_MAX ? " and " + (nodes.size() - NAMED_MAX) + " more" : "";
         String who = nodes.size() + " of " + trial.n() + " " + kind + "s were missing at the end: " + named + more;
-        return new Warning(who + ". " + meaning(trial, nodes.size()), nodes);
+        return new Warning(who + ". " + (isDealt ? "The others have trained in their place." : meaning(trial, nodes.size())), nodes);
     }
 
     /**

@@ -86,9 +86,12 @@ final class LoopReport {
                 <tbody>
                 """);
         workers.lines().forEach(line -> html.append(row(line)));
-        html.append("</tbody></table></div></section>\n");
+        html.append("</tbody></table></div>\n")
+                .append(sharePlots().isEmpty() ? "" : Page.plot(first))
+                .append("</section>\n");
+        int training = first + sharePlots().size();
         return html
-                + (trainingPlots().isEmpty() ? "" : "<section><h2>Training</h2>\n" + Page.plot(first) + "</section>\n");
+                + (trainingPlots().isEmpty() ? "" : "<section><h2>Training</h2>\n" + Page.plot(training) + "</section>\n");
     }
 
     private String row(LoopProgress.Line line) {
@@ -96,7 +99,9 @@ final class LoopReport {
                 <tr><th scope="row">%d</th><td>%s</td>%s<td><div class="bar">%s%s%s</div></td><td>%s</td>%s<td>%s</td><td>%s</td></tr>
                 """.formatted(
                         line.worker(),
-                        NumberText.number(line.get(Field.STEP), 15),
+                        progress.isDealt()
+                                ? percent(progress.shares().getOrDefault(line.worker(), 0.0))
+                                : NumberText.number(line.get(Field.STEP), 15),
                         cell(NumberText.duration(line.get(Field.STEP_S)), workers.isSlow(line)),
                         bar("train", line.get(Field.TRAIN_SHARE)),
                         bar("link", line.get(Field.LINK_WAIT_SHARE)),
@@ -121,7 +126,8 @@ final class LoopReport {
 
     /** In the order of the page. */
     List<Plot> plots() {
-        return Stream.concat(validationPlots().stream(), trainingPlots().stream())
+        return Stream.of(validationPlots(), sharePlots(), trainingPlots())
+                .flatMap(List::stream)
                 .toList();
     }
 
@@ -143,12 +149,37 @@ final class LoopReport {
                         List.of(Plot.curve("validation " + name, known, Validation::step, value))));
     }
 
+    /** What each worker adds, if the workers train at their own pace. */
+    private List<Plot> sharePlots() {
+        return workerPlots(
+                "Each worker's share of the steps",
+                new Plot.Axis("time (s)", false),
+                new Plot.Axis("share of the steps (%)", false),
+                line -> line.get(Field.TIME_S),
+                line -> 100 * line.get(Field.STEP_SHARE));
+    }
+
     /** Each worker's training loss, if the script logs it. */
     private List<Plot> trainingPlots() {
+        return workerPlots(
+                "Training loss against steps",
+                new Plot.Axis("steps", false),
+                new Plot.Axis("training loss", false),
+                line -> line.get(Field.STEP),
+                line -> line.get(Field.TRAIN_LOSS));
+    }
+
+    /** One plot with a curve for each worker; none if no line has y. */
+    private List<Plot> workerPlots(
+            String title,
+            Plot.Axis across,
+            Plot.Axis up,
+            ToDoubleFunction<LoopProgress.Line> x,
+            ToDoubleFunction<LoopProgress.Line> y) {
         List<Plot.Curve> curves = new ArrayList<>();
         progress.byWorker().forEach((worker, lines) -> {
             List<LoopProgress.Line> known = lines.stream()
-                    .filter(line -> line.get(Field.WINDOW_S) > 0 && !Double.isNaN(line.get(Field.TRAIN_LOSS)))
+                    .filter(line -> line.get(Field.WINDOW_S) > 0 && !Double.isNaN(y.applyAsDouble(line)))
                     .toList();
             int stride = known.size() / POINTS_MAX + 1;
             List<LoopProgress.Line> drawn = IntStream.range(0, known.size())
@@ -156,16 +187,9 @@ final class LoopReport {
                     .mapToObj(known::get)
                     .toList();
             if (!drawn.isEmpty() && curves.size() < CURVES_MAX) {
-                curves.add(Plot.curve(
-                        "worker " + worker, drawn, line -> line.get(Field.STEP), line -> line.get(Field.TRAIN_LOSS)));
+                curves.add(Plot.curve("worker " + worker, drawn, x, y));
             }
         });
-        return curves.isEmpty()
-                ? List.of()
-                : List.of(new Plot(
-                        "Training loss against steps",
-                        new Plot.Axis("steps", false),
-                        new Plot.Axis("training loss", false),
-                        curves));
+        return curves.isEmpty() ? List.of() : List.of(new Plot(title, across, up, curves));
     }
 }

@@ -112,7 +112,7 @@ public final class RunReport {
                         stopReason
                                 .map(reason -> Report.Finished.isTrainedToEnd(reason)
                                         ? " · finished"
-                                        : " · stopped by " + escape(reason))
+                                        : (Report.Finished.isEarly(reason) ? " · " : " · stopped by ") + escape(reason))
                                 .orElse(""),
                         escape(run.text("version")),
                         choice.isEmpty() ? "" : "<p class=\"meta\" id=\"settings\">" + escape(choice) + "</p>\n")

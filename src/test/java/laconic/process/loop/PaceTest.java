@@ -1,5 +1,6 @@
 package laconic.process.loop;
 
+import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
@@ -12,13 +13,17 @@ class PaceTest {
 
     private final List<String> announced = new ArrayList<>();
     private final Pace pace = new Pace(3, announced::add);
+    private final Noticeboard board = new Noticeboard(3, pace);
+
+    /** The seconds of worker 1's steps in a round. The others take 0.1. */
+    private double trained = 1;
 
     /** @param step negative for none */
     private String post(int worker, long round, long step, double held) {
         String post = "{\"worker\":" + worker + ",\"host\":\"gpu-" + worker + "\",\"round\":" + round + ",\"held\":"
-                + held + (step < 0 ? "}" : ",\"step\":" + step + ",\"taken\":2}");
-        byte[] reply = pace.answer(post.getBytes(StandardCharsets.UTF_8), round * 1_000_000_000);
-        return reply == null ? null : new String(reply, StandardCharsets.UTF_8);
+                + held + (step < 0 ? "}" : ",\"step\":" + step + ",\"taken\":2,\"trained\":" + (worker == 1 ? trained : 0.1) + "}");
+        byte[] reply = board.answer(post.getBytes(StandardCharsets.UTF_8), round * 1_000_000_000);
+        return reply == null ? null : new String(reply, StandardCharsets.UTF_8).replace(",", ", ");
     }
 
     @Test
@@ -48,7 +53,7 @@ class PaceTest {
         }
 
         assertThat(announced)
-                .containsExactly("The pace is set by worker 1 on gpu-1: the others wait for it for 60 % of their time");
+                .singleElement().asString().startsWith("The pace is set by worker 1 on gpu-1: the others wait for it for 60 % of their time").contains("pace=\"own\"");
         assertThat(pace.takeHeld(0)).isEqualTo(20);
         assertThat(pace.takeHeld(0)).isZero();
     }
@@ -60,7 +65,7 @@ class PaceTest {
             post(0, round, 2 * round + 2, 0.6 * Math.min(3, round) + 0.2 * Math.max(0, round - 3));
         }
 
-        assertThat(announced).singleElement().asString().endsWith("for 45 % of their time");
+        assertThat(announced).singleElement().asString().contains("for 45 % of their time");
     }
 
     @Test
@@ -78,7 +83,31 @@ class PaceTest {
         post(1, 0, 0, 0);
 
         assertThat(post(3, 0, 0, 0)).isNull();
-        assertThat(pace.answer(new byte[] {'{'}, 0)).isNull();
-        assertThat(pace.answer(new byte[0], 0)).isNull();
+        assertThat(board.answer(new byte[] {'{'}, 0)).isNull();
+        assertThat(board.answer(new byte[0], 0)).isNull();
+    }
+
+    @Test
+    void aWorkerThatIsWaitedForButIsNotSlowerSetsNoPace() {
+        trained = 0.11;
+        for (int round = 0; round <= 40; round++) {
+            post(1, round, 2 * round, 0);
+            post(0, round, 2 * round + 2, 0.5 * round);
+        }
+
+        assertThat(announced).isEmpty();
+    }
+
+    @Test
+    void aNoteAndABoardAreReadAcrossReleases() {
+        post(1, 7, 20, 0);
+        byte[] level = "{\"worker\":0,\"round\":8,\"step\":30,\"taken\":2}".getBytes(StandardCharsets.UTF_8);
+
+        Board answer = Board.of(board.answer(Note.bytes(Note.of(0, level, "break", Map.of())), 0));
+
+        assertThat(answer.slowest()).containsExactly(7, 20, 2);
+        assertThat(board.early()).containsExactly(Map.entry(0, "break"));
+        assertThat(Board.of("[7, 20, 2]".getBytes(StandardCharsets.UTF_8)).slowest()).containsExactly(7, 20, 2);
+        assertThat(Board.of(null).hands()).isEmpty();
     }
 }

@@ -1,0 +1,52 @@
+package laconic.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+import java.util.stream.LongStream;
+import laconic.process.calibration.AutomaticChoice;
+import laconic.process.deal.Dealer;
+import laconic.process.deal.Hand;
+import org.junit.jupiter.api.Test;
+
+/** Tests the dealing of steps under seeded faults, and the effective workers. {@code -Dlaconic.seeds=1000} tries more seeds. */
+class DealerTest {
+
+    @Test
+    void everyNumberIsTrainedOnceAndAfterACrashAtLeastOnce() {
+        assertThat(LongStream.rangeClosed(1, Long.getLong("laconic.seeds", 40))
+                        .mapToObj(seed -> seed + " " + new DealSimulation(seed).violation())
+                        .filter(each -> !each.endsWith(" null")))
+                .isEmpty();
+    }
+
+    @Test
+    void theEffectiveWorkersAreAllSpeedsOverTheFastestAndLoseALostWorker() {
+        Dealer dealer = new Dealer();
+        Hand[] hands = {new Hand(1, 0), new Hand(2, 0), new Hand(3, 0)};
+        long[] stepMillis = {100, 200, 500};
+        for (int worker = 0; worker < hands.length; worker++) {
+            for (int step = 0; step < 4; step++) {
+                hands[worker].receive(10L * worker + step, step * stepMillis[worker] * 1_000_000);
+            }
+            dealer.answer(worker, hands[worker].note(0), 0);
+        }
+        assertThat(dealer.effectiveWorkers()).isCloseTo(1.7, within(1e-9));
+
+        dealer.onLost(1);
+        dealer.answer(0, hands[0].note(1), 1);
+        assertThat(dealer.effectiveWorkers()).as("without a step").isCloseTo(1.7, within(1e-9));
+
+        hands[0].receive(4, 400_000_001);
+        hands[0].receive(5, 500_000_002);
+        dealer.answer(0, hands[0].note(2), 2);
+        assertThat(dealer.effectiveWorkers()).isCloseTo(1.2, within(1e-6));
+    }
+
+    @Test
+    void oneEffectiveWorkerIsNotDilutedAndManyGetOneAndAHalfTimesTheirMean() {
+        assertThat(AutomaticChoice.rateOfSum(1)).isEqualTo(1);
+        assertThat(2 * AutomaticChoice.rateOfSum(2)).isCloseTo(1.1667, within(1e-4));
+        assertThat(8 * AutomaticChoice.rateOfSum(8)).isEqualTo(1.5);
+    }
+}
