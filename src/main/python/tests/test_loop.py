@@ -238,3 +238,22 @@ def test_a_compiled_model_or_iteration_is_not_compiled_again_in_each_round(finis
 @pytest.mark.parametrize(("last", "early"), [(1, ["the script has left its loop in epoch 2 of 4"] * 2), (3, [])])
 def test_a_script_that_leaves_its_epochs_early_says_where(finished, last, early):
     assert finished(script(epoch=f"if epoch == {last}: break", epochs=4)).early == early
+
+
+@pytest.mark.parametrize("settings", [{}, {"delay": 1, "fragments": 2}])
+def test_a_script_may_fetch_its_next_batch_between_forward_and_backward(finished, settings):
+    text = """
+        model = toy.network()
+        optimizer = torch.optim.SGD(model.parameters(), 0.1)
+        with laconic.sync(model, optimizer) as run:
+            batches = iter(run.shard(DataLoader(range(64), 2)))
+            rows = next(batches)
+            for step in run.steps(8):
+                loss = toy.loss(model, rows)
+                rows = next(batches)
+                loss.backward()
+                toy.step(optimizer)
+    """
+    run = finished(text, **settings)
+    assert run.codes == {0: 0, 1: 0} and [each["steps"] for each in run.statuses[0] if each["steps"]] == [2] * 4
+    assert "Traceback" not in run.output(0)

@@ -36,6 +36,7 @@ class Lanes:
         self._connection, self._rounds, self._channel = connection, rounds, channel
         self._lanes: dict[int, Lane] = {}
         self._thread = threading.current_thread()
+        self.may_exchange = True  # false if the script may draw between a forward and a backward pass
         self._turns: dict[int, int] = {}  # by lane, the last number that was drawn in turn
         self._received: dict[int, int] = {}  # by lane, how many of the dealer's numbers this process has received
         self._travelling: deque[tuple[int, dict[int, int]]] = deque()  # the merge by which these counts are in the common model
@@ -74,7 +75,7 @@ class Lanes:
                     return None if number == OVER else number - first
                 if self._connection.channel.disconnected:
                     self._connection.interrupted()
-                if is_late and self.is_training_thread:
+                if is_late and self.is_training_thread and self.may_exchange:
                     self._rounds.idle()
         return None
 

@@ -6,6 +6,7 @@ a script may shuffle its data there.
 
 from __future__ import annotations
 
+import sys
 import threading
 from collections.abc import Generator, Iterator
 from functools import partial
@@ -17,6 +18,7 @@ from laconic._data import generators
 from laconic._data.comparison import DataComparison
 from laconic._data.deal import END
 from laconic._data.shard import Address, Block, Shard, Whole, check_unshared, shard_of
+from laconic._loop import source
 from laconic._loop.checkpoint import Position
 from laconic._loop.loop import Loop
 from laconic._loop.own_pace import Pass
@@ -34,6 +36,9 @@ class Passes:
         self._newest: Shard | None = None
         self._described = False
         self.open = 0  # passes that the training thread has begun, and not ended
+        self.is_read_by_next = False
+        """Whether the script takes batches by `next(…)`. That may be between a forward and a backward pass, where no weight may change."""
+        self.was_shortened = False  # whether a pass has left out the batches before a restart
         self.leaves_epoch = False  # whether this worker has caught up with others that are past the script's present epoch
         self.has_common_seed = False  # whether all workers draw the same random numbers now
 
@@ -67,6 +72,11 @@ class Passes:
         trains = threading.current_thread() is self._thread
         position.batches[index] = done
         self.open += trains
+        self.was_shortened |= done > 0
+        if trains and loop.interface == "laconic.sync" and not source.is_in_for_loop(sys._getframe()):
+            self.is_read_by_next = True
+            if loop.pace:
+                loop.pace.lanes.may_exchange = False
         dealt: Pass | None = None
         try:
             shard = self.shard(loader)
@@ -92,11 +102,11 @@ class Passes:
                 if not done:  # A loader draws a seed for new processes, but none for persistent ones.
                     self.seed_own(*address, "begun")
                 self._loop.recovery.before_batch()
-                if due:
+                if due and not self.is_read_by_next:
                     loop.rounds.exchange()
                 self._loop.recovery.rng_states, places.before_batch = None, {}
                 # An epoch keeps its first batch, because the script may divide by their number.
-                if due and done and self._catch_up(index):
+                if (due or trains and self.is_read_by_next) and done and self._catch_up(index):
                     done = self._resumed(index)[0]
                     if done is None or loop.ended:
                         return
@@ -124,11 +134,11 @@ class Passes:
                 )
         finally:
             self._loop.recovery.rng_states, places.before_batch = None, {}
-            if dealt and loop.pace:
+            if dealt and loop.pace and not loop.ended:
                 loop.pace.close(dealt)
             self.open -= trains
             position.batches.pop(index, None)
-            if trains and not self.open:
+            if trains and not self.open and not sys.is_finalizing():
                 self.seed_common(*address, "after")
 
     def _remaining(

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import ast
+import dis
+import inspect
 import linecache
 import os
 from collections.abc import Iterator, Sequence
@@ -36,6 +38,16 @@ def names_used(script: str) -> frozenset[str]:
             elif isinstance(node, ast.Import):
                 names |= {each.name for each in node.names}
     return frozenset(names)
+
+
+def is_in_for_loop(frame: FrameType | None) -> bool:
+    """Whether a `for` statement asks for a generator's next item, also through wrappers. False for `next(…)`. frame: the generator's."""
+    while frame and (frame.f_code.co_flags & inspect.CO_GENERATOR or frame.f_code.co_name == "__next__"):
+        frame = frame.f_back
+    if not frame:
+        return False
+    names = (dis.opname[code] for code in frame.f_code.co_code[frame.f_lasti :: -2])
+    return next(name for name in names if name != "CACHE") == "FOR_ITER"
 
 
 def files_of(script: str) -> list[str]:

@@ -39,7 +39,7 @@ class _Range(SizedIterable[int]):
 
 
 class WorkerBlock(Block):
-    """A worker's `run`. A round ends before the next batch of `shard`, or without a loader in the optimizer's step."""
+    """A worker's `run`. A round ends before the next batch of a `for` loop over `shard`, and else in the optimizer's step."""
 
     def __init__(self, loop: Loop, optimizer: Optimizer | Sequence[Optimizer]) -> None:
         with loop.reporting_errors():
@@ -97,6 +97,11 @@ class WorkerBlock(Block):
             if not loop.channel.is_child:  # In a notebook no launcher sees the cell's error.
                 loop.fail(error)
             loop.left_by = type(error).__name__
+            if isinstance(error, StopIteration) and (loop.pace or self._passes.was_shortened):
+                loop.warn(
+                    "The script has asked run.shard for more batches than it has. After a restart, and with pace=\"own\", a pass is"
+                    " shorter than its len: write next(batches, None), and leave the pass at None."
+                )
             return False
         if not self.step and not error:
             idle = f"{type(self._counted_optimizer).__name__} that laconic.sync got has taken no step"
@@ -137,7 +142,7 @@ class WorkerBlock(Block):
         try:
             yield
         finally:
-            if watches:
+            if watches and not self._loop.ended:  # Python may close an unfinished pass as late as at its exit.
                 check.end_pass()
 
     def _check(self) -> None:
@@ -176,7 +181,7 @@ class WorkerBlock(Block):
         passes.describe(f"steps of {type(self._counted_optimizer).__name__}", "")
         if passes.has_common_seed:  # The script draws these batches itself.
             passes.seed_own(loop.sharing.seed, "step", self.step)
-        if loop.rounds.taken > loop.rounds.steps or loop.rounds.due and not passes.open:
+        if loop.rounds.taken > loop.rounds.steps or loop.rounds.due and (passes.is_read_by_next or not passes.open):
             self._loop.position.unfinished = "iteration"
             loop.rounds.exchange()
             self._check()

@@ -79,7 +79,7 @@ class OwnPaceLoop(HuggingFaceLoop):
             self._goal = max(self._goal, self._pace.upcoming())
         self._has_moved = self._move()
 
-    def count_step(self) -> None:
+    def add_step(self) -> None:
         """`_after_own_step` has done that."""
 
     def _move(self) -> bool:

@@ -169,13 +169,13 @@ class TrainerLoop:
         """Counts a step, and exchanges if that is due. `trainer_state` must already include this step."""
         loop = self.loop
         if not loop.ended:
-            self.count_step()
+            self.add_step()
             self.passes.describe(*self.description())
             self._report_early_stop()
         if not loop.ended and loop.rounds.due:
             loop.rounds.exchange()
 
-    def count_step(self) -> None:
+    def add_step(self) -> None:
         self.loop.count_step()
 
     @property

@@ -109,12 +109,26 @@ class ScriptRecordTest {
 
         assertThat(file("progress.csv").lines())
                 .containsExactly(
-                        EARLIER_HEADER + ",sent_mbit_per_s,round_trip_s",
-                        "5,0,20,,,,,,,0.25,1,0,0,0,5,,",
-                        "10,0,40,,,,,,,0.25,1,0,0,0,5,,",
-                        "15,1,60,,,,,,,0.25,1,0,0,0,5,0.085,0.0421");
+                        EARLIER_HEADER + ",sent_mbit_per_s,round_trip_s,step_share",
+                        "5,0,20,,,,,,,0.25,1,0,0,0,5,,,",
+                        "10,0,40,,,,,,,0.25,1,0,0,0,5,,,",
+                        "15,1,60,,,,,,,0.25,1,0,0,0,5,0.085,0.0421,");
         assertThat(file("report.html"))
                 .contains("<td>–</td><td>–</td></tr>", "<td>0.085 Mbit/s</td><td>42.1 ms</td></tr>")
                 .doesNotContain("id=\"settings\"");
+    }
+
+    /** Worker 0 takes 20 steps in each of two windows, and worker 1 takes 10 in one. */
+    @Test
+    void workersAtTheirOwnPaceShowTheirSharesAndNoneIsCalledSlow() throws IOException {
+        record(
+                Kind.PROGRESS,
+                "5,0,20,,,,,,,0.25,1,0,0,0,5,,,1\n",
+                "30,0,50,,,,,,,1.25,1,0,0,0,25,,,0.667\n30,1,48,,,,,,,2.5,1,0,0,0,25,,,0.333\n");
+
+        assertThat(file("summary.json").replaceAll("\\s", "")).contains("\"step_shares\":[0.8,0.2");
+        assertThat(file("report.html"))
+                .contains("share of the steps", "<td>80 %</td>")
+                .doesNotContain("is slow");
     }
 }

@@ -1,5 +1,8 @@
 package laconic.sim;
 
+import laconic.node.DeclinedException;
+import laconic.node.WatchedGradients;
+import laconic.node.Gradients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -59,6 +62,9 @@ class ComingAndGoingTest {
     private final List<Long> departures = new ArrayList<>();
 
     private boolean lateGradients;
+    /** These workers have no gradient in round 100, as after an error in their scripts. */
+    private List<Integer> failing = List.of();
+
     private Row last;
     private Report.Finished end;
 
@@ -70,7 +76,11 @@ class ComingAndGoingTest {
                 simulation.withRetryTimeout(trial), trial.experiment().faults());
         NodeFactory sources = lateGradients ? LateGradients.in(invariants) : invariants;
         NodeFactory nodes = (number, process, returning, watch) -> new Observed(
-                sources.start(number, process, returning, watch),
+                sources.start(
+                        number,
+                        process,
+                        returning,
+                        source -> watch.apply(failing.contains(number) ? new Failing(source) : source)),
                 number,
                 returning || number == trial.n() ? NEVER : notice.applyAsLong(number));
         return invariants.violations(simulation.run(trial, nodes, report -> {
@@ -326,5 +336,43 @@ class ComingAndGoingTest {
         public void onPeers(BitSet reachable, Outbox out) {
             node.onPeers(reachable, out);
         }
+    }
+
+    private static final class Failing implements WatchedGradients {
+        private final Gradients source;
+        private long round;
+
+        Failing(Gradients source) {
+            this.source = source;
+        }
+
+        @Override
+        public Gradients source() {
+            return source;
+        }
+
+        @Override
+        public void begin(long next) {
+            round = next;
+            source.begin(next);
+        }
+
+        @Override
+        public boolean gradient(double[] x, double[] into) {
+            if (round == 100) {
+                throw new DeclinedException("its script has raised an error");
+            }
+            return source.gradient(x, into);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void aRoundInWhichScriptsFailDoesNotWaitForAnAbsentWorker(int failures) {
+        failing = List.of(0, 1).subList(0, failures);
+        violations(worker -> NEVER, List.of("stop.rounds=120", "faults.crash=[{ node = worker-2, at = 2s }]"));
+
+        assertThat(end.ending())
+                .matches(failures == 1 ? "stopped by rounds" : "failed: .*only 0 of .* its script has raised an error");
     }
 }

@@ -126,7 +126,7 @@ public class KeepServer extends DowningProvider {
             overdue.forEach(member -> cluster.down(member.address()));
             overdue.stream()
                     .filter(member -> !logged.contains(member))
-                    .forEach(member -> LOG.warn(
+                    .forEach(member -> LOG.info(
                             "{} missed too many heartbeats and is removed", Addresses.hostPort(member.address())));
             logged = overdue;
         }

@@ -129,11 +129,18 @@ public final class Calibration implements RoundSettings {
         if (chooser != null
                 && number == leader
                 && !collecting
-                && times.round() + 1 >= measuredFrom + ROUNDS
+                && times.round() + 1 >= measuredFrom + (isHurried() ? 2 : ROUNDS)
                 && (!chooser.hasChosen() || now - calledNanos >= WATCH_NANOS)) {
             calledNanos = now;
-            measure(worker, Math.max(measuredFrom, times.round() + 1 - RecentTimes.ROUNDS), times.round() + 1);
+            // The other workers may not have timed the newest round yet. Without a median that would spoil the measurement.
+            long to = times.round() + (isHurried() ? 0 : 1);
+            measure(worker, Math.max(measuredFrom, to - RecentTimes.ROUNDS), to);
         }
+    }
+
+    /** With long steps a search measures single rounds, and its trials begin in the next round. */
+    private boolean isHurried() {
+        return chooser.hasLongSteps() && !chooser.hasChosen();
     }
 
     private void lead(Worker worker, long round) {
@@ -183,7 +190,7 @@ public final class Calibration implements RoundSettings {
         }
         AutomaticChoice next = chooser.next(measured);
         if (!next.equals(latest())) {
-            change(newestRound + NOTICE_ROUNDS, next);
+            change(newestRound + (chooser.hasLongSteps() ? 1 : NOTICE_ROUNDS), next);
             measuredFrom = schedule.lastKey();
             callAll(worker, measuredFrom, 0);
         }

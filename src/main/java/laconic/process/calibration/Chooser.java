@@ -16,11 +16,14 @@ final class Chooser {
 
     static final int RESULT_BYTES = 2 * Measurement.BYTES;
 
-    /** The longest that a trial exchange can take, even if the last one was all transfer time. */
+    /** The longest that a trial exchange can take, even if the last one was all transfer time. Long steps allow more. */
     private static final double TRIAL_SECONDS = 1;
 
     /** Messages may grow by this factor even if an exchange is already that long, as with long steps. */
     private static final double GROWTH_MIN = 2;
+
+    /** The bits per second that any link is taken to carry for a worker. */
+    private static final double SLOWEST_LINK = 256e3;
 
     private static final int TRIALS_MAX = 16;
 
@@ -79,6 +82,11 @@ final class Chooser {
         return phase == Phase.CHOSEN;
     }
 
+    /** A round lasts at least the slowest step. If that is long, so is each trial, and a search must do with few of them. */
+    boolean hasLongSteps() {
+        return AutomaticChoice.EXCHANGE_SHARE * step > TRIAL_SECONDS;
+    }
+
     /** What another chooser needs to {@link #resume} the last finished search; empty during a search. */
     byte[] result() {
         return hasChosen()
@@ -126,7 +134,10 @@ final class Chooser {
     }
 
     private AutomaticChoice proposal(Measurement last) {
-        double loadMax = last.choice().load() * Math.max(GROWTH_MIN, TRIAL_SECONDS / last.exchange());
+        double seconds = hasLongSteps() ? AutomaticChoice.EXCHANGE_SHARE * step : TRIAL_SECONDS;
+        double loadMax = Math.max(
+                last.choice().load() * Math.max(GROWTH_MIN, seconds / last.exchange()),
+                hasLongSteps() ? SLOWEST_LINK * seconds / sliceLength : 0);
         RoundCosts costs = RoundCosts.through(smallest, last, Double.isNaN(step) ? ASSUMED_STEP : step);
         return AutomaticChoice.of(costs, sliceLength, loadMax);
     }

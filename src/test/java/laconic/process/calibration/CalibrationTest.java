@@ -324,4 +324,13 @@ class CalibrationTest {
 
         assertThat(linkShare(train(90))).isBetween(0.5, 0.92);
     }
+
+    @Test
+    void longStepsGetTheWholeModelWithinTenRounds() {
+        step = 4;
+
+        assertThat(train(10 * step).fragments()).isEqualTo(1);
+        assertThat(longestExchange).isLessThan(step);
+        assertThat(disagreements).isZero();
+    }
 }
