@@ -4,6 +4,7 @@ import re
 import signal
 from pathlib import Path
 
+import pytest
 import task
 from job import Job, again, cut, heal, kill, reset, sigterm, steps
 
@@ -40,6 +41,7 @@ def test_gossip_survives_a_peer_that_stays_away_one_that_returns_and_a_power_cut
     assert "returns to its start" not in job.first.printed(by_all_commands=True)
 
 
+@pytest.mark.slow
 def test_a_worker_of_accelerate_that_returns_is_refused_at_once(tmp_path):
     with Job(tmp_path, 2, [HERE / "accelerated.py", HERE / "task.py"]) as job:
         job.inject([again(0, 1), steps(20), sigterm(1), again(1)])

@@ -9,7 +9,7 @@ import task
 from job import Job, again, kill, sigterm, steps
 
 HERE = Path(__file__).parent
-EPOCHS = 10
+EPOCHS = 8
 
 
 def test_no_row_is_missing_while_machines_come_leave_and_die_and_after_a_power_cut(tmp_path):

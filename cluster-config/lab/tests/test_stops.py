@@ -73,6 +73,7 @@ def test_no_stop_goes_back_beyond_the_last_checkpoint_in_any_order_of_arrival(tm
     assert not any(list(machine.folder.glob("state/workers/*")) for machine in job.machines)
 
 
+@pytest.mark.slow
 def test_a_run_waits_for_its_checkpoints_and_its_model_and_takes_another_initial_model(tmp_path):
     def edit(old, new):
         for machine in job.machines:

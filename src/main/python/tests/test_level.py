@@ -17,7 +17,7 @@ class Worker:
 
     def __init__(self, fragments=10):
         flags = dict.fromkeys(["sampled", "missed", "left", "departing", "ended"], False)
-        self.connection = SimpleNamespace(round=0, joined=True, sharing=SimpleNamespace(worker=0, workers=2), **flags)
+        self.connection = SimpleNamespace(round=0, joined=True, sharing=SimpleNamespace(worker=0, workers=2, dealt_to=0), **flags)
         self.position, self.fragments = Position(), fragments
         self.level = Level(self.connection, self.position)
         self.other_step, self.other_posts = 0, [None, None]

@@ -10,7 +10,8 @@ package laconic.method;
  * @param members the workers over which the server averages, ascending
  * @param rateOfSum for workers that train at their own pace: the factor on their sum, in place of the step size on their mean; else NaN
  */
-public record Responders(int[] workers, double[] weights, double[] inverseProbabilities, int[] members, double rateOfSum) {
+public record Responders(
+        int[] workers, double[] weights, double[] inverseProbabilities, int[] members, double rateOfSum) {
 
     public Responders(int[] workers, double[] weights, double[] inverseProbabilities, int[] members) {
         this(workers, weights, inverseProbabilities, members, Double.NaN);

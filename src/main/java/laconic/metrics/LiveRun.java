@@ -152,7 +152,9 @@ public final class LiveRun implements Consumer<Report> {
             active = false;
             end = Report.Finished.isTrainedToEnd(finished.reason())
                     ? "finished"
-                    : Report.Finished.isEarly(finished.reason()) ? finished.reason() : finished.outcome().name().toLowerCase(Locale.ROOT) + ": " + finished.reason();
+                    : Report.Finished.isEarly(finished.reason())
+                            ? finished.reason()
+                            : finished.outcome().name().toLowerCase(Locale.ROOT) + ": " + finished.reason();
             event(newestRound, "ends", -1, end);
         }
     }

@@ -141,7 +141,10 @@ public enum Metric {
             "",
             "Share of the time in which a training loop's messages are under way; absent in gossip",
             "node = 0 … metrics.nodes-max − 1"),
-    SCRIPT_STEP("script.step", "", "Optimizer steps of the training loop that is furthest behind; with pace=\"own\", of the run"),
+    SCRIPT_STEP(
+            "script.step",
+            "",
+            "Optimizer steps of the training loop that is furthest behind; with pace=\"own\", of the run"),
     SCRIPT_EPOCH("script.epoch", "", "Epochs that this loop has done"),
     SCRIPT_LOSS("script.loss", "", "Mean training loss that the loops have logged last"),
     SCRIPT_LEFT("script.left", "seconds", "Time until the loops end; absent if the script does not say its length"),

@@ -310,7 +310,9 @@ public sealed interface Report {
         public String ending() {
             return switch (outcome) {
                 case STOPPED ->
-                    isTrainedToEnd(reason) ? "finished" : (isEarly(reason) ? "" : isDeserted() ? "stopped because " : "stopped by ") + reason;
+                    isTrainedToEnd(reason)
+                            ? "finished"
+                            : (isEarly(reason) ? "" : isDeserted() ? "stopped because " : "stopped by ") + reason;
                 case DIVERGED -> "diverged: " + reason;
                 case FAILED -> "failed: " + reason;
             };

@@ -1,6 +1,5 @@
 package laconic.process;
 
-import laconic.process.deal.DealChannel;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,6 +14,7 @@ import laconic.process.channel.ProcessGoneException;
 import laconic.process.channel.ProcessSource;
 import laconic.process.channel.SideChannel;
 import laconic.process.channel.Watchdog;
+import laconic.process.deal.DealChannel;
 import laconic.process.vector.Parameters;
 import laconic.process.vector.Precision;
 import laconic.process.vector.SharedMemory;

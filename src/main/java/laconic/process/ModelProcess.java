@@ -1,6 +1,5 @@
 package laconic.process;
 
-import laconic.process.deal.DealChannel;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -28,6 +27,7 @@ import laconic.process.channel.ProcessSource;
 import laconic.process.channel.ScriptErrors;
 import laconic.process.channel.ScriptExit;
 import laconic.process.channel.Watchdog;
+import laconic.process.deal.DealChannel;
 import laconic.process.vector.Parameters;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

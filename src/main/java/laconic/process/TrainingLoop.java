@@ -1,13 +1,11 @@
 package laconic.process;
 
-import laconic.process.calibration.AutomaticChoice;
-import laconic.process.deal.DealChannel;
-import java.util.Arrays;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -21,10 +19,12 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import laconic.node.Report;
+import laconic.process.calibration.AutomaticChoice;
 import laconic.process.calibration.RoundSettings;
 import laconic.process.channel.JsonChannel;
 import laconic.process.channel.OutputTail;
 import laconic.process.channel.ScriptExit;
+import laconic.process.deal.DealChannel;
 import laconic.process.vector.Parameters;
 import laconic.process.vector.Precision;
 import laconic.process.vector.StoredVector;

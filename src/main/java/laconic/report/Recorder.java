@@ -444,9 +444,12 @@ public final class Recorder implements Consumer<Report> {
                     .filter(each -> !absences.hasNeverCome(each.node()))
                     .toList();
         }
-        boolean isDealt = experiment.hasLoop() && RunDirectory.progress(directory).isDealt();
-        boolean skips =
-                experiment.hasLoop() && last != null && !isDealt && (!absences.isEmpty() || experiment.workersMin() < trial.n());
+        boolean isDealt =
+                experiment.hasLoop() && RunDirectory.progress(directory).isDealt();
+        boolean skips = experiment.hasLoop()
+                && last != null
+                && !isDealt
+                && (!absences.isEmpty() || experiment.workersMin() < trial.n());
         setbacks = Setbacks.of(
                 warnings,
                 skips ? absences.missedRounds(Math.max(last.round(), modelRound()), absent) : Map.of(),

@@ -1,6 +1,5 @@
 package laconic.report;
 
-import java.util.stream.IntStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 import laconic.node.LoopProgress;
 import laconic.node.Report;
 import laconic.node.Validation;

@@ -92,16 +92,16 @@ public record Setbacks(List<String> suffered, OptionalDouble rowsTrained) {
      */
     static OptionalDouble rowsTrained(LoopProgress progress, int workers) {
         DoubleSummaryStatistics steps = progress.byWorker().values().stream()
-                .mapToDouble(lines -> lines.stream()
-                        .mapToDouble(LoopProgress.Line::steps)
-                        .sum())
+                .mapToDouble(lines ->
+                        lines.stream().mapToDouble(LoopProgress.Line::steps).sum())
                 .summaryStatistics();
         double reached = progress.lines().stream()
                 .mapToDouble(line -> line.get(Field.STEP))
                 .filter(Double::isFinite)
                 .reduce(steps.getMax(), Math::max);
         double unrecorded = progress.byWorker().values().stream()
-                .mapToDouble(lines -> lines.get(0).get(Field.STEP) - lines.get(0).steps())
+                .mapToDouble(
+                        lines -> lines.get(0).get(Field.STEP) - lines.get(0).steps())
                 .filter(Double::isFinite)
                 .min()
                 .orElse(0);

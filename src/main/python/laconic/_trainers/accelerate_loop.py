@@ -186,7 +186,7 @@ class AccelerateLoop(AccelerateMeetings):
         self.leave()
         end()
 
-    def _leave(self, leave: Method) -> None:
+    def _leave(self, leave: Method, *early: str) -> None:
         """The run ends with the model that the script has, and may have saved. With a delay the last rounds would still move it."""
         loop = self.loop
         loop.peers.offer_under("script ended", lambda: {"ended": True})
@@ -196,7 +196,7 @@ class AccelerateLoop(AccelerateMeetings):
         elif not loop.ended and (loop.rounds.delay or loop.rounds.is_changed()):
             weights = weights_of(loop.model)
             loop.end_with(lambda: weights)
-        leave()
+        leave(*early)
 
 
 def _check(accelerator: Any) -> None:

@@ -212,6 +212,12 @@ final class Dashboards {
                         "{{state}}",
                         "avg by (state) (laconic_node_time_share >= 0)")
                 .series(
+                        "What each machine adds",
+                        "Each worker's share of the steps, if the workers train at their own pace.",
+                        "percentunit",
+                        "worker {{node}}",
+                        "max by (node) (laconic_node_step_share)")
+                .series(
                         "Who waits",
                         "Share of time that each worker trains.",
                         "percentunit",

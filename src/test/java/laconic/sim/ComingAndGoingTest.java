@@ -1,8 +1,5 @@
 package laconic.sim;
 
-import laconic.node.DeclinedException;
-import laconic.node.WatchedGradients;
-import laconic.node.Gradients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -18,7 +15,9 @@ import laconic.coding.DecodeException;
 import laconic.coding.SavedState;
 import laconic.experiment.Experiment;
 import laconic.node.Column;
+import laconic.node.DeclinedException;
 import laconic.node.ForwardingOutbox;
+import laconic.node.Gradients;
 import laconic.node.LateGradients;
 import laconic.node.Message;
 import laconic.node.Node;
@@ -29,6 +28,7 @@ import laconic.node.Report;
 import laconic.node.Row;
 import laconic.node.SliceMessage;
 import laconic.node.Timer;
+import laconic.node.WatchedGradients;
 import laconic.node.slice.SlicedNode;
 import laconic.replica.CatchUp;
 import laconic.trial.Trial;

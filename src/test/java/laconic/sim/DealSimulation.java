@@ -106,7 +106,12 @@ final class DealSimulation {
             after(DETECTION, () -> dealer.onLost(script.worker));
         }
         if (!isCut) {
-            after(away, () -> replace(script.worker, scripts.get(0).epoch, scripts.get(0).hand.settled()));
+            after(
+                    away,
+                    () -> replace(
+                            script.worker,
+                            scripts.get(0).epoch,
+                            scripts.get(0).hand.settled()));
         }
     }
 
@@ -212,7 +217,8 @@ final class DealSimulation {
                 long number = hand.draw(first, knowsLength ? first + length : Hand.NO_LIMIT);
                 if (number == Hand.WAIT) {
                     waitsSince = waitsSince < 0 ? now : waitsSince;
-                    longestWait = Math.max(longestWait, now < cutUntil + 5 * SECONDS && cutUntil > 0 ? 0 : now - waitsSince);
+                    longestWait =
+                            Math.max(longestWait, now < cutUntil + 5 * SECONDS && cutUntil > 0 ? 0 : now - waitsSince);
                     after(25 * MILLIS, this::train);
                     return;
                 }
@@ -264,7 +270,8 @@ final class DealSimulation {
     private void checkSettled(long settled) {
         long last = settled - 1;
         boolean exists = last >= 0 && last >> Integer.SIZE < EPOCHS && (int) last >= 0 && (int) last < length;
-        boolean isLeft = trouble == Trouble.RESTARTS && scripts.stream().anyMatch(each -> each.hasDrawnAll(last >> Integer.SIZE));
+        boolean isLeft = trouble == Trouble.RESTARTS
+                && scripts.stream().anyMatch(each -> each.hasDrawnAll(last >> Integer.SIZE));
         if (exists && !isLeft && !inModel.contains(last) && dealer.missed() + missedByEarlierDealers == 0) {
             violations.add("number " + (int) last + " is settled, and not in the model");
         }
@@ -278,23 +285,29 @@ final class DealSimulation {
             now = event.nanos;
             event.action.run();
             if (scripts.stream().allMatch(each -> each.epoch == EPOCHS || each.isLeaving || each.isDead)) {
-                end = Math.min(end, Math.max(now + TURN + 70 * SECONDS * (trouble == Trouble.PAUSES ? 1 : 0), lastStep + 2 * TURN));
+                end = Math.min(
+                        end,
+                        Math.max(now + TURN + 70 * SECONDS * (trouble == Trouble.PAUSES ? 1 : 0), lastStep + 2 * TURN));
             }
         }
         check(scripts.get(0).epoch == EPOCHS, "the training has not ended");
-        long untrained = numbers(length).filter(each -> !trained.containsKey(each)).count();
+        long untrained =
+                numbers(length).filter(each -> !trained.containsKey(each)).count();
         long repeats = trained.values().stream().mapToLong(times -> times - 1).sum();
         if (trouble.compareTo(Trouble.DEPARTURES) <= 0) {
             check(repeats == 0 && dealer.repeated() == 0, repeats + " numbers were trained twice without a crash");
             check(untrained == 0 || trouble == Trouble.DEPARTURES && fetchesAhead, untrained + " numbers are missing");
         }
-        // A loader's batches are lost with it, if they come back after their epoch. A restarted hub cannot know of them.
+        // A loader's batches are lost with it, if they come back after their epoch. A restarted hub cannot know of
+        // them.
         long unsaid = untrained - dealer.missed() - missedByEarlierDealers;
         check(unsaid <= (fetchesAhead ? 2 * PREFETCH : 0), unsaid + " numbers are lost, and nobody says so");
         check(dealer.repeated() <= repeats, "too many repeats were counted");
         check(longestWait <= 4 * SECONDS, "a script has waited for " + longestWait / MILLIS + " ms");
         double ideal = EPOCHS * length / speeds * SECONDS;
-        check(trouble != Trouble.NONE || lastStep <= 1.15 * ideal, "the run took " + lastStep / ideal + " times the ideal");
+        check(
+                trouble != Trouble.NONE || lastStep <= 1.15 * ideal,
+                "the run took " + lastStep / ideal + " times the ideal");
         return violations.isEmpty() ? null : trouble + ": " + violations.get(0);
     }
 

@@ -49,4 +49,13 @@ class DealerTest {
         assertThat(2 * AutomaticChoice.rateOfSum(2)).isCloseTo(1.1667, within(1e-4));
         assertThat(8 * AutomaticChoice.rateOfSum(8)).isEqualTo(1.5);
     }
+
+    @Test
+    void aNoteThatComesTwiceIsIgnored() {
+        Dealer dealer = new Dealer();
+        Hand.Note note = new Hand(1, 0).note(0);
+
+        assertThat(dealer.answer(0, note, 0).held()).containsExactly(0L, 1L);
+        assertThat(dealer.answer(0, note, 1)).isNull();
+    }
 }

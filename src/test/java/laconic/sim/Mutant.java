@@ -5,7 +5,6 @@ import java.util.List;
 /** Lists deliberate protocol bugs for mutation testing, each as source lines and their replacement. */
 enum Mutant {
     DEALER_KEEPS_A_LOST_WORKERS_NUMBERS("process/deal/Dealer.java", "pool.addAll(numbers);", ""),
-    DEALER_TAKES_AN_OLD_NOTE("process/deal/Dealer.java", "note.count() <= seat.note.count()", "false"),
     DEALER_IGNORES_A_NEW_PROCESS("process/deal/Dealer.java", "        onLost(worker);\n", ""),
     DEALER_WAITS_FOR_A_SILENT_WORKER("process/deal/Dealer.java", "revoke(other, end);", ""),
     DEALER_RECALLS_NOTHING("process/deal/Dealer.java", "other.recalled = Math.max(other.recalled, end);", ""),

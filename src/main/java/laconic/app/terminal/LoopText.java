@@ -1,10 +1,10 @@
 package laconic.app.terminal;
 
-import java.util.stream.Collectors;
-import java.util.Map;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
 import laconic.node.LoopProgress;
 import laconic.node.LoopProgress.Field;
 

@@ -56,8 +56,8 @@ record SliceBarrier(Barrier barrier, SliceServer server) implements RoundPolicy 
         }
         // A worker that skips a round does not count, but has not failed. All may skip, because a slice's move ends
         // their steps.
-        boolean skipped = (verdict == Verdict.HOPELESS || allAnswered && barrier.hasQuorumOfAnswers(round))
-                && !hasFailed;
+        boolean skipped =
+                (verdict == Verdict.HOPELESS || allAnswered && barrier.hasQuorumOfAnswers(round)) && !hasFailed;
         return skipped || overtaken && (late || allAnswered) ? Verdict.CLOSE : verdict;
     }
 

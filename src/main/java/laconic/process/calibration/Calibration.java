@@ -132,7 +132,8 @@ public final class Calibration implements RoundSettings {
                 && times.round() + 1 >= measuredFrom + (isHurried() ? 2 : ROUNDS)
                 && (!chooser.hasChosen() || now - calledNanos >= WATCH_NANOS)) {
             calledNanos = now;
-            // The other workers may not have timed the newest round yet. Without a median that would spoil the measurement.
+            // The other workers may not have timed the newest round yet. Without a median that would spoil the
+            // measurement.
             long to = times.round() + (isHurried() ? 0 : 1);
             measure(worker, Math.max(measuredFrom, to - RecentTimes.ROUNDS), to);
         }
@@ -199,7 +200,8 @@ public final class Calibration implements RoundSettings {
             String explained = worker.hasOwnPace()
                     ? news.choice().explainedForOwnPace(news.step(), news.exchange())
                     : news.choice().explained(workersMin, news.step(), news.exchange());
-            worker.announce(Report.Script.CHOSEN + explained + "\n" + news.choice().keys(workersMin));
+            worker.announce(
+                    Report.Script.CHOSEN + explained + "\n" + news.choice().keys(workersMin));
         }
     }
 

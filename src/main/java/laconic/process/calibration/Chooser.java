@@ -22,8 +22,8 @@ final class Chooser {
     /** Messages may grow by this factor even if an exchange is already that long, as with long steps. */
     private static final double GROWTH_MIN = 2;
 
-    /** The bits per second that any link is taken to carry for a worker. */
-    private static final double SLOWEST_LINK = 256e3;
+    /** With long steps, the bits per second that any link is taken to carry for a worker. On a slower link one trial is late. */
+    private static final double SLOWEST_LINK = 1e6;
 
     private static final int TRIALS_MAX = 16;
 

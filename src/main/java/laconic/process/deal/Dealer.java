@@ -1,14 +1,14 @@
 package laconic.process.deal;
 
-import java.util.HashSet;
-import java.util.Set;
-import java.util.Collections;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.DoubleSummaryStatistics;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -173,8 +173,11 @@ public final class Dealer {
     }
 
     private void deal(Seat asker, List<Seat> players) {
-        double fastest =
-                players.stream().mapToDouble(each -> each.note.speed()).filter(speed -> speed > 0).max().orElse(1);
+        double fastest = players.stream()
+                .mapToDouble(each -> each.note.speed())
+                .filter(speed -> speed > 0)
+                .max()
+                .orElse(1);
         for (long number : List.copyOf(pool)) {
             if (give(number, players, fastest)) {
                 pool.remove(number);
@@ -196,8 +199,7 @@ public final class Dealer {
                 .filter(each -> each.held.size() < Seat.HAND_MAX || each.starves() && number < each.end())
                 .min(Comparator.comparingDouble(each -> each.starves() && number < each.end()
                         ? 0
-                        : (each.before(number) + 0.5)
-                                / (each.note.speed() > 0 ? each.note.speed() : fastest)))
+                        : (each.before(number) + 0.5) / (each.note.speed() > 0 ? each.note.speed() : fastest)))
                 .orElse(null);
         if (first != null) {
             first.held.add(number);

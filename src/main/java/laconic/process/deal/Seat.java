@@ -41,7 +41,8 @@ final class Seat {
 
     void hear(Hand.Note next, long nanos) {
         // The gap at most doubles, so one outage does not make the dealer slow to notice the next.
-        gapNanos = Math.max(GAP_DECAY * gapNanos, Math.min(nanos - heardNanos, 2 * Math.max(gapNanos, SILENT_NANOS / GAPS)));
+        gapNanos = Math.max(
+                GAP_DECAY * gapNanos, Math.min(nanos - heardNanos, 2 * Math.max(gapNanos, SILENT_NANOS / GAPS)));
         sinceNanos = note.waits() && next.waits() || note.hasLeft() ? sinceNanos : nanos;
         recalled = next.waits() ? 0 : recalled;
         note = next;

@@ -1,13 +1,11 @@
 package laconic.process.loop;
 
-import laconic.process.deal.Hand;
-import laconic.process.deal.DealChannel;
-import java.util.Objects;
-import java.util.Map;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import laconic.coding.Chunks;
@@ -26,6 +24,8 @@ import laconic.process.RemoteCalls;
 import laconic.process.TrainingLoop;
 import laconic.process.channel.JsonChannel;
 import laconic.process.channel.ScriptExit;
+import laconic.process.deal.DealChannel;
+import laconic.process.deal.Hand;
 import laconic.process.vector.Parameters;
 
 /** Wraps a worker or peer node that has a training loop, to carry the loop's {@link RemoteCalls} and reports and end its script. */

@@ -1,7 +1,7 @@
 package laconic.process.loop;
 
-import java.util.Comparator;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -38,9 +38,9 @@ final class Noticeboard {
         early.compute(note.worker(), (worker, before) -> note.early());
         Map<Integer, Hand.Board> hands = new TreeMap<>();
         note.hands()
-                .forEach((lane, hand) -> hands.compute(lane, (same, none) -> dealers.computeIfAbsent(
-                                lane, absent -> new Dealer())
-                        .answer(note.worker(), hand, nanos)));
+                .forEach((lane, hand) ->
+                        hands.compute(lane, (same, none) -> dealers.computeIfAbsent(lane, absent -> new Dealer())
+                                .answer(note.worker(), hand, nanos)));
         double effective = dealers.values().stream() // A script may have left a lane long ago.
                 .max(Comparator.comparingLong(Dealer::steppedNanos))
                 .map(Dealer::effectiveWorkers)

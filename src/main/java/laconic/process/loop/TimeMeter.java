@@ -189,7 +189,9 @@ final class TimeMeter {
         workers.forEach(each ->
                 each.reported = each.unreported.isEmpty() ? each.reported.plus(each.unreported) : each.unreported);
         List<LoopProgress.Line> lines = lines(each -> each.reported);
-        double rates = lines.stream().mapToDouble(line -> line.steps() / line.get(WINDOW_S)).sum();
+        double rates = lines.stream()
+                .mapToDouble(line -> line.steps() / line.get(WINDOW_S))
+                .sum();
         for (LoopProgress.Line line : lines) {
             Worker worker = workers.get(line.worker());
             double seconds = line.get(WINDOW_S);

@@ -45,7 +45,9 @@ public record Warning(String text, List<Report.Absent> nodes) {
                 .collect(Collectors.joining(", "));
         String more = nodes.size() > NAMED_MAX ? " and " + (nodes.size() - NAMED_MAX) + " more" : "";
         String who = nodes.size() + " of " + trial.n() + " " + kind + "s were missing at the end: " + named + more;
-        return new Warning(who + ". " + (isDealt ? "The others have trained in their place." : meaning(trial, nodes.size())), nodes);
+        return new Warning(
+                who + ". " + (isDealt ? "The others have trained in their place." : meaning(trial, nodes.size())),
+                nodes);
     }
 
     /**

@@ -91,7 +91,9 @@ final class LoopReport {
                 .append("</section>\n");
         int training = first + sharePlots().size();
         return html
-                + (trainingPlots().isEmpty() ? "" : "<section><h2>Training</h2>\n" + Page.plot(training) + "</section>\n");
+                + (trainingPlots().isEmpty()
+                        ? ""
+                        : "<section><h2>Training</h2>\n" + Page.plot(training) + "</section>\n");
     }
 
     private String row(LoopProgress.Line line) {

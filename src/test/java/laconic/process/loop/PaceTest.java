@@ -1,11 +1,11 @@
 package laconic.process.loop;
 
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Tests whom the hub names as the slowest worker, and when it says who sets the pace. A round takes one second. */
@@ -21,7 +21,10 @@ class PaceTest {
     /** @param step negative for none */
     private String post(int worker, long round, long step, double held) {
         String post = "{\"worker\":" + worker + ",\"host\":\"gpu-" + worker + "\",\"round\":" + round + ",\"held\":"
-                + held + (step < 0 ? "}" : ",\"step\":" + step + ",\"taken\":2,\"trained\":" + (worker == 1 ? trained : 0.1) + "}");
+                + held
+                + (step < 0
+                        ? "}"
+                        : ",\"step\":" + step + ",\"taken\":2,\"trained\":" + (worker == 1 ? trained : 0.1) + "}");
         byte[] reply = board.answer(post.getBytes(StandardCharsets.UTF_8), round * 1_000_000_000);
         return reply == null ? null : new String(reply, StandardCharsets.UTF_8).replace(",", ", ");
     }
@@ -53,7 +56,10 @@ class PaceTest {
         }
 
         assertThat(announced)
-                .singleElement().asString().startsWith("The pace is set by worker 1 on gpu-1: the others wait for it for 60 % of their time").contains("pace=\"own\"");
+                .singleElement()
+                .asString()
+                .startsWith("The pace is set by worker 1 on gpu-1: the others wait for it for 60 % of their time")
+                .contains("pace=\"own\"");
         assertThat(pace.takeHeld(0)).isEqualTo(20);
         assertThat(pace.takeHeld(0)).isZero();
     }
@@ -107,7 +113,8 @@ class PaceTest {
 
         assertThat(answer.slowest()).containsExactly(7, 20, 2);
         assertThat(board.early()).containsExactly(Map.entry(0, "break"));
-        assertThat(Board.of("[7, 20, 2]".getBytes(StandardCharsets.UTF_8)).slowest()).containsExactly(7, 20, 2);
+        assertThat(Board.of("[7, 20, 2]".getBytes(StandardCharsets.UTF_8)).slowest())
+                .containsExactly(7, 20, 2);
         assertThat(Board.of(null).hands()).isEmpty();
     }
 }

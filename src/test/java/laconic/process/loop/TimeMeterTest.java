@@ -158,7 +158,7 @@ class TimeMeterTest {
         assertThat(earlier).as("an int, three floats, nine doubles and a long").hasSize(96);
         open.remove(0).complete(earlier);
 
-        assertThat(lines().get(0).text()).endsWith(",2,,0.03\n");
+        assertThat(lines().get(0).text()).endsWith(",2,,0.03,\n");
     }
 
     @Test
@@ -183,7 +183,7 @@ class TimeMeterTest {
 
         assertThat(lines())
                 .extracting(LoopProgress.Line::text)
-                .containsExactly("0,0,10,,,,2,,100,0.75,0.75,0.25,0,,4,0,0\n");
+                .containsExactly("0,0,10,,,,2,,100,0.75,0.75,0.25,0,,4,0,0,\n");
     }
 
     @Test
