@@ -177,10 +177,10 @@ class OwnPace:
             return self._position.step
         return max(self._position.step, self._end_of(dealt, rate) if index is None else self._step_of(dealt, index, rate))
 
-    def close(self, dealt: Pass) -> int:
-        """The script has left a pass. Returns the position at which the next pass begins."""
+    def close(self, dealt: Pass) -> None:
+        """The script has left a pass."""
         if self._open.get(dealt.lane) is not dealt:
-            return self._began
+            return
         if dealt is self._leading:
             rate = self._rate(dealt)
             if not dealt.deal.is_over:
@@ -189,15 +189,14 @@ class OwnPace:
                 self._began = self._end_of(dealt, rate)
             else:
                 self._unrated[dealt.kind, dealt.deal.end or 0] += 1
+            if dealt.rate is None or dealt.lane == STEPS:  # A trainer still has to pass its evaluations.
+                self._position.step = max(self._position.step, self._began)
             if not self._awaits_steps(dealt):
                 self._leading = None
                 if rate and self.lanes.is_training_thread:
                     self._schedules.move_to(self._began, self._own_steps)
         del self._open[dealt.lane]
         self.lanes.close(dealt.lane)
-        if dealt.rate is None or dealt.lane == STEPS:  # A trainer still has to pass its evaluations.
-            self._position.step = max(self._position.step, self._began if dealt.lane <= min(self._open, default=FIRST_LOADER) else 0)
-        return self._began
 
     def saved(self) -> dict[str, Any]:
         counts = {"began": self._began, "own_steps": self._own_steps, "gaps": self._gaps, "unrated": self._unrated}
