@@ -19,6 +19,7 @@ import laconic.process.vector.StoredVector;
  * @param start x⁰; null except for the first process of a JVM
  * @param loop whether the script has its own training loop. Its replies then depend on its state, and it evaluates the model itself
  * @param ends whether that loop ends by itself, as after some epochs
+ * @param countsBatches whether that loop's rounds count batches, not optimizer steps. It gets automatic settings only if it asks for them
  * @param memory the process's memory use in bytes; 0 if not reported
  * @param hasFloat64 whether a training loop has a float64 parameter
  * @param precision in which the process exchanges its parameters
@@ -34,6 +35,7 @@ public record ModelDescription(
         StoredVector start,
         boolean loop,
         boolean ends,
+        boolean countsBatches,
         long memory,
         boolean hasFloat64,
         Precision precision,
@@ -99,6 +101,7 @@ public record ModelDescription(
                 start,
                 begun.path("loop").asBoolean(),
                 begun.path("ends").asBoolean(),
+                begun.path("batches").asBoolean(),
                 begun.path("memory").asLong(),
                 begun.path("float64").asBoolean(),
                 precision,

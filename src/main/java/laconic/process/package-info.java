@@ -25,7 +25,7 @@
  * may serve the same workers, and a lost process's request is retried on its replacement.
  *
  * <p>A process with a <b>training loop</b> ({@code loop} is true) belongs to one worker; begin with {@link laconic.process.TrainingLoop}.
- * {@code ends} is whether its script ends the run. {@code steps} also carries whether the loop is {@code returning}, whether workers are
+ * {@code ends} is whether its script ends the run, and {@code batches} whether its rounds count batches. {@code steps} also carries whether the loop is {@code returning}, whether workers are
  * {@code sampled}, and the run's {@code first} round. After its last step the loop replies {@code {left: 1}}. Its errors have an exit
  * {@code code}, and it then stays alive to write the model. A line with the field {@code bytes} is followed by that many bytes: for
  * {@code look}, {@code export} and {@code end}, the mean of the workers' buffers. A loop has six more requests, and more progress lines:

@@ -109,7 +109,7 @@ public record Trial(
     /**
      * Starts the script once, and lets its first answer choose between two experiments with the same problem.
      *
-     * @param ifServed takes the place of {@code experiment} if the script has no training loop; null for none
+     * @param ifServed takes the place of {@code experiment} if the script has no training loop, or one that counts batches; null for none
      */
     public static Trial ofEither(Experiment experiment, Experiment ifServed, Scripts scripts) {
         return TrialAssembler.of(experiment, ifServed, null, scripts);

@@ -86,7 +86,8 @@ final class TrialAssembler {
         try {
             if (ifServed != null
                     && made.script() != null
-                    && !made.script().description().loop()) {
+                    && (!made.script().description().loop()
+                            || made.script().description().countsBatches())) {
                 experiment = ProcessProblem.evaluating(ifServed, scripts);
                 made = new Problems.Made(
                         made.problem(),

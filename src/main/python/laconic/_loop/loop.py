@@ -218,6 +218,7 @@ class Loop:
             "software": f"torch {torch.__version__}",
             "memory": memory(),
             "loop": True,
+            "batches": self.interface == "laconic.steps",
             "range": self._ranges.length,
             "spans": True,
             "float64": self.trained.has_float64,

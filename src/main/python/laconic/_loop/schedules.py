@@ -84,6 +84,8 @@ class Schedules:
 
     def restore(self, saved: dict[str, dict[str, int]]) -> None:
         self._records, self._seen, self._snapshots = {name: Record(**each) for name, each in saved.items()}, {}, {}
+        for record in self._records.values():  # A state is saved between a step and the next batch, where that step is counted.
+            record.advances, record.advanced_at = record.advances + bool(record.advances), record.advanced_at + 1
 
 
 def _count(scheduler: Any) -> int:

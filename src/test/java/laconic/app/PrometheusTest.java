@@ -77,7 +77,7 @@ class PrometheusTest {
             import laconic, torch
             model = torch.nn.Linear(20, 1)
             optimizer = torch.optim.SGD(model.parameters(), 0.01)
-            with laconic.sync(model, optimizer) as run:
+            with laconic.sync(model, optimizer, pace="own") as run:
                 for epoch in run.epochs(10**5):
                     for x in run.shard(torch.utils.data.DataLoader(torch.ones(800, 20), 4)):
                         loss = (model(x + torch.randn(20)) ** 2).mean()
@@ -143,7 +143,7 @@ class PrometheusTest {
     /** A cluster takes a script's experiment with the model's layers. */
     private static String ofLoop(Path script) {
         String keys =
-                "workers = 2, local.steps = 4, method.type = sgd, stop.seconds = 25, problem { type = process, script = loop.py }";
+                "workers = 2, local { steps = 4, delay = auto }, method.type = sgd, stop.seconds = 25, problem { type = process, script = loop.py }";
         try (Trial trial = Trial.of(Experiment.parse(keys, "the loop", script.getParent(), List.of()))) {
             return trial.experiment().text().replace(script.toString(), "loop.py");
         }
