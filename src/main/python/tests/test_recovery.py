@@ -192,3 +192,19 @@ def test_a_parameter_group_that_the_script_has_added_is_restored(new_run, finish
     text = ADDED_GROUP.format(condition=condition)
     run = new_run(text).start().train(round).resume().train().finish()
     assert run.x.tolist() == finished(text).x.tolist() and not run.warnings and not run.errors
+
+
+def test_a_restart_does_not_freeze_a_critic_that_the_script_has_unfrozen_before_it_takes_a_batch(new_run):
+    text = """
+        model = toy.network()
+        optimizer = torch.optim.SGD(model.parameters(), 0.1)
+        with laconic.sync(model, optimizer) as run:
+            batches = iter(run.shard(DataLoader(range(64), 2)))
+            for step in run.steps(8):
+                model.requires_grad_(True)
+                toy.loss(model, next(batches)).backward()
+                model.requires_grad_(False)
+                toy.step(optimizer)
+    """
+    run = new_run(text).start().train(2).resume().train().finish()
+    assert run.codes == {0: 0, 1: 0} and not run.errors and "Traceback" not in run.output(0)

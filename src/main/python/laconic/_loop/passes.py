@@ -35,6 +35,7 @@ class Passes:
         self._thread = threading.current_thread()
         self._newest: Shard | None = None
         self._described = False
+        self._is_finalizing = sys.is_finalizing  # Python may close an unfinished pass when this module's names are gone.
         self.open = 0  # passes that the training thread has begun, and not ended
         self.is_read_by_next = False
         """Whether the script takes batches by `next(…)`. That may be between a forward and a backward pass, where no weight may change."""
@@ -64,19 +65,17 @@ class Passes:
         index = position.passes
         position.passes += 1
         address = loop.sharing.seed, position.epoch, index
+        # A prefetching thread must not exchange the model while the training thread computes with it.
+        trains = threading.current_thread() is self._thread
+        if trains and loop.interface == "laconic.sync" and not source.is_in_for_loop(sys._getframe()):
+            self._note_next()
         done, rng_states = self._resumed(index)
         if done is None or loop.ended:
             self.seed_common(*address, "after")
             return
-        # A prefetching thread must not exchange the model while the training thread computes with it.
-        trains = threading.current_thread() is self._thread
         position.batches[index] = done
         self.open += trains
         self.was_shortened |= done > 0
-        if trains and loop.interface == "laconic.sync" and not source.is_in_for_loop(sys._getframe()):
-            self.is_read_by_next = True
-            if loop.pace:
-                loop.pace.lanes.may_exchange = False
         dealt: Pass | None = None
         try:
             shard = self.shard(loader)
@@ -138,8 +137,14 @@ class Passes:
                 loop.pace.close(dealt)
             self.open -= trains
             position.batches.pop(index, None)
-            if trains and not self.open and not sys.is_finalizing():
+            if trains and not self.open and not self._is_finalizing():
                 self.seed_common(*address, "after")
+
+    def _note_next(self) -> None:
+        """The script may be in the middle of an iteration whenever it takes a batch."""
+        self.is_read_by_next, self._loop.recovery.may_freeze = True, False
+        if self._loop.pace:
+            self._loop.pace.lanes.may_exchange = False
 
     def _remaining(
         self, shard: Shard, sources: list[str], address: Address, done: int, exactly: bool = False

@@ -66,6 +66,7 @@ class Recovery:
         self._read: tuple[int, SavedState | None] | None = None  # the round for which `prepare` has read the own state, and that state
         self._prepared: tuple[Mapping[str, Any], str] | None = None  # the moments that `prepare` has chosen, and whose they are
         self.skipped = 0  # the steps that this process has left out to catch up
+        self.may_freeze = True  # false if the script may have unfrozen a layer for the iteration in which it gets its state
         self.needs_restart = False  # whether the script can catch up only as a new process, as with a trainer
         self.why_no_return: str | None = None  # for a script that cannot continue at a later step
         self.pace: OwnPace | None = None
@@ -362,7 +363,7 @@ class Recovery:
         if search:
             objects.search_again()
         for p, requires_grad in zip(objects.tensors, self._restored.get("requires_grad", ())):
-            p.requires_grad_(requires_grad)
+            p.requires_grad_(requires_grad or p.requires_grad and not self.may_freeze)
         objects.add_groups(self._restored.get("groups", {}), self._restored["states"])
         failed = checkpoint.load(objects.all, self._restored["states"])
         if self._restored.get("copies"):
