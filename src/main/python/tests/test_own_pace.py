@@ -17,7 +17,7 @@ from laconic._loop.schedules import Schedules
 AUTO = {"delay": -1, "fragments": 2}
 
 EPOCHS = """
-    import itertools, queue, threading
+    import concurrent.futures, itertools, queue, threading
     class Stream(IterableDataset):
         def __iter__(self):
             return iter(range(50))
@@ -32,6 +32,13 @@ EPOCHS = """
         threading.Thread(target=lambda: [waiting.put(each) for each in itertools.chain(batches, [None])]).start()
         while (batch := waiting.get()) is not None:
             yield batch
+    def in_bursts(batches):
+        batches = iter(batches)
+        with concurrent.futures.ThreadPoolExecutor(1) as thread:
+            for size in itertools.cycle([1, 1, 4]):
+                if not (burst := thread.submit(list, itertools.islice(batches, size)).result()):
+                    return
+                yield from burst
     if "WORLD_SIZE" in os.environ:
         torch.distributed.init_process_group("gloo")
     net = toy.network()
@@ -88,12 +95,20 @@ def test_fixed_settings_deal_in_turn_and_repeat_after_a_resume(new_run):
     assert calm.values("final") == run.values("final")
 
 
-@pytest.mark.parametrize(("wrapper", "accumulation"), [("", 3), ("ahead", 1), ("threaded", 1)])
+@pytest.mark.parametrize(("wrapper", "accumulation"), [("", 3), ("ahead", 1), ("threaded", 1), ("in_bursts", 1)])
 def test_a_schedule_ends_with_the_run_under_accumulation_and_prefetching(finished, wrapper, accumulation):
     run = finished(epochs(wrapper=wrapper, accumulation=accumulation, steps=25 // accumulation))
     total = 2 * (25 // accumulation)
     assert run.codes == {0: 0, 1: 0} and rows_of(run) == ONCE
     assert all(step == total and total - 1 <= scheduled <= total for ((step, scheduled, _),) in run.values("end"))
+
+
+@pytest.mark.parametrize("accumulation", [1, 2])
+def test_a_thread_that_fetches_in_bursts_does_not_move_the_position_beyond_its_epoch(finished, accumulation):
+    run = finished(epochs("DataLoader(range(64), 2)", "in_bursts", accumulation, 32 // accumulation))
+    for rows, places in zip(run.values("rows"), run.values("place")):
+        assert all(step <= (batch[0][0] + 1) * 32 // accumulation for batch, (step, _) in zip(rows, places))
+    assert run.codes == {0: 0, 1: 0} and [step for ((step, _, _),) in run.values("end")] == [64 // accumulation] * 2
 
 
 @pytest.mark.parametrize("loader", [LOADERS[0], LOADERS[2]])

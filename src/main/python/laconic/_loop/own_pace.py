@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import math
-from collections import Counter
+import threading
 from collections.abc import Generator, Iterator
 from itertools import count
 from typing import Any, Callable
@@ -13,13 +13,11 @@ from laconic._data.shard import Address, Shard
 from laconic._loop.checkpoint import Position
 from laconic._loop.lanes import PASS, Lanes
 from laconic._loop.schedules import Schedules
+from laconic._loop.step_rates import Kind, Rate, StepRates
 from laconic.errors import UsageError
 
 STEPS, FIRST_LOADER = 0, 1
 """The lanes that can move the position: `run.steps`, and else the outermost `run.shard`."""
-
-Rate = tuple[int, int]
-"""So many batches make so many steps."""
 
 
 class Pass:
@@ -28,7 +26,8 @@ class Pass:
     def __init__(self, lane: int, deal: Deal, rate: Rate | None) -> None:
         """rate: None if only the script's steps can show it."""
         self.lane, self.deal, self.rate = lane, deal, rate
-        self.kind = deal.length  # Passes of one length are taken to be over one loader.
+        self.kind: Kind = deal.length
+        self.is_prefetched = False  # whether another thread than the training's reads the batches
         self.batches = self.steps = 0  # this worker's
 
 
@@ -42,9 +41,10 @@ class OwnPace:
         self._began = 0  # the position at the beginning of that pass
         self._scheduled = 0  # the position for the schedules; it stays below the pass's end, where a schedule may end
         self._own_steps = 0
-        self._gaps: dict[int | None, Counter[int]] = {}  # by kind of pass: how often a step came after so many batches
-        self._since_step: Counter[int | None] = Counter()
-        self._unrated: Counter[tuple[int | None, int]] = Counter()  # the kinds and lengths of passes in which this worker took no step
+        self._rates = StepRates()
+        self._unsure: dict[tuple[Kind, int], tuple[int, int]] = {}
+        """By kind and length, the passes that have ended before their rate was known: how many, and the steps counted for them."""
+        self._lock = threading.Lock()  # A prefetching thread moves the position, too.
         self._has_dealt = False
         self.before = 0  # the position before the batch in hand
 
@@ -95,9 +95,11 @@ class OwnPace:
 
     def _begin(self, dealt: Pass) -> Pass:
         self._open[dealt.lane], self._has_dealt = dealt, True
+        dealt.is_prefetched = not self.lanes.is_training_thread
         if dealt.lane == min(self._open) <= FIRST_LOADER:
-            self._leading, self._scheduled = dealt, self._position.step
-            self._schedules.begin_pass(self._position.step, self._own_steps)
+            with self._lock:
+                self._leading, self._scheduled = dealt, self._position.step
+                self._schedules.begin_pass(self._position.step, self._own_steps)
         return dealt
 
     def receive(self, dealt: Pass) -> None:
@@ -108,10 +110,11 @@ class OwnPace:
         dealt.batches += 1
         self.lanes.receive(dealt.lane, index, dealt.deal.together)
         if dealt is self._leading:
-            self._since_step[dealt.kind] += 1
-            self.before = self._position.step
-            if rate := self._rate(dealt):
-                self._advance(dealt, rate)
+            with self._lock:
+                self._rates.count_batch(dealt.kind)
+                self.before = self._position.step
+                if rate := self._rate(dealt):
+                    self._advance(dealt, rate)
             if self.lanes.is_training_thread:
                 self.before_step()
 
@@ -132,38 +135,48 @@ class OwnPace:
         return self._step_of(dealt, end + (rate[0] - 1 if dealt.rate else 0), rate)
 
     def _rate(self, dealt: Pass) -> Rate | None:
-        """The most frequent one, because a GradScaler skips steps, and a wrapper fetches ahead. None before the first step."""
-        gaps = self._gaps.get(dealt.kind, Counter())
-        after_batches = {gap: times for gap, times in gaps.items() if gap}
-        if dealt.rate or not after_batches:
-            return dealt.rate
-        return max(after_batches, key=lambda gap: (gaps[gap], gap)), round(sum(gaps.values()) / sum(after_batches.values()))
+        return dealt.rate or (self._rates.lowest if dealt.is_prefetched else self._rates.most_frequent)(dealt.kind)
 
     def before_step(self) -> None:
-        if self._leading and self._rate(self._leading):
-            self._schedules.move_to(self._scheduled, self._own_steps)
+        with self._lock:
+            if self._leading and self._rate(self._leading):
+                self._schedules.move_to(self._scheduled, self._own_steps)
 
     def count_step(self) -> None:
         """Moves the position past the step in hand, unless that step is a repeated one."""
         if not self._has_dealt:
             raise UsageError('pace="own" deals run.steps(n) or run.shard(loader), and the script has taken a step outside of both')
-        dealt, position = self._leading, self._position
-        if not dealt:
-            return
+        with self._lock:
+            if self._leading:
+                self._count_step(self._leading)
+
+    def _count_step(self, dealt: Pass) -> None:
+        position, is_open = self._position, self._open.get(dealt.lane) is dealt
         self._own_steps, dealt.steps = self._own_steps + 1, dealt.steps + 1
-        if dealt.lane not in self._open:
+        if is_open or dealt.is_prefetched:
+            self._rates.count_step(dealt.kind)
+            self._count_unsure(dealt)
+        if not is_open:
+            position.step = max(position.step, self._began) if dealt.is_prefetched else position.step
             self._leading = dealt if self._awaits_steps(dealt) else None
-            return
-        self._gaps.setdefault(dealt.kind, Counter())[self._since_step.pop(dealt.kind, 0)] += 1
-        if rate := self._rate(dealt):
-            for kind, length in [each for each in self._unrated if each[0] == dealt.kind]:
-                self._began += self._unrated.pop((kind, length)) * (length // rate[0] * rate[1])
+        elif rate := self._rate(dealt):
             after = self._advance(dealt, rate) + rate[1]
             position.step = max(position.step, min(position.step + 1, after))
+
+    def _count_unsure(self, dealt: Pass) -> None:
+        """Adds the steps that earlier passes of this kind have had by the present rate. Only a prefetched pass's rate can still grow."""
+        rate = self._rate(dealt)
+        for (kind, length), (passes, counted) in list(self._unsure.items()):
+            if rate and kind == dealt.kind:
+                steps = max(counted, passes * (length // rate[0] * rate[1]))
+                self._began += steps - counted
+                self._unsure[kind, length] = (passes, steps) if dealt.is_prefetched else (0, 0)
 
     def _awaits_steps(self, dealt: Pass) -> bool:
         """Whether the script still has batches of a closed pass, as with a wrapper that fetches ahead."""
         batches, steps = self._rate(dealt) or (1, 0)
+        if dealt.is_prefetched and not dealt.rate:  # Its rate may be too low.
+            return True
         return dealt.lane != STEPS and dealt.steps < (dealt.batches + (batches - 1 if dealt.rate else 0)) // batches * steps
 
     def upcoming(self) -> int:
@@ -181,31 +194,37 @@ class OwnPace:
         """The script has left a pass."""
         if self._open.get(dealt.lane) is not dealt:
             return
-        if dealt is self._leading:
-            rate = self._rate(dealt)
-            if not dealt.deal.is_over:
-                self._began = self._position.step
-            elif rate:
-                self._began = self._end_of(dealt, rate)
-            else:
-                self._unrated[dealt.kind, dealt.deal.end or 0] += 1
-            if dealt.rate is None or dealt.lane == STEPS:  # A trainer still has to pass its evaluations.
-                self._position.step = max(self._position.step, self._began)
-            if not self._awaits_steps(dealt):
-                self._leading = None
-                if rate and self.lanes.is_training_thread:
-                    self._schedules.move_to(self._began, self._own_steps)
-        del self._open[dealt.lane]
+        with self._lock:
+            if dealt is self._leading:
+                self._close_leading(dealt)
+            del self._open[dealt.lane]
         self.lanes.close(dealt.lane)
 
+    def _close_leading(self, dealt: Pass) -> None:
+        rate = self._rate(dealt)
+        if not dealt.deal.is_over:
+            self._began = self._position.step
+        elif rate and (dealt.rate or not dealt.is_prefetched):
+            self._began = self._end_of(dealt, rate)
+        else:
+            passes, counted = self._unsure.get((dealt.kind, dealt.deal.end or 0), (0, 0))
+            self._unsure[dealt.kind, dealt.deal.end or 0] = passes + 1, counted
+            self._count_unsure(dealt)
+        if dealt.rate is None or dealt.lane == STEPS:  # A trainer still has to pass its evaluations.
+            self._position.step = max(self._position.step, self._began)
+        if not self._awaits_steps(dealt):
+            self._leading = None
+            if rate and self.lanes.is_training_thread:
+                self._schedules.move_to(self._began, self._own_steps)
+
     def saved(self) -> dict[str, Any]:
-        counts = {"began": self._began, "own_steps": self._own_steps, "gaps": self._gaps, "unrated": self._unrated}
+        counts = {"began": self._began, "own_steps": self._own_steps, "unsure": self._unsure, **self._rates.saved()}
         return {**counts, "lanes": self.lanes.saved(), "schedules": self._schedules.saved()}
 
     def restore(self, saved: dict[str, Any]) -> None:
         """An open `run.steps` goes on. Passes over loaders are opened anew."""
-        self._began, self._own_steps = saved["began"], saved["own_steps"]
-        self._gaps, self._unrated = {kind: Counter(each) for kind, each in saved["gaps"].items()}, Counter(saved["unrated"])
+        self._began, self._own_steps, self._unsure = saved["began"], saved["own_steps"], dict(saved["unsure"])
+        self._rates.restore(saved)
         self._open = {lane: each for lane, each in self._open.items() if lane == STEPS}
         self._leading, self.before, self._has_dealt = self._open.get(STEPS), self._position.step, True
         self.lanes.restore(saved["lanes"])
