@@ -325,6 +325,9 @@ final class ClusterProgram implements Program.Assembler {
         }
         Trial trial = persistent ? stateless.withLog() : stateless;
         hosted = new WeakReference<>(trial);
+        if (site instanceof FirstSite first) {
+            trial.processes().map(ModelProcesses::automatic).ifPresent(each -> each.expectLink(first.slowestLink()));
+        }
         checkpoints = command == null || trial.slices() == null ? null : folder.get();
         if (checkpoints != null) {
             command.writeTo(checkpoints, text);

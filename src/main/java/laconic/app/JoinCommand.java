@@ -342,6 +342,10 @@ final class JoinCommand extends Subcommand {
             // A failed script needs no shares, and a served model has no slices.
             boolean needsShares = complete.handle((first, e) -> e == null && first.isAutomatic())
                     .getNow(true);
+            // The links are measured while the scripts start.
+            CompletableFuture<Void> measured = site != null && checked.isAutomatic() && needsShares
+                    ? site.measureLinks()
+                    : CompletableFuture.completedFuture(null);
             Experiment placed = choosesSlices && !state.isResumed() && needsShares
                     ? withShares(checked, hubs.firstMembers())
                     : checked;
@@ -357,6 +361,7 @@ final class JoinCommand extends Subcommand {
                 startOtherScripts(hub, hubs.firstMembers(), question(placed), ready);
             }
             options(List.of()).whyNotAutomatic(ready.join()).ifPresent(notices);
+            measured.join();
             code = train(ready.join(), checked.script(), state, settings.client(hubs.localClient()));
         } catch (Exception e) {
             if (!isStopped) { // The signal's handler has stopped the server, and has said so.
@@ -418,7 +423,7 @@ final class JoinCommand extends Subcommand {
     }
 
     /** Gives the slices to the present members. Returns {@code checked} if that changes nothing. */
-    private Experiment withShares(Experiment checked, List<String> present) throws InterruptedException {
+    private Experiment withShares(Experiment checked, List<String> present) {
         if (site == null) {
             return present.size() == members.max()
                     ? checked

@@ -31,6 +31,8 @@ public final class FirstSite extends Site {
 
     private final Set<String> experiments = new HashSet<>();
     private volatile Directory directory = Directory.EMPTY;
+    /** Null until the links are measured. */
+    private CompletableFuture<Void> measured;
 
     /**
      * Opens the port.
@@ -124,21 +126,34 @@ public final class FirstSite extends Site {
         }
     }
 
+    /** Measures the links to the sites that have joined, once. The result completes when their reports are here. */
+    public synchronized CompletableFuture<Void> measureLinks() {
+        if (measured == null && !links().isEmpty()) {
+            sendAll(Packet.Kind.MEASURE, new byte[0]);
+            measured = measure(report -> rates().onReport(name(), report))
+                    .thenRunAsync(() -> {}, CompletableFuture.delayedExecutor(REPORTS_MILLIS, TimeUnit.MILLISECONDS));
+        }
+        return measured == null ? CompletableFuture.completedFuture(null) : measured;
+    }
+
+    /** The bits a second of the slowest link, in its slower direction; NaN unless {@link #measureLinks} has a rate for every link. */
+    public double slowestLink() {
+        return links().keySet().stream().allMatch(site -> rates().rate(site) > 0) ? rates().slowest() : Double.NaN;
+    }
+
     /**
-     * The bits a second of these members' links. A member that cannot be dialled has 0. If only this site can be dialled, nothing is
-     * measured, and all have 0.
+     * The bits a second of these members' links. A member that cannot be dialled has 0. If only this site can be dialled, the call does
+     * not wait for a measurement, and may give 0 for all.
      *
      * @param members as host:port
      */
-    public List<Double> linkRates(List<String> members) throws InterruptedException {
+    public List<Double> linkRates(List<String> members) {
         Map<String, CompletableFuture<String>> known;
         synchronized (this) {
             known = new TreeMap<>(addresses);
         }
         if (known.values().stream().anyMatch(address -> !address.join().isEmpty())) {
-            sendAll(Packet.Kind.MEASURE, new byte[0]);
-            measure(report -> rates().onReport(name(), report)).join();
-            Thread.sleep(REPORTS_MILLIS);
+            measureLinks().join();
         }
         return members.stream()
                 .map(member -> member.substring(0, member.lastIndexOf(':')))

@@ -78,6 +78,11 @@ final class LinkRates {
         return Math.min(up, sum(reported.keySet().stream().filter(each -> each.to.equals(site))));
     }
 
+    /** The bits a second of the slowest direction between two sites; NaN if nothing was measured. */
+    double slowest() {
+        return reported.values().stream().min(Double::compare).orElse(Double.NaN);
+    }
+
     private double sum(Stream<Direction> directions) {
         return directions.mapToDouble(reported::get).sum();
     }

@@ -23,7 +23,7 @@ import laconic.node.Report;
  */
 public final class Calibration implements RoundSettings {
 
-    /** The fewest rounds of a measurement. */
+    /** The fewest rounds of a measurement, except of a run's first one. */
     private static final int ROUNDS = 3;
 
     /** New settings begin this many rounds after the newest round, so that all workers learn of them in time. */
@@ -52,6 +52,7 @@ public final class Calibration implements RoundSettings {
     private final TreeMap<Long, AutomaticChoice> schedule = new TreeMap<>();
 
     private long newestRound = -1;
+    private double linkRate = Double.NaN;
 
     /** Null unless a worker of this JVM leads. */
     private Chooser chooser;
@@ -80,6 +81,11 @@ public final class Calibration implements RoundSettings {
         this.sliceLength = sliceLength;
         this.clock = clock;
         schedule.put(Long.MIN_VALUE, AutomaticChoice.smallest(1, sliceLength));
+    }
+
+    @Override
+    public synchronized void expectLink(double bitsPerSecond) {
+        linkRate = bitsPerSecond;
     }
 
     private synchronized AutomaticChoice at(long round) {
@@ -129,7 +135,7 @@ public final class Calibration implements RoundSettings {
         if (chooser != null
                 && number == leader
                 && !collecting
-                && times.round() + 1 >= measuredFrom + (isHurried() ? 2 : ROUNDS)
+                && times.round() + 1 >= measuredFrom + (isHurried() || chooser.isOpening() ? 2 : ROUNDS)
                 && (!chooser.hasChosen() || now - calledNanos >= WATCH_NANOS)) {
             calledNanos = now;
             // The other workers may not have timed the newest round yet. Without a median that would spoil the
@@ -145,7 +151,7 @@ public final class Calibration implements RoundSettings {
     }
 
     private void lead(Worker worker, long round) {
-        chooser = new Chooser(sliceLength);
+        chooser = new Chooser(sliceLength, linkRate);
         leader = worker.number();
         measuredFrom = round;
         if (round > 0) {

@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
  * Decides from one {@link Measurement} after the other which settings a run takes next.
  *
  * <p>A search starts with the smallest messages, which show the fixed costs. Each further trial has larger messages, but only as large as
- * the last measurement shows to be safe. The search ends when the costs suggest nothing better. If the link or the step time then changes
+ * the last measurement shows to be safe. If the links' rates are known, the first trial is already sized for them. The search ends when the costs suggest nothing better. If the link or the step time then changes
  * for good, a new search begins.
  *
  * <p>A meeting of the workers, as in {@code run.average()}, takes a whole turn, and the turn restarts when the fragments change. So no
@@ -22,8 +22,8 @@ final class Chooser {
     /** Messages may grow by this factor even if an exchange is already that long, as with long steps. */
     private static final double GROWTH_MIN = 2;
 
-    /** With long steps, the bits per second that any link is taken to carry for a worker. On a slower link one trial is late. */
-    private static final double SLOWEST_LINK = 1e6;
+    /** The assumed seconds for which the processors work on one entry of an exchange, until a trial has measured that. */
+    private static final double ASSUMED_ENTRY = 30e-9;
 
     private static final int TRIALS_MAX = 16;
 
@@ -60,6 +60,7 @@ final class Chooser {
     }
 
     private final int sliceLength;
+    private final double linkRate;
     private Phase phase = Phase.SMALLEST;
     private Measurement smallest;
     /** The last measurement of larger messages; null for none. */
@@ -74,8 +75,15 @@ final class Chooser {
     private int changes;
     private int persistent = PERSISTENT;
 
-    Chooser(int sliceLength) {
+    /** @param linkRate the bits per second of the slowest link; NaN if unknown */
+    Chooser(int sliceLength, double linkRate) {
         this.sliceLength = sliceLength;
+        this.linkRate = linkRate;
+    }
+
+    /** Whether nothing has been measured yet, so that the messages carry almost nothing of the model. */
+    boolean isOpening() {
+        return smallest == null;
     }
 
     boolean hasChosen() {
@@ -111,12 +119,11 @@ final class Chooser {
             return watch(measured);
         }
         step = Double.isNaN(measured.step()) ? step : measured.step();
-        Measurement now =
-                new Measurement(measured.choice(), step, measured.exchange(), measured.pause(), measured.meeting());
+        Measurement now = measured.withStep(step);
         if (phase == Phase.SMALLEST) {
             phase = Phase.TRYING;
             smallest = now;
-            return proposal(larger == null ? now : larger);
+            return larger != null ? proposal(larger) : Double.isNaN(linkRate) ? proposal(now) : sizedForLink();
         }
         larger = now;
         AutomaticChoice proposal = proposal(now);
@@ -134,12 +141,23 @@ final class Chooser {
     }
 
     private AutomaticChoice proposal(Measurement last) {
-        double seconds = hasLongSteps() ? AutomaticChoice.EXCHANGE_SHARE * step : TRIAL_SECONDS;
-        double loadMax = Math.max(
-                last.choice().load() * Math.max(GROWTH_MIN, seconds / last.exchange()),
-                hasLongSteps() ? SLOWEST_LINK * seconds / sliceLength : 0);
-        RoundCosts costs = RoundCosts.through(smallest, last, Double.isNaN(step) ? ASSUMED_STEP : step);
-        return AutomaticChoice.of(costs, sliceLength, loadMax);
+        double loadMax = last.choice().load() * Math.max(GROWTH_MIN, trialSeconds() / last.exchange());
+        return AutomaticChoice.of(RoundCosts.through(smallest, last, expectedStep()), sliceLength, loadMax);
+    }
+
+    /** A message crosses the link twice: as an uplink, and then as the answer. */
+    private AutomaticChoice sizedForLink() {
+        double perLoad = sliceLength * (2 / linkRate + ASSUMED_ENTRY);
+        RoundCosts costs = new RoundCosts(expectedStep(), smallest.exchange(), perLoad, smallest.pause(), 0);
+        return AutomaticChoice.of(costs, sliceLength, trialSeconds() / perLoad);
+    }
+
+    private double trialSeconds() {
+        return hasLongSteps() ? AutomaticChoice.EXCHANGE_SHARE * step : TRIAL_SECONDS;
+    }
+
+    private double expectedStep() {
+        return Double.isNaN(step) ? ASSUMED_STEP : step;
     }
 
     private static boolean isWorthTrying(AutomaticChoice proposal, Measurement now) {

@@ -7,15 +7,24 @@ import java.nio.ByteBuffer;
  *
  * @param step the slowest worker's time for a step; NaN if no worker took a step
  * @param exchange from the last worker's report until its answer
+ * @param quickest the shortest of these exchanges, which no lost packet has delayed
  * @param pause the time for which a loop stopped in a round, to copy and merge
  * @param meeting whether no worker took a step in its last round, as in {@code run.average()} and at the end
  */
-record Measurement(AutomaticChoice choice, double step, double exchange, double pause, boolean meeting) {
+record Measurement(
+        AutomaticChoice choice, double step, double exchange, double quickest, double pause, boolean meeting) {
 
     static final int BYTES = AutomaticChoice.BYTES + 3 * Float.BYTES;
 
     static Measurement read(ByteBuffer in) {
-        return new Measurement(AutomaticChoice.read(in), in.getFloat(), in.getFloat(), in.getFloat(), false);
+        AutomaticChoice choice = AutomaticChoice.read(in);
+        double step = in.getFloat();
+        double exchange = in.getFloat();
+        return new Measurement(choice, step, exchange, exchange, in.getFloat(), false);
+    }
+
+    Measurement withStep(double seconds) {
+        return new Measurement(choice, seconds, exchange, quickest, pause, meeting);
     }
 
     ByteBuffer write(ByteBuffer out) {

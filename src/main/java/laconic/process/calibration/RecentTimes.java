@@ -2,6 +2,7 @@ package laconic.process.calibration;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -61,7 +62,7 @@ final class RecentTimes {
     static Measurement combine(AutomaticChoice choice, List<byte[]> replies) {
         List<List<RoundSettings.Times>> workers =
                 replies.stream().filter(Objects::nonNull).map(RecentTimes::read).toList();
-        double exchange = median(LongStream.range(0, ROUNDS).mapToDouble(round -> workers.stream()
+        double[] exchanges = known(LongStream.range(0, ROUNDS).mapToDouble(round -> workers.stream()
                 .flatMap(List::stream)
                 .filter(times -> times.round() == round)
                 .mapToDouble(RoundSettings.Times::exchange)
@@ -70,7 +71,8 @@ final class RecentTimes {
         return new Measurement(
                 choice,
                 slowest(workers, times -> times.steps() == 0 ? Double.NaN : times.trained() / times.steps()),
-                exchange,
+                median(Arrays.stream(exchanges)),
+                exchanges.length == 0 ? Double.NaN : exchanges[0],
                 slowest(workers, RoundSettings.Times::pause),
                 workers.stream()
                         .allMatch(
@@ -87,7 +89,12 @@ final class RecentTimes {
 
     /** The median of the known values; the lower of two middle values. */
     private static double median(DoubleStream values) {
-        double[] known = values.filter(value -> !Double.isNaN(value)).sorted().toArray();
+        double[] known = known(values);
         return known.length == 0 ? Double.NaN : known[(known.length - 1) / 2];
+    }
+
+    /** The values that are not NaN, ascending. */
+    private static double[] known(DoubleStream values) {
+        return values.filter(value -> !Double.isNaN(value)).sorted().toArray();
     }
 }

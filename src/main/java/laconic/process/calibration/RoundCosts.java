@@ -11,10 +11,13 @@ package laconic.process.calibration;
  */
 public record RoundCosts(double step, double exchange, double exchangePerLoad, double pause, double pausePerModel) {
 
-    /** Fits the model to two measurements. The first has the smaller messages. */
+    /**
+     * Fits the model to two measurements. The first has the smaller messages. Delays by lost packets count as a fixed cost: smaller messages
+     * would not avoid them.
+     */
     static RoundCosts through(Measurement small, Measurement large, double step) {
         double perLoad = slope(
-                large.exchange() - small.exchange(),
+                large.quickest() - small.quickest(),
                 large.choice().load() - small.choice().load());
         double perModel = slope(
                 large.pause() - small.pause(),

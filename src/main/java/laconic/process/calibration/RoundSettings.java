@@ -50,6 +50,9 @@ public interface RoundSettings {
     /** Handles another worker's call to a worker of this JVM. */
     byte[] answer(int worker, byte[] argument);
 
+    /** Tells the rate of the slowest link, as measured when the machines joined; NaN if unknown. Call it before the first round. */
+    default void expectLink(double bitsPerSecond) {}
+
     /** Names the file in which an earlier process of a worker may have stored its settings. */
     default void readStored(Path file) {}
 }

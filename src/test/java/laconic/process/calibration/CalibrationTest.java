@@ -292,6 +292,23 @@ class CalibrationTest {
     }
 
     @Test
+    void aLossyLinkNeverKeepsSmallMessages() {
+        for (int seed = 0; seed < 200; seed++) {
+            CalibrationTest run = new CalibrationTest();
+            run.random.setSeed(7919 * seed + 13);
+            run.latency = 0.1;
+            run.jitter = 0.3;
+            run.stalls = 0.5;
+            run.machines.get(0).expectLink(seed % 2 == 0 ? run.rate : Double.NaN);
+
+            // At one of the two moments a new search may have just begun.
+            int fragments = Math.min(run.train(300).fragments(), run.train(100).fragments());
+
+            assertThat(fragments).as("seed %d", seed).isLessThan(100);
+        }
+    }
+
+    @Test
     void aWorkerThatComesLaterGetsTheChoiceWithoutASearch() {
         lost.set(1);
         AutomaticChoice before = train(60);
@@ -325,11 +342,27 @@ class CalibrationTest {
         assertThat(linkShare(train(90))).isBetween(0.5, 0.92);
     }
 
-    @Test
-    void longStepsGetTheWholeModelWithinTenRounds() {
-        step = 4;
+    @ParameterizedTest
+    @CsvSource({"2e6", "20e6", "100e6"})
+    void aMeasuredLinkIsInUseFromTheFifthRound(double link) {
+        rate = link;
+        machines.get(0).expectLink(link);
 
-        assertThat(train(10 * step).fragments()).isEqualTo(1);
+        train(4 * step);
+
+        assertThat(linkShare(oneRound())).isBetween(0.2, 0.92);
+        assertThat(linkShare(train(10))).isBetween(0.5, 0.92);
+        assertThat(longestExchange).isLessThanOrEqualTo(1);
+    }
+
+    @Test
+    void longStepsGetHalfTheModelInTheFourthRoundAndThenAll() {
+        step = 4;
+        machines.get(0).expectLink(rate);
+        train(3 * step);
+
+        assertThat(oneRound().fragments()).isLessThanOrEqualTo(2);
+        assertThat(train(3 * step).fragments()).isEqualTo(1);
         assertThat(longestExchange).isLessThan(step);
         assertThat(disagreements).isZero();
     }
