@@ -42,29 +42,35 @@ final class Dialer {
         Connection control = Connection.dial(given, proxy, context);
         // Of a name's addresses, the bulk connections take the one that has answered.
         HostPort at = proxy == null ? new HostPort(control.host(), given.port()) : given;
-        long began = System.nanoTime();
         Welcome welcome = control.greet(new Hello(token.secret(), name, Purpose.CONTROL, number, port));
-        long count = Math.min(Link.BULK_CONNECTIONS_MAX, 1 + (System.nanoTime() - began) / NANOS_PER_CONNECTION);
         welcomed.accept(welcome);
         Link link = new Link(peer, number, control, receiver);
-        for (int k = 0; k < count; k++) {
-            boolean isNeeded = k == 0;
-            link.threads().start(() -> addBulk(link, at, proxy, welcome.name(), isNeeded));
-        }
+        link.threads().start(() -> addBulks(link, at, proxy, welcome.name()));
         return link;
     }
 
-    /** Opens a bulk connection. A link needs only one, so the others may fail, as behind a router that limits connections. */
-    private void addBulk(Link link, HostPort at, Proxy proxy, String name, boolean isNeeded) throws IOException {
-        try {
-            Connection connection = Connection.dial(at, proxy, context);
-            connection.greet(new Hello(token.secret(), name, Purpose.BULK, link.number(), 0));
-            link.addBulk(connection);
-        } catch (IOException e) {
-            if (isNeeded) {
-                throw e;
-            }
+    /** A link needs only its first bulk connection, so the others may fail, as behind a router that limits connections. */
+    private void addBulks(Link link, HostPort at, Proxy proxy, String name) throws IOException {
+        long count = Math.min(Link.BULK_CONNECTIONS_MAX, 1 + addBulk(link, at, proxy, name) / NANOS_PER_CONNECTION);
+        for (int k = 1; k < count; k++) {
+            link.threads().start(() -> {
+                try {
+                    addBulk(link, at, proxy, name);
+                } catch (IOException e) {
+                    // The link goes on with fewer connections.
+                }
+            });
         }
+    }
+
+    /** Returns the nanoseconds of its greeting, which is one round trip. The control connection's greeting also waits for the site's work. */
+    private long addBulk(Link link, HostPort at, Proxy proxy, String name) throws IOException {
+        Connection connection = Connection.dial(at, proxy, context);
+        long began = System.nanoTime();
+        connection.greet(new Hello(token.secret(), name, Purpose.BULK, link.number(), 0));
+        long nanos = System.nanoTime() - began;
+        link.addBulk(connection);
+        return nanos;
     }
 
     /** Returns if the site answers at this address. */

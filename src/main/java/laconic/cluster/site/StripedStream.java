@@ -11,6 +11,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * An ordered stream of bytes in both directions, over several connections. A lost packet halves the rate of one TCP connection only, so
@@ -20,6 +21,9 @@ final class StripedStream {
 
     /** With its header, a chunk fills one TLS record. */
     static final int CHUNK = Connection.RECORD - Long.BYTES - Integer.BYTES;
+
+    /** A smaller chunk would not fill two packets. */
+    private static final int CHUNK_MIN = 2800;
 
     /** The chunks that may arrive ahead of the reader. Beyond them the connections are not read, which stops the sender. */
     static final int WINDOW = 2048;
@@ -38,13 +42,17 @@ final class StripedStream {
     private final BlockingQueue<BlockingQueue<Chunk>> ready = new LinkedBlockingQueue<>();
 
     private final Map<Long, byte[]> arrived = new HashMap<>();
+    private final AtomicInteger connections = new AtomicInteger();
     private long wanted;
+    /** The size at which the sending end closes a chunk. */
+    private int chunkBytes = CHUNK;
 
     StripedStream(Threads threads) {
         this.threads = threads;
     }
 
     void add(Connection connection) {
+        connections.incrementAndGet();
         threads.onEnd(connection::close);
         threads.start(() -> write(connection));
         threads.start(() -> {
@@ -91,10 +99,18 @@ final class StripedStream {
         return arrived.remove(wanted++);
     }
 
+    /**
+     * Tells the sending end the length of its next frame, which then goes to all connections in equal parts. With full chunks, several
+     * frames would travel side by side, and the first would arrive only with the last.
+     */
+    void expect(long bytes) {
+        chunkBytes = (int) Math.min(CHUNK, Math.max(CHUNK_MIN, bytes / Math.max(1, connections.get()) + 1));
+    }
+
     /** The sending end of the stream. Only one thread may use it. */
     OutputStream output() {
         return new OutputStream() {
-            private byte[] buffer = new byte[CHUNK];
+            private final byte[] buffer = new byte[CHUNK];
             private int length;
             private long number;
 
@@ -106,11 +122,11 @@ final class StripedStream {
             @Override
             public void write(byte[] bytes, int offset, int count) throws IOException {
                 for (int done = 0; done < count; ) {
-                    int part = Math.min(count - done, CHUNK - length);
+                    int part = Math.min(count - done, Math.max(0, chunkBytes - length));
                     System.arraycopy(bytes, offset + done, buffer, length, part);
                     length += part;
                     done += part;
-                    if (length == CHUNK) {
+                    if (length >= chunkBytes) {
                         flush();
                     }
                 }
@@ -120,8 +136,7 @@ final class StripedStream {
             public void flush() throws IOException {
                 try {
                     if (length > 0) {
-                        ready.take().add(new Chunk(number++, length == CHUNK ? buffer : Arrays.copyOf(buffer, length)));
-                        buffer = new byte[CHUNK];
+                        ready.take().add(new Chunk(number++, Arrays.copyOf(buffer, length)));
                         length = 0;
                     }
                 } catch (InterruptedException e) {
