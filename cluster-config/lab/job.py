@@ -35,6 +35,9 @@ LACONIC = os.environ.get("LACONIC", str(Path(__file__).resolve().parents[2] / "l
 PORT = 2551
 POLL_SECONDS = 0.2
 
+IN_PARTS = ("--set", "slice-parts=8")
+"""Options with which a small model travels as a large one does."""
+
 
 class JobFailed(Exception):
     """The job did not get to where its next fault needs it. The message has the machines' last lines."""
@@ -139,6 +142,7 @@ class Job:
         members: str | None = None,
         padding: float = 0.1,
         patience: float = 300,
+        options: Sequence[str] = (),
     ) -> None:
         """
         files: are copied to each machine. The first is the script or the experiment.
@@ -146,12 +150,13 @@ class Job:
         members: the value of --members, by default the number of machines.
         padding: the seconds of a step until the last fault is over, so that the run outlasts its faults. Later steps are not padded.
         patience: the seconds that a wait may last while no machine takes a step.
+        options: come before the script on each command line.
         """
         self.machines = [Machine(number, folder.resolve() / f"machine-{number}") for number in range(machines)]
         self.first = self.machines[0]
         self.token = ""
         self._files, self._padding, self._patience = files, padding, patience
-        self._words = [files[0].name, *words]
+        self._words = [*options, files[0].name, *words]
         self.first_words = ["--invite", f"{switch.address(0)}:{PORT}", "--members", members or str(machines), *self._words]
         self.script = next(file.name for file in files if file.suffix == ".py")
         self._stops: list[float] = []

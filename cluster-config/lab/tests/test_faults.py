@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 import task
-from job import Job, again, cut, heal, kill, reset, sigterm, steps
+from job import IN_PARTS, Job, again, cut, heal, kill, reset, sigterm, steps
 
 HERE = Path(__file__).parent
 OWN_LOOP = [HERE / "own_loop.py", HERE / "task.py"]
@@ -16,7 +16,7 @@ def test_three_machines_survive_a_kill_a_sigterm_a_cut_a_reset_and_a_restart_of_
     faults = [kill(2), steps(60), again(2), steps(20), sigterm(1), steps(20), again(1), steps(20)]
     faults += [cut(2), steps(60), heal(2), steps(60), reset(1), steps(20), kill(0), again(0), steps(60)]
 
-    with Job(tmp_path, 3, OWN_LOOP, ["20"]) as job:
+    with Job(tmp_path, 3, OWN_LOOP, ["20"], options=IN_PARTS) as job:
         result = job.run([steps(60), *faults])
 
     print(result)

@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 import task
 import torch
-from job import Job, again, ctrl_c, kill, mistake, sigterm, steps, take_over
+from job import IN_PARTS, Job, again, ctrl_c, kill, mistake, sigterm, steps, take_over
 
 HERE = Path(__file__).parent
 OWN_LOOP = [HERE / "own_loop.py", HERE / "task.py"]
@@ -114,7 +114,7 @@ def test_a_run_waits_for_its_checkpoints_and_its_model_and_takes_another_initial
 def test_another_machine_becomes_the_first_and_the_old_one_cannot_disturb_it(tmp_path, monkeypatch):
     monkeypatch.setenv("LACONIC_SERVER_TIMEOUT", "10s")
 
-    with Job(tmp_path, 3, OWN_LOOP, ["10"]) as job:
+    with Job(tmp_path, 3, OWN_LOOP, ["10"], options=IN_PARTS) as job:
         old, old_words = job.first, job.first_words
         job.inject([again(0, 1, 2), checkpoints, steps(30), kill(0)])
         job.await_end(job.machines)

@@ -183,7 +183,7 @@ final class JoinCommand extends Subcommand {
                 }
                 // The automatic settings would give a slice to every worker, also behind a router.
                 return leavesSharesOpen(given)
-                        ? serve(experiment(SliceShares.overrides(SliceShares.ofFirst(given.workers()))), true, state)
+                        ? serve(sharing(SliceShares.ofFirst(given.workers()), true), true, state)
                         : serve(given, false, state);
             }
         }
@@ -347,7 +347,7 @@ final class JoinCommand extends Subcommand {
                     ? site.measureLinks()
                     : CompletableFuture.completedFuture(null);
             Experiment placed = choosesSlices && !state.isResumed() && needsShares
-                    ? withShares(checked, hubs.firstMembers())
+                    ? withShares(checked, hubs.firstMembers(), !hub.hasEarlierRelease())
                     : checked;
             CompletableFuture<Experiment> ready = placed == checked
                     ? complete
@@ -422,21 +422,29 @@ final class JoinCommand extends Subcommand {
         }
     }
 
-    /** Gives the slices to the present members. Returns {@code checked} if that changes nothing. */
-    private Experiment withShares(Experiment checked, List<String> present) {
+    /**
+     * Gives the slices to the present members. Returns {@code checked} if that changes nothing.
+     *
+     * @param allKnowParts whether all members know the key {@code slice-parts}
+     */
+    private Experiment withShares(Experiment checked, List<String> present, boolean allKnowParts) {
         if (site == null) {
             return present.size() == members.max()
                     ? checked
-                    : experiment(SliceShares.overrides(
-                            SliceShares.ofPresent(present.size(), members.max(), checked.workers())));
+                    : sharing(SliceShares.ofPresent(present.size(), members.max(), checked.workers()), false);
         }
         List<Double> rates = new ArrayList<>(site.linkRates(present));
         rates.addAll(Collections.nCopies(members.max() - present.size(), 0.0));
         List<Integer> shares = SliceShares.of(rates, checked.workers());
-        if (shares.equals(SliceShares.ofFirst(checked.workers()))) {
-            return checked;
-        }
-        return experiment(SliceShares.overrides(shares));
+        return allKnowParts && shares.equals(SliceShares.ofFirst(checked.workers()))
+                ? checked
+                : sharing(shares, allKnowParts);
+    }
+
+    /** @param inParts whether the slices get parts, unless the user has given their number */
+    private Experiment sharing(List<Integer> shares, boolean inParts) {
+        boolean isOpen = experiment(List.of()).settings().get(ExperimentKeys.SLICE_PARTS) == null;
+        return experiment(SliceShares.overrides(shares, inParts && isOpen));
     }
 
     private Experiment completedWithShares(Experiment placed, JoinState state) {

@@ -1,5 +1,6 @@
 package laconic.app;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -73,5 +74,6 @@ final class JoinLog {
         appender.setTriggeringPolicy(size);
         Stream.of(encoder, names, size, appender).forEach(each -> each.start());
         root.addAppender(appender);
+        root.getLoggerContext().getLogger("laconic.choice").setLevel(Level.DEBUG); // The file lists each trial.
     }
 }

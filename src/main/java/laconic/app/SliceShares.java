@@ -46,7 +46,8 @@ final class SliceShares {
     }
 
     /** Overrides of the automatic settings. */
-    static List<String> overrides(List<Integer> shares) {
-        return List.of("local.steps=auto", "slice-shares=" + shares);
+    static List<String> overrides(List<Integer> shares, boolean inParts) {
+        List<String> all = List.of("local.steps=auto", "slice-shares=" + shares, "slice-parts=auto");
+        return inParts ? all : all.subList(0, 2);
     }
 }

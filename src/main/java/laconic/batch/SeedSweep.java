@@ -152,7 +152,7 @@ public final class SeedSweep {
         overrides.addAll(variant.fixed);
         boolean sliced = reader.apply(variant.base).slices() > 0;
         if (sliced) {
-            overrides.addAll(List.of("slices=2", "slice-shares=null"));
+            overrides.addAll(List.of("slices=2", "slice-shares=null", "slice-parts=null"));
         }
         Trial trial = Trial.of(reader.apply(overrides));
         if (trial.method() instanceof GossipMethod gossip) {

@@ -43,6 +43,7 @@ public final class Swarm {
             "fragments=changing",
             "slices=2",
             "slice-shares=null",
+            "slice-parts=null",
             "topology=null",
             "mode=null");
 
@@ -102,6 +103,9 @@ public final class Swarm {
         }
         if (fragmented) {
             drawn.addAll(fragments(n));
+        }
+        if (sliced) {
+            drawn.add("slice-parts=" + (fragmented && 3 * n <= d ? pick("null", "2", "3") : "null"));
         }
         return drawn;
     }

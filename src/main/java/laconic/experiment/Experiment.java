@@ -253,7 +253,9 @@ public final class Experiment {
     /** The widths and workers of the slices. A single server counts as one slice. */
     public SliceLayout sliceLayout() {
         List<Long> shares = settings.get(ExperimentKeys.SLICE_SHARES);
-        return shares == null ? SliceLayout.equal(Math.max(1, slices()), workers()) : SliceLayout.of(shares);
+        SliceLayout whole =
+                shares == null ? SliceLayout.equal(Math.max(1, slices()), workers()) : SliceLayout.of(shares);
+        return whole.inParts(Math.max(1, settings.intOr(ExperimentKeys.SLICE_PARTS, 1)));
     }
 
     /** Coordinates that are compressed at a time; 0 for all. */

@@ -72,6 +72,11 @@ public final class ExperimentKeys {
             "slice-shares",
             Kind.listOf(Kind.whole(0, Long.MAX_VALUE)),
             "one number for each worker, to which the width of its slice is proportional; 0: the worker serves no slice");
+    public static final Key<Long> SLICE_PARTS = Key.optional(
+            "slice-parts",
+            LocalConfig.orAuto(Kind.whole(1, SliceRules.PARTS_MAX)),
+            "parts of each slice, which travel and are answered one after the other, so that uplink and downlink overlap; by default 1,"
+                    + " and auto with a token");
     public static final Key<Long> RANGE = Key.optional(
             "range",
             Kind.whole(1, Integer.MAX_VALUE),
@@ -156,6 +161,7 @@ public final class ExperimentKeys {
             MODE,
             SLICES,
             SLICE_SHARES,
+            SLICE_PARTS,
             RANGE,
             FRAGMENTS,
             TOPOLOGY,

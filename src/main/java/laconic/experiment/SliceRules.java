@@ -20,6 +20,10 @@ public final class SliceRules {
     private static final Set<String> WHOLE = Set.of("power-sgd", "fragment", "adaptive-random");
 
     static final int SLICES_MAX = 4_000;
+    static final int PARTS_MAX = 64;
+
+    /** The fewest coordinates of a part under {@code slice-parts = auto}. A smaller part would not pay for its own messages. */
+    private static final int PART_MIN = 250_000;
 
     private SliceRules() {}
 
@@ -60,17 +64,42 @@ public final class SliceRules {
         return experiment.place(key).refuse("= " + experiment.textOf(key.name()) + " " + why);
     }
 
+    /** Replaces {@code slice-parts = auto} by a number. One part leaves no key, so that earlier releases can read the experiment. */
+    public static Experiment withParts(Experiment experiment, int dimension) {
+        Long given = experiment.settings().get(ExperimentKeys.SLICE_PARTS);
+        if (given == null || given > 1) {
+            return experiment;
+        }
+        int slices = experiment.slices();
+        long parts = given == 1 || experiment.workers() == 1
+                ? 1
+                : Math.min(slices == 1 ? 8 : 4, dimension / slices / PART_MIN);
+        return experiment.with(experiment.settings().with(ExperimentKeys.SLICE_PARTS, parts > 1 ? parts : null, null));
+    }
+
     /** Refuses more slices than the model has coordinates. */
     public static void checkDimension(Experiment experiment, int dimension) {
         if (experiment.slices() > dimension) {
             String asks = experiment.settings().given(ExperimentKeys.SLICE_SHARES) ? "has more slices" : "is more";
             throw refuseSlices(experiment.settings(), asks + " than the " + dimension + " coordinates");
         }
+        if (experiment.sliceLayout().count() > dimension) {
+            throw experiment
+                    .settings()
+                    .place(ExperimentKeys.SLICE_PARTS)
+                    .refuse("gives " + experiment.sliceLayout().count() + " parts in all, which is more than the "
+                            + dimension + " coordinates");
+        }
     }
 
     static void check(Settings experiment) {
         checkFragments(experiment);
         Long slices = experiment.get(ExperimentKeys.SLICES);
+        if (slices == null && experiment.get(ExperimentKeys.SLICE_PARTS) != null) {
+            throw experiment
+                    .place(ExperimentKeys.SLICE_PARTS)
+                    .refuse("needs slices or slice-shares; without them leave it out");
+        }
         if (slices == null) {
             return;
         }

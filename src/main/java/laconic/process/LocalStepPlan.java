@@ -38,7 +38,7 @@ public record LocalStepPlan(
         }
         return fragments == 0
                 ? new EarlierChoice(workers)
-                : new Calibration(workers, workersMin, slices.widest(dimension), System::nanoTime);
+                : new Calibration(workers, workersMin, slices.widest(dimension), slices.parts(), System::nanoTime);
     }
 
     /** The settings of a built-in problem; null unless they change. */

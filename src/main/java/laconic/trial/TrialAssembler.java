@@ -83,12 +83,16 @@ final class TrialAssembler {
                 experiment.evaluateEvery(),
                 experiment.wire());
         Problems.Made made = part.entry().builder().make(part.settings(), given);
+        Experiment asked = experiment;
         try {
             if (ifServed != null
                     && made.script() != null
                     && (!made.script().description().loop()
                             || made.script().description().countsBatches())) {
                 experiment = ProcessProblem.evaluating(ifServed, scripts);
+            }
+            experiment = SliceRules.withParts(experiment, made.problem().dimension());
+            if (experiment != asked && made.script() != null) {
                 made = new Problems.Made(
                         made.problem(),
                         made.settings(),
@@ -286,7 +290,7 @@ final class TrialAssembler {
         SliceLayout layout = experiment.sliceLayout();
         int[] bounds = layout.bounds(problem.dimension());
         List<ServerMethod> methods = new ArrayList<>();
-        for (int s = 0; s < experiment.slices(); s++) {
+        for (int s = 0; s < layout.count(); s++) {
             methods.add(RangeRules.method(experiment, recipe, problem, bounds[s], bounds[s + 1]));
         }
         return new Slices(List.copyOf(methods), layout, bounds, problem.n());

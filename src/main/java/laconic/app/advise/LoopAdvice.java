@@ -26,6 +26,7 @@ public record LoopAdvice(AutomaticChoice choice, int workers, double step, doubl
             "fragments=1",
             "slices=null",
             "slice-shares=null",
+            "slice-parts=null",
             "stop={ rounds = 16 }",
             "evaluate.every=16");
 

@@ -27,7 +27,7 @@ public final class TrafficMeter {
         this.self = self;
         this.hub = hub;
         this.metrics = metrics;
-        phases = metrics == null ? null : new FramePhases(hub + 1);
+        phases = metrics == null ? null : new FramePhases();
         wireBytes = new AtomicLong(earlierBytes);
     }
 

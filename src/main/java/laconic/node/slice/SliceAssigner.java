@@ -208,12 +208,27 @@ final class SliceAssigner {
                 .filter(i -> !stays || hasShare(i) && !hasShare(present))
                 .boxed()
                 .min(Comparator.<Integer, Boolean>comparing(i -> !hasShare(i))
-                        .thenComparingLong(i -> load(i, assignment.hosts())))
+                        .thenComparingLong(i -> load(i, slice, assignment.hosts())))
                 .orElse(present);
     }
 
-    private static long load(int worker, List<SliceMessage.Host> hosts) {
-        return hosts.stream().filter(each -> each.worker() == worker).count();
+    /** The slices that a worker serves. The parts of this slice's share do not count, so that they stay together. */
+    private long load(int worker, int slice, List<SliceMessage.Host> hosts) {
+        return IntStream.range(0, hosts.size())
+                .filter(s -> hosts.get(s).worker() == worker && (s == slice || shareOf(s) != shareOf(slice)))
+                .count();
+    }
+
+    private int shareOf(int slice) {
+        return setup.slices().layout().shareOf(slice);
+    }
+
+    /** Whether a slice goes where the previous part of its share has just gone. The user then hears of that share only once. */
+    private boolean followsPrevious(int slice, List<SliceMessage.Host> hosts) {
+        return slice > 0
+                && shareOf(slice - 1) == shareOf(slice)
+                && !hosts.get(slice - 1).equals(assignment.hosts().get(slice - 1))
+                && hosts.get(slice - 1).worker() == hosts.get(slice).worker();
     }
 
     private boolean hasShare(int worker) {
@@ -326,9 +341,12 @@ final class SliceAssigner {
         polling = behind.length > 0;
         if (!polling) {
             moving.stream().forEach(s -> {
-                String detail = "slice " + s + ", from worker " + hosts.get(s).worker();
+                String detail =
+                        "slice " + shareOf(s) + ", from worker " + hosts.get(s).worker();
                 move(s, preferredHost(s), hosts);
-                out.report(new Report.Incident(Report.Incident.Kind.SLICE_MOVED, preferredHost(s), round, detail));
+                if (!followsPrevious(s, hosts)) {
+                    out.report(new Report.Incident(Report.Incident.Kind.SLICE_MOVED, preferredHost(s), round, detail));
+                }
             });
         }
         return !polling;
@@ -373,10 +391,11 @@ final class SliceAssigner {
             int before = hosts.get(s).worker();
             int next = successor(s, hosts);
             move(s, next, hosts);
-            if (survivors) {
+            if (survivors && !followsPrevious(s, hosts)) {
                 warn(
                         round,
-                        Report.Script.SLICE_LOST.formatted(s, before, next, round) + ", from its model of round "
+                        Report.Script.SLICE_LOST.formatted(shareOf(s), before, next, round)
+                                + ", from its model of round "
                                 + Math.max(0, holding(next, s).replicaRound()) + ".",
                         out);
             }
@@ -403,7 +422,7 @@ final class SliceAssigner {
                 .thenComparing(i -> !takesPart(i))
                 .thenComparing(i -> !hasShare(i))
                 .thenComparing(i -> i != setup.slices().host(slice))
-                .thenComparingLong(i -> load(i, hosts));
+                .thenComparingLong(i -> load(i, slice, hosts));
         int newest = answers.keySet().stream().min(order).orElseThrow();
         if (hasShare(newest)) {
             return newest;
@@ -425,10 +444,13 @@ final class SliceAssigner {
             if (holding(next, s).live() && holding(next, s).replicaRound() >= least) {
                 move(s, next, hosts);
                 String moves = next == setup.slices().host(s) ? "returns" : "moves";
-                warn(
-                        known,
-                        "Slice " + s + " of the server " + moves + " to worker " + next + " in round " + known + ".",
-                        out);
+                if (!followsPrevious(s, hosts)) {
+                    warn(
+                            known,
+                            "Slice " + shareOf(s) + " of the server " + moves + " to worker " + next + " in round "
+                                    + known + ".",
+                            out);
+                }
             }
         }
     }

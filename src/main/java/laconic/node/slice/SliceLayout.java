@@ -2,6 +2,7 @@ package laconic.node.slice;
 
 import java.math.BigInteger;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -11,15 +12,16 @@ import java.util.stream.IntStream;
  * @param hosts the first worker of each slice, ascending
  * @param shares a positive number for each slice, to which its width is proportional
  * @param hostsOnly whether the other workers serve a slice only if no host can
+ * @param parts the consecutive slices of each host. A host answers one of them while the next one arrives
  */
-public record SliceLayout(List<Integer> hosts, List<Long> shares, boolean hostsOnly) {
+public record SliceLayout(List<Integer> hosts, List<Long> shares, boolean hostsOnly, int parts) {
 
     /** Slices of nearly equal width. Members host consecutive workers, so the servers are spread evenly. */
     public static SliceLayout equal(int slices, int workers) {
         List<Integer> hosts = IntStream.range(0, slices)
                 .mapToObj(s -> (int) ((long) s * workers / slices))
                 .toList();
-        return new SliceLayout(hosts, Collections.nCopies(slices, 1L), false);
+        return new SliceLayout(hosts, Collections.nCopies(slices, 1L), false, 1);
     }
 
     /** One slice for each worker with a positive share. */
@@ -28,7 +30,18 @@ public record SliceLayout(List<Integer> hosts, List<Long> shares, boolean hostsO
                 .filter(worker -> sharesOfWorkers.get(worker) > 0)
                 .boxed()
                 .toList();
-        return new SliceLayout(hosts, hosts.stream().map(sharesOfWorkers::get).toList(), true);
+        return new SliceLayout(hosts, hosts.stream().map(sharesOfWorkers::get).toList(), true, 1);
+    }
+
+    /** A copy in which each slice is cut into this many. */
+    public SliceLayout inParts(int count) {
+        return new SliceLayout(repeated(hosts, count), repeated(shares, count), hostsOnly, parts * count);
+    }
+
+    private static <T> List<T> repeated(List<T> values, int count) {
+        return values.stream()
+                .flatMap(each -> Collections.nCopies(count, each).stream())
+                .toList();
     }
 
     public int count() {
@@ -53,18 +66,35 @@ public record SliceLayout(List<Integer> hosts, List<Long> shares, boolean hostsO
         return bounds;
     }
 
-    /** The coordinates of the widest slice. */
+    /** The most coordinates that one host serves at the start. */
     public int widest(int dimension) {
         int[] bounds = bounds(dimension);
-        return IntStream.range(0, count())
-                .map(s -> bounds[s + 1] - bounds[s])
+        return IntStream.iterate(0, s -> s < count(), s -> s + parts)
+                .map(s -> bounds[s + parts] - bounds[s])
                 .max()
                 .orElseThrow();
     }
 
-    /** The slice whose first server is at this worker; -1 for none. */
+    /** The lowest slice whose first server is at this worker; -1 for none. */
     int at(int worker) {
-        return Math.max(-1, Collections.binarySearch(hosts, worker));
+        int found = Collections.binarySearch(hosts, worker);
+        return found < 0 ? -1 : found - found % parts;
+    }
+
+    /** The number by which users know a slice: all parts of a host's share have the same. */
+    int shareOf(int slice) {
+        return slice / parts;
+    }
+
+    /** The order in which a worker sends: every host's first part, then every host's second. Its own come last, as they need no link. */
+    int[] sendingOrder(int worker) {
+        int next = at(worker) < 0 ? 0 : at(worker) + parts;
+        return IntStream.range(0, count())
+                .map(s -> (next + s) % count())
+                .boxed()
+                .sorted(Comparator.comparingInt(s -> hosts.get(s) == worker ? parts : s % parts))
+                .mapToInt(Integer::intValue)
+                .toArray();
     }
 
     /** Whether a worker is meant to serve slices. Without shares all are. */

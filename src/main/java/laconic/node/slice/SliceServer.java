@@ -173,7 +173,7 @@ final class SliceServer extends ForwardingOutbox {
 
     private void repeat() {
         if (pendingPart != null) {
-            super.send(setup.plan().hub(), Slices.addressed(slice, term, pendingPart));
+            super.send(setup.plan().hub(), setup.slices().addressed(slice, term, pendingPart));
         }
     }
 

@@ -299,7 +299,7 @@ public final class SlicedHubNode implements Node {
     }
 
     private void send(int slice, Message message, Outbox out) {
-        out.send(host(slice).worker(), Slices.addressed(slice, host(slice).term(), message));
+        out.send(host(slice).worker(), slices.addressed(slice, host(slice).term(), message));
     }
 
     private SliceMessage.Host host(int slice) {
@@ -318,7 +318,9 @@ public final class SlicedHubNode implements Node {
         counts.set(Column.WIRE_BYTES, 0).add(Column.WIRE_BYTES, out.wireBytes());
         Arrays.stream(parts)
                 .forEach(part -> counts.add(Column.WIRE_BYTES, part.counts().get(Column.WIRE_BYTES)));
-        if (slices.count() < plan.n() || assigner.assignment().hosts().stream().anyMatch(host -> host.term() > 0)) {
+        if (slices.count() < plan.n()
+                || slices.layout().parts() > 1
+                || assigner.assignment().hosts().stream().anyMatch(host -> host.term() > 0)) {
             counts.add(Column.WIRE_BYTES, NONE);
         }
         boolean all = paused == 0 || parts[0].counts().count(Column.PARTICIPANTS) == 0;

@@ -3,7 +3,6 @@ package laconic.node.slice;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -120,13 +119,14 @@ public final class SlicedNode implements Node {
             workers.add(new SliceWorker(
                     this, s, node, returning, () -> new WorkerStreams(plan, method.streams(), self).ends()));
         }
-        sendingOrder = new ArrayList<>(workers);
-        if (slices.methods().get(0).streams().get(0).compressor() instanceof FragmentCompressor) {
-            Collections.rotate(sendingOrder, -slices.at(self) - 1);
-        }
-        if (!returning && slices.at(self) >= 0) {
-            servers.put(slices.at(self), new SliceServer(this, setup, slices.at(self), 0));
-        }
+        sendingOrder = slices.methods().get(0).streams().get(0).compressor() instanceof FragmentCompressor
+                ? Arrays.stream(slices.layout().sendingOrder(self))
+                        .mapToObj(workers::get)
+                        .toList()
+                : workers;
+        IntStream.range(0, slices.count())
+                .filter(s -> !returning && slices.host(s) == self)
+                .forEach(s -> servers.put(s, new SliceServer(this, setup, s, 0)));
     }
 
     public void observe(Observer by) {
@@ -504,7 +504,7 @@ public final class SlicedNode implements Node {
 
     /** Sends a slice's message to the slice worker or slice server at node {@code to}. */
     void send(int to, int slice, Message message) {
-        Message addressed = Slices.addressed(slice, host(slice).term(), message);
+        Message addressed = slices.addressed(slice, host(slice).term(), message);
         if (to == self) {
             local.add(() -> deliver(self, addressed));
         } else {

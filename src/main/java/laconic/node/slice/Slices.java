@@ -18,7 +18,7 @@ import laconic.node.SliceMessage;
  *
  * @param methods one for each slice, over that slice's coordinates
  * @param bounds slice s has the coordinates from bounds[s] to bounds[s + 1], exclusive
- * @param n the number of workers, at least the number of slices
+ * @param n the number of workers
  */
 public record Slices(List<ServerMethod> methods, SliceLayout layout, int[] bounds, int n) {
 
@@ -67,9 +67,9 @@ public record Slices(List<ServerMethod> methods, SliceLayout layout, int[] bound
         return new SliceMessage.Assignment(number, round, reachable, Collections.nCopies(n, -1L), hosts);
     }
 
-    /** Wraps a message to or from a slice's server with slice and term. Messages of the first server, term 0, are sent unwrapped. */
-    static Message addressed(int slice, int term, Message message) {
-        return term == 0 ? message : new SliceMessage.Addressed(slice, term, message);
+    /** Wraps a message to or from a slice's server with slice and term. In term 0 a host's lowest slice needs no wrapper. */
+    Message addressed(int slice, int term, Message message) {
+        return term == 0 && slice % layout.parts() == 0 ? message : new SliceMessage.Addressed(slice, term, message);
     }
 
     /**
@@ -79,16 +79,12 @@ public record Slices(List<ServerMethod> methods, SliceLayout layout, int[] bound
      * @return null unless the message belongs to the slice's present server
      */
     SliceMessage.Addressed unwrap(Message message, int host, SliceMessage.Assignment assignment) {
-        SliceMessage.Addressed addressed =
-                message instanceof SliceMessage.Addressed it ? it : new SliceMessage.Addressed(at(host), 0, message);
+        SliceMessage.Addressed addressed = message instanceof SliceMessage.Addressed it
+                ? it
+                : new SliceMessage.Addressed(layout.at(host), 0, message);
         boolean present = addressed.slice() >= 0
                 && addressed.slice() < count()
                 && assignment.hosts().get(addressed.slice()).equals(new SliceMessage.Host(host, addressed.term()));
         return present ? addressed : null;
-    }
-
-    /** The slice whose first server is at this worker; -1 for none. */
-    int at(int worker) {
-        return layout.at(worker);
     }
 }

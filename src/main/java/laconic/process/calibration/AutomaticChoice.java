@@ -20,8 +20,14 @@ public record AutomaticChoice(int steps, int fragments, int bits) {
 
     public static final int DENSE = Float.SIZE;
 
-    /** The share of a round that its exchange may take. The rest is for exchanges that take longer than usual. */
+    /** The share of a round of one step that its exchange may take. The rest is for exchanges that take longer than usual. */
     static final double EXCHANGE_SHARE = 0.8;
+
+    /** The same for longer rounds. A late answer adds a step to its round, which matters less there. */
+    private static final double SHARE_OF_LONGER = 0.9;
+
+    /** More bits than signs gain little, so they must not bring an exchange near its round's end. */
+    private static final double SHARE_WITH_MORE_BITS = EXCHANGE_SHARE / 2;
 
     /** The share of its training time that a loop may spend on copying and merging. */
     static final double PAUSE_SHARE = 0.06;
@@ -50,28 +56,37 @@ public record AutomaticChoice(int steps, int fragments, int bits) {
         return new AutomaticChoice(steps, (sliceLength - 1) / SMALLEST_ENTRIES + 1, 1);
     }
 
-    /** The best choice with a {@link #load} of at most {@code loadMax}, for slices of this length. */
+    /** The best choice with a {@link #load} of at most {@code loadMax}, for slices of this length. More bits never lengthen the turn. */
     public static AutomaticChoice of(RoundCosts costs, int sliceLength, double loadMax) {
         AutomaticChoice smallest = smallest(STEPS_MAX, sliceLength);
-        return IntStream.iterate(1, steps -> steps <= STEPS_MAX, steps -> steps + 1 + steps / 16)
-                .boxed()
-                .flatMap(steps -> IntStream.of(DENSE, 4, 2, 1)
-                        .mapToObj(bits -> fitting(costs, steps, bits, smallest.fragments, loadMax)))
+        AutomaticChoice signs = IntStream.iterate(1, steps -> steps <= STEPS_MAX, steps -> steps + 1 + steps / 16)
+                .mapToObj(steps -> fitting(costs, steps, 1, smallest.fragments, loadMax))
                 .filter(Objects::nonNull)
                 .min(Comparator.comparingDouble(AutomaticChoice::lateness))
                 .orElse(smallest);
+        return IntStream.of(DENSE, 4, 2)
+                .mapToObj(bits -> fitting(costs, signs.steps, bits, signs.fragments, loadMax))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(signs);
     }
 
     /** The choice with the fewest fragments that fit into rounds of these steps; null if none does. */
     private static AutomaticChoice fitting(RoundCosts costs, int steps, int bits, int fragmentsMax, double loadMax) {
-        double exchange = EXCHANGE_SHARE * steps * costs.step() - costs.exchange();
+        AutomaticChoice whole = new AutomaticChoice(steps, 1, bits);
+        double exchange = whole.exchangeShareMax() * steps * costs.step() - costs.exchange();
         double pause = PAUSE_SHARE * steps * costs.step() - costs.pause();
-        double load = new AutomaticChoice(steps, 1, bits).load();
+        double load = whole.load();
         double fragments = Math.max(
                 load / loadMax, Math.max(load * costs.exchangePerLoad() / exchange, costs.pausePerModel() / pause));
         return exchange > 0 && pause > 0 && fragments <= fragmentsMax
                 ? new AutomaticChoice(steps, (int) Math.max(1, Math.ceil(fragments - 1e-9)), bits)
                 : null;
+    }
+
+    /** The share of a round that its exchange may take. */
+    double exchangeShareMax() {
+        return bits > 1 ? SHARE_WITH_MORE_BITS : steps > 1 ? SHARE_OF_LONGER : EXCHANGE_SHARE;
     }
 
     /** The bits of a round's message for each parameter of the model. */

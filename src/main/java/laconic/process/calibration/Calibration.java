@@ -13,6 +13,8 @@ import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import laconic.compress.Compressor;
 import laconic.node.Report;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Finds and follows the automatic settings while the loops train. Worker 0 leads: it collects the workers' times of the last rounds, asks
@@ -22,6 +24,8 @@ import laconic.node.Report;
  * <p>The settings of a round never change once somebody has asked for them.
  */
 public final class Calibration implements RoundSettings {
+
+    private static final Logger LOG = LoggerFactory.getLogger("laconic.choice");
 
     /** The fewest rounds of a measurement, except of a run's first one. */
     private static final int ROUNDS = 3;
@@ -45,6 +49,7 @@ public final class Calibration implements RoundSettings {
     private final int workersMin;
 
     private final int sliceLength;
+    private final int parts;
     private final LongSupplier clock;
     private final Map<Integer, RecentTimes> recent = new HashMap<>();
 
@@ -72,10 +77,12 @@ public final class Calibration implements RoundSettings {
 
     /** @param clock in nanoseconds */
     public Calibration(int workers, int sliceLength, LongSupplier clock) {
-        this(workers, workers, sliceLength, clock);
+        this(workers, workers, sliceLength, 1, clock);
     }
 
-    public Calibration(int workers, int workersMin, int sliceLength, LongSupplier clock) {
+    /** @param parts of a slice, which travel one after the other */
+    public Calibration(int workers, int workersMin, int sliceLength, int parts, LongSupplier clock) {
+        this.parts = parts;
         this.workersMin = workersMin;
         this.workers = workers;
         this.sliceLength = sliceLength;
@@ -151,7 +158,7 @@ public final class Calibration implements RoundSettings {
     }
 
     private void lead(Worker worker, long round) {
-        chooser = new Chooser(sliceLength, linkRate);
+        chooser = new Chooser(sliceLength, sliceLength * (1 + 1.0 / parts) / linkRate);
         leader = worker.number();
         measuredFrom = round;
         if (round > 0) {
@@ -197,6 +204,7 @@ public final class Calibration implements RoundSettings {
         }
         AutomaticChoice next = chooser.next(measured);
         if (!next.equals(latest())) {
+            LOG.debug("round {}: {}; next {}", newestRound, measured, next);
             change(newestRound + (chooser.hasLongSteps() ? 1 : NOTICE_ROUNDS), next);
             measuredFrom = schedule.lastKey();
             callAll(worker, measuredFrom, 0);

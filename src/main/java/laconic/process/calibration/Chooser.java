@@ -39,13 +39,13 @@ final class Chooser {
     /** The assumed seconds of a step, until a worker has taken one. */
     private static final double ASSUMED_STEP = 1;
 
-    /** A choice is worth a new search, and is announced, if its lateness differs by this factor. */
+    /** A choice is announced if its lateness differs by this factor. */
     private static final double UNLIKE = 1.15;
 
     /** A measurement may exceed the planned shares of a round by this factor. */
     private static final double TOLERANCE = 1.15;
 
-    /** A step or an exchange has changed if it takes less than this share of its time at the choice. */
+    /** A step has changed if it takes less than this share of its time at the choice. */
     private static final double SHORTER = 0.7;
 
     /** A change is for good after so many measurements in a row. Each new search doubles that, because losses look like changes. */
@@ -60,7 +60,7 @@ final class Chooser {
     }
 
     private final int sliceLength;
-    private final double linkRate;
+    private final double transferPerLoad;
     private Phase phase = Phase.SMALLEST;
     private Measurement smallest;
     /** The last measurement of larger messages; null for none. */
@@ -75,10 +75,10 @@ final class Chooser {
     private int changes;
     private int persistent = PERSISTENT;
 
-    /** @param linkRate the bits per second of the slowest link; NaN if unknown */
-    Chooser(int sliceLength, double linkRate) {
+    /** @param transferPerLoad the seconds on the slowest link, there and back, for each unit of load; NaN if unknown */
+    Chooser(int sliceLength, double transferPerLoad) {
         this.sliceLength = sliceLength;
-        this.linkRate = linkRate;
+        this.transferPerLoad = transferPerLoad;
     }
 
     /** Whether nothing has been measured yet, so that the messages carry almost nothing of the model. */
@@ -123,7 +123,7 @@ final class Chooser {
         if (phase == Phase.SMALLEST) {
             phase = Phase.TRYING;
             smallest = now;
-            return larger != null ? proposal(larger) : Double.isNaN(linkRate) ? proposal(now) : sizedForLink();
+            return larger != null ? proposal(larger) : Double.isNaN(transferPerLoad) ? proposal(now) : sizedForLink();
         }
         larger = now;
         AutomaticChoice proposal = proposal(now);
@@ -140,14 +140,17 @@ final class Chooser {
         return now.choice();
     }
 
+    /** A link may pass a short burst at once, so that small messages hide its rate. Its measured rate therefore limits the growth, too. */
     private AutomaticChoice proposal(Measurement last) {
-        double loadMax = last.choice().load() * Math.max(GROWTH_MIN, trialSeconds() / last.exchange());
+        double load = last.choice().load();
+        double safe = load * trialSeconds() / last.exchange();
+        double carried = last.choice().steps() * expectedStep() / transferPerLoad;
+        double loadMax = Math.max(GROWTH_MIN * load, carried < safe ? carried : safe);
         return AutomaticChoice.of(RoundCosts.through(smallest, last, expectedStep()), sliceLength, loadMax);
     }
 
-    /** A message crosses the link twice: as an uplink, and then as the answer. */
     private AutomaticChoice sizedForLink() {
-        double perLoad = sliceLength * (2 / linkRate + ASSUMED_ENTRY);
+        double perLoad = transferPerLoad + sliceLength * ASSUMED_ENTRY;
         RoundCosts costs = new RoundCosts(expectedStep(), smallest.exchange(), perLoad, smallest.pause(), 0);
         return AutomaticChoice.of(costs, sliceLength, trialSeconds() / perLoad);
     }
@@ -162,15 +165,15 @@ final class Chooser {
 
     private static boolean isWorthTrying(AutomaticChoice proposal, Measurement now) {
         AutomaticChoice present = now.choice();
-        boolean fits = now.exchangeShare() <= TOLERANCE * AutomaticChoice.EXCHANGE_SHARE
+        boolean fits = now.exchangeShare() <= Math.min(1, TOLERANCE * present.exchangeShareMax())
                 && now.pauseShare() <= TOLERANCE * AutomaticChoice.PAUSE_SHARE;
         double gain = present.lateness() / proposal.lateness();
         return !proposal.equals(present) && (!fits || gain > (proposal.bits() > present.bits() ? 1 : BETTER));
     }
 
     /**
-     * Costs also fall without a change of link or step: a run's first rounds use new memory, and code that is not compiled yet. The better
-     * choice is then tried at once, without the smallest messages.
+     * If costs fall, the better choice is tried at once, without the smallest messages. They fall in most runs, because the first rounds use
+     * new memory, and code that is not compiled yet.
      */
     private AutomaticChoice watch(Measurement now) {
         if (now.meeting() || Double.isNaN(now.step())) {
@@ -180,9 +183,8 @@ final class Chooser {
         AutomaticChoice proposal = proposal(now);
         double gain = now.choice().lateness() / proposal.lateness();
         boolean changed = now.exchangeShare() > Math.max(1, TOLERANCE * chosen.exchangeShare())
-                || now.exchangeShare() < SHORTER * chosen.exchangeShare() && gain > BETTER
                 || now.step() < SHORTER * chosen.step() && now.pauseShare() > TOLERANCE * AutomaticChoice.PAUSE_SHARE;
-        changes = changed || gain > UNLIKE ? changes + 1 : 0;
+        changes = changed || gain > BETTER ? changes + 1 : 0;
         if (changes < persistent) {
             return now.choice();
         }

@@ -1,6 +1,7 @@
 package laconic.process.calibration;
 
 import java.nio.ByteBuffer;
+import java.util.Locale;
 
 /**
  * The seconds that some rounds with one choice took.
@@ -41,5 +42,16 @@ record Measurement(
 
     double pauseShare() {
         return pause / (choice.steps() * step);
+    }
+
+    @Override
+    public String toString() {
+        return String.format(
+                Locale.ROOT,
+                "%s: a step took %.3g s, an exchange %.3g s, and a pause %.3g s",
+                choice,
+                step,
+                exchange,
+                pause);
     }
 }

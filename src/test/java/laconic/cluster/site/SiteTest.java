@@ -200,6 +200,18 @@ class SiteTest {
     }
 
     @Test
+    void theSlowestLinkIsKnownOnlyWhileEveryLinkIsMeasured() throws Exception {
+        join();
+        assertThat(first.slowestLink()).isNaN();
+
+        first.measureLinks().join();
+        await().atMost(TIMEOUT).until(() -> first.slowestLink() > 0);
+
+        join();
+        assertThat(first.slowestLink()).isNaN();
+    }
+
+    @Test
     void framesToASiteThatListensTakeNoDetour() throws Exception {
         JoinedSite home = join();
         JoinedSite cloud = join(token(), 0);

@@ -131,7 +131,7 @@ class CalibrationTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"2e6", "20e6", "100e6", "400e6"})
+    @CsvSource({"2e6", "20e6", "100e6", "200e6"})
     void fillsTheLinkWithShortRoundsAndSmallTrials(double link) {
         rate = link;
 
@@ -142,6 +142,15 @@ class CalibrationTest {
         assertThat(longestExchange).isLessThanOrEqualTo(1);
         assertThat(announced).singleElement().asString().contains("fragments = " + choice.fragments(), "step = 1.25");
         assertThat(disagreements).isZero();
+    }
+
+    /** Copying limits a round to a quarter of the model. With two bits that would take 74 % of the round, or 34 % on the faster link. */
+    @ParameterizedTest
+    @CsvSource({"400e6, 1", "1e9, 2"})
+    void moreBitsNeedMuchRoom(double link, int bits) {
+        rate = link;
+
+        assertThat(train(60)).isEqualTo(new AutomaticChoice(1, 4, bits));
     }
 
     @Test
