@@ -343,9 +343,10 @@ final class JoinCommand extends Subcommand {
             boolean needsShares = complete.handle((first, e) -> e == null && first.isAutomatic())
                     .getNow(true);
             // The links are measured while the scripts start.
-            CompletableFuture<Void> measured = site != null && checked.isAutomatic() && needsShares
-                    ? site.measureLinks()
-                    : CompletableFuture.completedFuture(null);
+            CompletableFuture<Void> measured =
+                    site != null && !state.isResumed() && checked.isAutomatic() && needsShares
+                            ? site.measureLinks()
+                            : CompletableFuture.completedFuture(null);
             Experiment placed = choosesSlices && !state.isResumed() && needsShares
                     ? withShares(checked, hubs.firstMembers(), !hub.hasEarlierRelease())
                     : checked;

@@ -47,7 +47,10 @@ final class SliceShares {
 
     /** Overrides of the automatic settings. */
     static List<String> overrides(List<Integer> shares, boolean inParts) {
-        List<String> all = List.of("local.steps=auto", "slice-shares=" + shares, "slice-parts=auto");
-        return inParts ? all : all.subList(0, 2);
+        List<String> all = new ArrayList<>(List.of("local.steps=auto", "slice-shares=" + shares));
+        if (inParts) {
+            all.add("slice-parts=auto");
+        }
+        return all;
     }
 }

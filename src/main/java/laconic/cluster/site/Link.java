@@ -131,10 +131,8 @@ final class Link {
         CompositeBufferWriter frames = new CompositeBufferWriter(out);
         while (true) {
             Outgoing next = large.take();
-            bulk.expect(
-                    next.packet.kind() == Packet.Kind.FILLER
-                            ? Long.MAX_VALUE - 1
-                            : next.packet.content().length());
+            boolean isEndless = next.packet.kind() == Packet.Kind.FILLER;
+            bulk.expect(isEndless ? Integer.MAX_VALUE : next.packet.content().length());
             write(
                     next,
                     out,

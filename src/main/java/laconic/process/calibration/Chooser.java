@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
  * Decides from one {@link Measurement} after the other which settings a run takes next.
  *
  * <p>A search starts with the smallest messages, which show the fixed costs. Each further trial has larger messages, but only as large as
- * the last measurement shows to be safe. If the links' rates are known, the first trial is already sized for them. The search ends when the costs suggest nothing better. If the link or the step time then changes
- * for good, a new search begins.
+ * the last measurement shows to be safe. If the links' rates are known, the first trial is already sized for them. The search ends when
+ * the costs suggest nothing better. If the link then gets slower for good, or the steps shorter, a new search begins.
  *
  * <p>A meeting of the workers, as in {@code run.average()}, takes a whole turn, and the turn restarts when the fragments change. So no
  * search begins during a meeting, and an open search continues only to leave the small messages behind.
@@ -21,6 +21,9 @@ final class Chooser {
 
     /** Messages may grow by this factor even if an exchange is already that long, as with long steps. */
     private static final double GROWTH_MIN = 2;
+
+    /** The same beyond a link's measured rate. That rate is too low if other links have taken more than their share of a common line. */
+    private static final double GROWTH_BEYOND_LINK = 4;
 
     /** The assumed seconds for which the processors work on one entry of an exchange, until a trial has measured that. */
     private static final double ASSUMED_ENTRY = 30e-9;
@@ -140,12 +143,13 @@ final class Chooser {
         return now.choice();
     }
 
-    /** A link may pass a short burst at once, so that small messages hide its rate. Its measured rate therefore limits the growth, too. */
+    /** If the worker beside the server reports last, a short exchange hides the link's time. So the link's rate limits the growth, too. */
     private AutomaticChoice proposal(Measurement last) {
         double load = last.choice().load();
         double safe = load * trialSeconds() / last.exchange();
         double carried = last.choice().steps() * expectedStep() / transferPerLoad;
-        double loadMax = Math.max(GROWTH_MIN * load, carried < safe ? carried : safe);
+        double allowed = Double.isNaN(carried) ? safe : Math.min(safe, Math.max(carried, GROWTH_BEYOND_LINK * load));
+        double loadMax = Math.max(GROWTH_MIN * load, allowed);
         return AutomaticChoice.of(RoundCosts.through(smallest, last, expectedStep()), sliceLength, loadMax);
     }
 
