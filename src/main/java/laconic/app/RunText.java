@@ -138,11 +138,10 @@ final class RunText {
                     + (virtual ? Units.seconds(row.get(Column.TIME_S)) + " of virtual time, computed in " : "")
                     + computed
                     + (diverged ? stepHint(row) : missed(finished, row)));
-            LoopProgress loops = RunDirectory.progress(folder.path())
-                    .merged()
-                    .without(finished == null ? List.of() : finished.absent());
+            LoopProgress all = RunDirectory.progress(folder.path()).merged();
+            LoopProgress loops = all.without(finished == null ? List.of() : finished.absent());
             if (!loops.lines().isEmpty()) {
-                out.println("  " + String.join(", ", LoopText.parts(loops, Double.NaN)));
+                out.println("  " + String.join(", ", LoopText.parts(loops, Double.NaN, all.shares())));
                 loops.findings().forEach(each -> out.println("  " + each));
             }
             List<String> result = result(recorder, diverged, !loops.lines().isEmpty());

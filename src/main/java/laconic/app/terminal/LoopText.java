@@ -23,6 +23,11 @@ public final class LoopText {
      * @param loss of the last evaluation; NaN for none
      */
     public static List<String> parts(LoopProgress loops, double loss) {
+        return parts(loops, loss, loops.shares());
+    }
+
+    /** @param shares of the steps by worker, which may include absent workers */
+    public static List<String> parts(LoopProgress loops, double loss, Map<Integer, Double> shares) {
         List<String> parts = position(loops, loss);
         double tokens = loops.sum(Field.TOKENS_PER_S);
         double rate = Double.isNaN(tokens) ? loops.sum(Field.SAMPLES_PER_S) : tokens;
@@ -30,7 +35,6 @@ public final class LoopText {
         // The two overlap, because updates travel while the workers train.
         add(parts, "trains %.0f%% of the time", 100 * loops.mean(Field.TRAIN_SHARE));
         add(parts, "link load %.0f%%", 100 * loops.max(Field.LINK_BUSY_SHARE));
-        Map<Integer, Double> shares = loops.shares();
         if (!shares.isEmpty() && shares.size() <= SHARES_MAX) {
             parts.add(shares.entrySet().stream()
                     .map(each -> each.getKey() + ": " + Math.round(100 * each.getValue()) + "%")
