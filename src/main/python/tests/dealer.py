@@ -14,7 +14,7 @@ class Dealer:
     def __init__(self):
         self.repeated = {}  # after dealing a key's number, the dealer gives out these numbers again
         self.done = []  # the numbers that are in the common model
-        self._next, self._returned, self._lock = {}, {}, threading.Lock()
+        self._next, self._returned, self._limits, self._lock = {}, {}, {}, threading.Lock()
 
     def serve(self, path):
         connection = socket.socket(socket.AF_UNIX)
@@ -27,7 +27,8 @@ class Dealer:
             for request in map(json.loads, lines):
                 lane = request["lane"]
                 if request["do"] == "draw":
-                    connection.sendall(json.dumps([self._draw(lane, request["floor"], request["limit"]), 0]).encode() + b"\n")
+                    number = self._draw(lane, request["floor"], request["limit"])
+                    connection.sendall(json.dumps([number, 0, self._limits.get((lane, request["floor"] // PASS), -1)]).encode() + b"\n")
                 elif request["do"] == "receive":
                     received.setdefault(lane, []).append(request["number"] % PASS)
                 elif request["do"] == "merged":
@@ -37,6 +38,7 @@ class Dealer:
     def _draw(self, lane, floor, limit):
         with self._lock:
             key = lane, floor // PASS
+            limit = self._limits[key] = min((each for each in (limit, self._limits.get(key, -1)) if each >= 0), default=-1)
             if self._returned.get(key):
                 return self._returned[key].pop(0)
             number = max(floor, self._next.get(key, 0))

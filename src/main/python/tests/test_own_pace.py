@@ -173,6 +173,13 @@ def test_a_stream_keeps_only_its_latest_batches(monkeypatch):
     assert [int(batch[0]) for batch in picked] == [7, 6] and floors == [0, 6, 6]
 
 
+@pytest.mark.parametrize(("batches", "stop", "found", "end"), [(21, 400, 11, 21), (22, None, 11, 22), (10**9, 400, 200, 400), (10**9, None, 0, None)])
+def test_a_worker_learns_where_a_stream_ends_that_another_has_finished(batches, stop, found, end):
+    numbers = iter([3, None])
+    dealt = deal.Deal(lambda *_: next(numbers), None, 2, stop, lambda: found)
+    assert list(dealt.pick(iter(range(batches)), 1)) == [6, 7] and dealt.end == end
+
+
 @pytest.mark.parametrize(
     ("text", "settings", "refusal"),
     [

@@ -25,9 +25,12 @@ END = object()
 class Deal:
     """One pass. An index counts all workers' batches from 0. A number stands for some batches in a row, which go to one worker."""
 
-    def __init__(self, draw: Draw, length: int | None, together: int = 1, stop: int | None = None) -> None:
-        """length: of the pass, if known. together: the batches of a step. stop: the index at which the training ends."""
-        self._draw, self.length, self.together, self._stop = draw, length, together, stop
+    def __init__(self, draw: Draw, length: int | None, together: int = 1, stop: int | None = None, found: Callable[[], int] = int) -> None:
+        """
+        length: of the pass, if known. together: the batches of a step. stop: the index at which the training ends.
+        found: gives the count of numbers in a pass that is over, as the workers have found it; 0 if they have not.
+        """
+        self._draw, self.length, self.together, self._stop, self._found = draw, length, together, stop, found
         self.is_over = False  # whether the workers have drawn all numbers
         self._is_picking = False
         self._picked: deque[int] = deque()  # the indexes that the loader has taken, and the script has not received
@@ -56,8 +59,16 @@ class Deal:
                 self._picked.append(index)
                 yield item
         self.is_over = True
-        if self.length is not None and self.end == self.length:  # A sampler may count its passes at its end.
+        if self.length is None:
+            self._find_length(items, read)
+        elif self.end == self.length:  # A sampler may count its passes at its end.
             deque(islice(items, self.length - read + 1), maxlen=0)
+
+    def _find_length(self, items: Iterator[Any], read: int) -> None:
+        """Another worker may have come to the stream's end. This one reads on to it, because the next pass's steps count from there."""
+        if most := self._found() * self.together:
+            read += sum(1 for _ in islice(items, max(0, most + 1 - read)))
+            self.length = read if read <= most else None
 
     def read_from(self, load: Callable[[], Any]) -> None:
         """load: gives the loader's next batch, or `END`. The loader takes its items from `pick`."""

@@ -37,6 +37,7 @@ class Lanes:
         self._lanes: dict[int, Lane] = {}
         self._thread = threading.current_thread()
         self.may_exchange = True  # false if the script may draw between a forward and a backward pass
+        self.found: dict[int, int] = {}  # by lane, the count of numbers in the pass, as the dealer knows it; else 0
         self._turns: dict[int, int] = {}  # by lane, the last number that was drawn in turn
         self._received: dict[int, int] = {}  # by lane, how many of the dealer's numbers this process has received
         self._travelling: deque[tuple[int, dict[int, int]]] = deque()  # the merge by which these counts are in the common model
@@ -63,20 +64,22 @@ class Lanes:
         first, since = self[lane].current * PASS, time.monotonic()
         self._received.setdefault(lane, 0)
 
-        def drawn() -> tuple[int, int, bool]:
+        def drawn() -> tuple[int, int, int, bool]:
             assert self._channel
-            number, settled = self._channel.draw(lane, first + floor, NO_LIMIT if count is None else first + count, self[lane].settled)
-            return number, settled, time.monotonic() - since > IDLE_SECONDS
+            reply = self._channel.draw(lane, first + floor, NO_LIMIT if count is None else first + count, self[lane].settled)
+            return *reply, time.monotonic() - since > IDLE_SECONDS
 
         with self._rounds.waiting(self.is_training_thread):
             while not self._connection.ended:
-                number, self[lane].settled, is_late = group.current.from_leader(drawn)
+                number, self[lane].settled, found, is_late = group.current.from_leader(drawn)
+                self.found[lane] = 0 if found == NO_LIMIT else found - first
                 if number != WAIT:
                     return None if number == OVER else number - first
                 if self._connection.channel.disconnected:
                     self._connection.interrupted()
                 if is_late and self.is_training_thread and self.may_exchange:
                     self._rounds.idle()
+        self.found[lane] = 0
         return None
 
     def _draw_in_turn(self, lane: int, floor: int, count: int | None) -> int | None:

@@ -84,7 +84,7 @@ class OwnPace:
         return self._open_loader(Pass(FIRST_LOADER, deal, (accumulation, 1)), shard, address, load)
 
     def _deal(self, lane: int, length: int | None, together: int = 1, stop: int | None = None) -> Deal:
-        return Deal(lambda *wanted: self.lanes.draw(lane, *wanted), length, together, stop)
+        return Deal(lambda *wanted: self.lanes.draw(lane, *wanted), length, together, stop, lambda: self.lanes.found.pop(lane, 0))
 
     def _open_loader(self, dealt: Pass, shard: Shard, address: Address, load: Callable[[Iterator[Any]], Any]) -> Pass:
         shard.pick = dealt.deal.pick

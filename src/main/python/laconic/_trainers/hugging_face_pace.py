@@ -88,7 +88,10 @@ class OwnPaceLoop(HuggingFaceLoop):
         intervals = [int(each) for each in (state.logging_steps, state.eval_steps, state.save_steps) if each and each >= 1]
         self._at = state.global_step = min([self._goal, *(before - before % each + each for each in intervals)])
         self.loop.position.step = max(self.loop.position.step, self._at)
-        state.epoch = self._at / self._steps_per_epoch if self._steps_per_epoch else self._epoch + self._at / state.max_steps
+        if self._steps_per_epoch:
+            state.epoch = self._at / self._steps_per_epoch
+        elif self._at > self._epoch_began:  # The trainer takes a stream's epoch to last for `max_steps`.
+            state.epoch = self._epoch + (self._at - self._epoch_began) / state.max_steps
         return self._at > before
 
     def _after_epoch(self) -> None:

@@ -3,6 +3,7 @@ package laconic.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import java.util.List;
 import java.util.stream.LongStream;
 import laconic.process.calibration.AutomaticChoice;
 import laconic.process.deal.Dealer;
@@ -48,6 +49,24 @@ class DealerTest {
         assertThat(AutomaticChoice.rateOfSum(1)).isEqualTo(1);
         assertThat(2 * AutomaticChoice.rateOfSum(2)).isCloseTo(1.1667, within(1e-4));
         assertThat(8 * AutomaticChoice.rateOfSum(8)).isEqualTo(1.5);
+    }
+
+    /** Both scripts would stop at 400, but worker 0 finds that the stream has only two numbers. */
+    @Test
+    void aWorkerLearnsTheEndThatAnotherHasFound() {
+        Dealer dealer = new Dealer();
+        Hand first = new Hand(1, 0);
+        Hand second = new Hand(2, 0);
+        first.draw(0, 400);
+        first.onBoard(dealer.answer(0, first.note(0), 0));
+        assertThat(List.of(first.draw(0, 400), first.draw(0, 2))).containsExactly(0L, 1L);
+        dealer.answer(0, first.note(1), 1);
+
+        second.draw(0, 400);
+        second.onBoard(dealer.answer(1, second.note(2), 2));
+
+        assertThat(second.draw(0, 400)).isEqualTo(Hand.OVER);
+        assertThat(second.othersLimit(0)).isEqualTo(2);
     }
 
     @Test

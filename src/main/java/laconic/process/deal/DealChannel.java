@@ -22,7 +22,7 @@ import laconic.process.channel.SocketPath;
  * one. Each request is a line of JSON, and only {@code draw} has a reply.
  *
  * <pre>
- * draw {lane, floor, limit, settled} → [the result of {@link Hand#draw}, settled]
+ * draw {lane, floor, limit, settled} → [the result of {@link Hand#draw}, settled, {@link Hand#othersLimit}]
  * receive {lane, number}, merged {lane, count}, close {lane, floor}, leave {lane}
  * </pre>
  */
@@ -84,7 +84,7 @@ public final class DealChannel implements Closeable {
                     wait(WAIT_MILLIS);
                     number = hand.draw(floor, limit);
                 }
-                return "[" + number + "," + hand.settled() + "]\n";
+                return "[" + number + "," + hand.settled() + "," + hand.othersLimit(floor) + "]\n";
             }
         }
         return null;

@@ -77,7 +77,9 @@ public final class Dealer {
         }
         long undrawn = lowest(seats.values().stream().map(each -> each.held), note.floor());
         long settled = lowest(seats.values().stream().flatMap(each -> each.owned().stream()), 0);
-        return new Hand.Board(note.count(), Numbers.packed(seat.held), seat.recalled, undrawn, settled);
+        List<Long> known =
+                List.copyOf(limits.tailMap(Numbers.pass(note.floor())).values());
+        return new Hand.Board(note.count(), Numbers.packed(seat.held), seat.recalled, undrawn, settled, known);
     }
 
     /** If no other worker is there, the model may have returned to a checkpoint. The dealing returns with it. */
@@ -87,6 +89,7 @@ public final class Dealer {
             seats.clear();
             pool.clear();
             orphans.clear();
+            limits.clear();
             next = note.settled();
         }
         Seat seat = new Seat(note, nanos);
@@ -130,9 +133,16 @@ public final class Dealer {
         Numbers.unpacked(note.received()).forEach(number -> claim(seat, number, seat.received));
         Numbers.unpacked(note.done()).forEach(number -> claim(seat, number, new TreeSet<>()));
         if (note.limit() != Hand.NO_LIMIT) {
-            limits.put(Numbers.pass(note.limit()), note.limit());
+            limits.merge(
+                    Numbers.pass(note.limit()),
+                    note.limit(),
+                    Math::min); // The others may not know that a stream ends sooner.
         }
-        limits.headMap(Numbers.pass(note.settled())).clear();
+        long needed = seats.values().stream()
+                .filter(Seat::takesPart)
+                .mapToLong(each -> each.note.floor())
+                .reduce(note.settled(), Math::min);
+        limits.headMap(Numbers.pass(needed)).clear();
         pool.removeIf(this::isBeyondItsPass);
         seats.values().forEach(each -> each.held.removeIf(this::isBeyondItsPass));
         next = isBeyondItsPass(next) ? Numbers.nextPass(next) : next;

@@ -65,8 +65,9 @@ public final class Hand {
      * @param recalled the worker is to give back its held numbers below this one, because another worker waits for them
      * @param undrawn the lowest number from the note's floor on that no worker has drawn
      * @param settled all lower numbers are in the common model
+     * @param limits those that the dealer knows, from the note's pass on
      */
-    public record Board(long count, List<Long> held, long recalled, long undrawn, long settled) {}
+    public record Board(long count, List<Long> held, long recalled, long undrawn, long settled, List<Long> limits) {}
 
     private final long process;
     private final TreeSet<Long> held = new TreeSet<>();
@@ -80,6 +81,7 @@ public final class Hand {
     private long limit = NO_LIMIT;
     private long settled;
     private long undrawn;
+    private List<Long> othersLimits = List.of();
     private long merged;
     private boolean waits;
     private boolean hasLeft;
@@ -119,6 +121,14 @@ public final class Hand {
         waits = true;
         isUrgent = true;
         return WAIT;
+    }
+
+    /** The lowest limit that any worker has for this number's pass, as after reading a stream to its end; else {@link #NO_LIMIT}. */
+    public long othersLimit(long number) {
+        return othersLimits.stream()
+                .filter(each -> Numbers.pass(each) == Numbers.pass(number))
+                .findAny()
+                .orElse(NO_LIMIT);
     }
 
     /** The script gets the batch of a number that it has drawn. */
@@ -215,6 +225,7 @@ public final class Hand {
         }
         dealt = held.size();
         undrawn = board.undrawn;
+        othersLimits = board.limits;
         settled = board.settled;
         giveBack(hasLeft ? held : held.headSet(waits ? floor : Math.max(floor, board.recalled)));
     }
