@@ -9,7 +9,7 @@ import task
 from job import IN_PARTS, Job, again, kill, sigterm, steps
 
 HERE = Path(__file__).parent
-EPOCHS = 8
+EPOCHS = 20  # The faults must be over before the last one, also where a machine takes minutes to start.
 
 
 def test_no_row_is_missing_while_machines_come_leave_and_die_and_after_a_power_cut(tmp_path):
