@@ -36,6 +36,9 @@ public interface Kernels {
     /** {@code x[to + j]} += {@code z[from + j]} for j &lt; count. Only the sum is rounded to float32. */
     void addRounded(double[] z, int from, int count, float[] x, int to);
 
+    /** Rounds x_j to float32 for j = from … to − 1. */
+    void round(double[] x, int from, int to);
+
     /** into_j := x_j for j = from … to − 1. Returns {@link #NOT_FINITE} or 0. */
     long widen(float[] x, double[] into, int from, int to);
 

@@ -178,6 +178,13 @@ final class PlainKernels implements Kernels {
     }
 
     @Override
+    public void round(double[] x, int from, int to) {
+        for (int j = from; j < to; j++) {
+            x[j] = (float) x[j];
+        }
+    }
+
+    @Override
     public long digest(double[] x, int start, int end) {
         long sum = 0;
         long counter = start * GAMMA;

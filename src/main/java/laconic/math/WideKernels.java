@@ -47,9 +47,10 @@ final class WideKernels implements Kernels {
     private static final LongVector COUNTER =
             LongVector.zero(LONGS).addIndex(1).add(1).mul(GAMMA);
 
+    private static final LongVector LANES = LongVector.zero(LONGS).addIndex(1);
+
     /** How far each lane is from the last. */
-    private static final LongVector TO_LAST =
-            LongVector.broadcast(LONGS, N - 1).sub(LongVector.zero(LONGS).addIndex(1));
+    private static final LongVector TO_LAST = LongVector.broadcast(LONGS, N - 1).sub(LANES);
 
     /** Four factors for each four bits of zeros and four of signs: 1, −1, or −0, which changes no sum. */
     private static final double[] FACTORS = IntStream.range(0, 4 * 256)
@@ -126,6 +127,18 @@ final class WideKernels implements Kernels {
             ((FloatVector) sum.convertShape(VectorOperators.D2F, FLOATS, 0)).intoArray(x, to + j);
         }
         PLAIN.addRounded(z, from + whole, count - whole, x, to + whole);
+    }
+
+    @Override
+    public void round(double[] x, int from, int to) {
+        int whole = to - (to - from) % N;
+        for (int j = from; j < whole; j += N) {
+            DoubleVector rounded = (DoubleVector) DoubleVector.fromArray(DOUBLES, x, j)
+                    .convertShape(VectorOperators.D2F, FLOATS, 0)
+                    .convertShape(VectorOperators.F2D, DOUBLES, 0);
+            rounded.intoArray(x, j);
+        }
+        PLAIN.round(x, whole, to);
     }
 
     @Override
@@ -291,7 +304,24 @@ final class WideKernels implements Kernels {
         }
         int flip = (int) (step >> 63);
         for (int w = 0; w < count; w++) {
-            addSigns(below[from + w] ^ flip, zero[from + w], size, v, to + w * Integer.SIZE);
+            if (zero[from + w] == 0) {
+                addSigns(below[from + w], step, v, to + w * Integer.SIZE);
+            } else {
+                addSigns(below[from + w] ^ flip, zero[from + w], size, v, to + w * Integer.SIZE);
+            }
+        }
+    }
+
+    /** Without zeros, each bit is shifted into the sign of the step. That takes half the time of a look-up. */
+    private static void addSigns(int signs, long step, double[] v, int to) {
+        LongVector bits = LongVector.broadcast(LONGS, signs).lanewise(VectorOperators.LSHR, LANES);
+        for (int b = 0; b < Integer.SIZE; b += 4) {
+            bits.lanewise(VectorOperators.LSHL, Long.SIZE - 1)
+                    .lanewise(VectorOperators.XOR, step)
+                    .reinterpretAsDoubles()
+                    .add(DoubleVector.fromArray(DOUBLES, v, to + b))
+                    .intoArray(v, to + b);
+            bits = bits.lanewise(VectorOperators.LSHR, 4);
         }
     }
 

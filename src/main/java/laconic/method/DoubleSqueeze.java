@@ -102,7 +102,7 @@ public record DoubleSqueeze(Optimiser.Sgd optimiser, Stream x, Stream c, Residua
     @Override
     public ServerHalf server(ServerEnds ends) {
         Writer x = ends.down(this.x);
-        double[] residual = ends.vector(ends.scratch("zeros", this.x.width()));
+        double[] residual = ends.zeros(this.x.width());
         // A step of −1 adds the direction to the residual.
         Descent add =
                 new Descent(ends, residual, new Optimiser.Sgd(t -> -1, optimiser.momentum(), optimiser.nesterov()));

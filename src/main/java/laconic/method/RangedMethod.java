@@ -129,6 +129,11 @@ public final class RangedMethod implements ServerMethod {
         }
 
         @Override
+        public double[] zeros(int length) {
+            return all.zeros(length);
+        }
+
+        @Override
         public double[] model(double[] start, Stream shownBy) {
             return all.model(start, shownBy.inRange(range));
         }

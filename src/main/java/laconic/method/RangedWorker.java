@@ -34,7 +34,7 @@ final class RangedWorker implements ServerMethod.WorkerHalf {
     }
 
     private final ServerMethod.WorkerEnds ends;
-    private final ServerMethod.Scratch scratch = new SharedScratch();
+    private final ServerMethod.Scratch scratch;
     private final Map<List<Integer>, Local.Shared> nextValues = new HashMap<>();
     private final List<Range> ranges = new ArrayList<>();
 
@@ -47,6 +47,7 @@ final class RangedWorker implements ServerMethod.WorkerHalf {
 
     RangedWorker(List<ServerMethod> methods, int worker, ServerMethod.WorkerEnds ends) {
         this.ends = ends;
+        scratch = ends.scratchOfRanges();
         for (ServerMethod method : methods) {
             Range range = new Range(ranges.size());
             range.half = method.worker(worker, range);

@@ -220,6 +220,11 @@ public non-sealed interface ServerMethod extends Method {
         /** A vector that only the server holds, part of its checkpoint; starts as a copy of {@code start}. */
         double[] vector(double[] start);
 
+        /** A {@link #vector} that starts at zero. */
+        default double[] zeros(int length) {
+            return vector(new double[length]);
+        }
+
         /**
          * A {@link #vector} that is the model. A server that replaces a lost one fills it from a worker's replica.
          *
@@ -250,5 +255,10 @@ public non-sealed interface ServerMethod extends Method {
 
         /** The result of the server's coin toss in this round. */
         boolean coin(Purpose coin);
+
+        /** The temporary arrays of this worker's ranges. The slices of a worker share them, so they stay in the processor's cache. */
+        default Scratch scratchOfRanges() {
+            return new SharedScratch();
+        }
     }
 }

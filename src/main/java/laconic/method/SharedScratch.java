@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /** A pool of temporary arrays that all coordinate ranges of one node share, to save memory. */
-final class SharedScratch implements ServerMethod.Scratch {
+public final class SharedScratch implements ServerMethod.Scratch {
 
     private final Map<String, double[]> arrays = new HashMap<>();
 

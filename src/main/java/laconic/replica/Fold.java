@@ -2,6 +2,7 @@ package laconic.replica;
 
 import java.util.function.LongToDoubleFunction;
 import laconic.compress.Payload;
+import laconic.math.Kernels;
 import laconic.math.Vectors;
 
 /** The update function of a replicated vector: applies a received payload to the state. Both ends run it on the same bytes. */
@@ -70,13 +71,8 @@ public interface Fold {
         @Override
         public void move(double[] state, Payload payload, long version) {
             add.move(state, payload, version);
-            round(state, payload.span().from(), payload.span().to());
-        }
-
-        static void round(double[] state, int from, int to) {
-            for (int j = from; j < to; j++) {
-                state[j] = (float) state[j];
-            }
+            Kernels.of(state.length)
+                    .round(state, payload.span().from(), payload.span().to());
         }
 
         @Override

@@ -9,7 +9,7 @@ import laconic.coding.StateWriter;
 import laconic.compress.FragmentCompressor;
 import laconic.compress.Payload;
 import laconic.math.Draw;
-import laconic.math.Formula;
+import laconic.math.Kernels;
 import laconic.math.ParallelPasses;
 import laconic.math.Randomness;
 import laconic.math.Span;
@@ -25,6 +25,9 @@ import laconic.math.Vectors;
 public class Replica implements Reader {
 
     private static final int VERSIONS_PER_RECOUNT = 256;
+
+    /** The entries that are added, rounded and hashed at a time. With so few, the processor fetches the next ones while it hashes. */
+    private static final int PIECE = 512;
 
     private final Stream stream;
     private final Randomness randomness;
@@ -44,6 +47,7 @@ public class Replica implements Reader {
     private long version;
     private long digest;
     private boolean digestKnown;
+    private final SpanDigests spanDigests = new SpanDigests();
 
     /** The last result of {@link #sharedSnapshot}, which all readers that lack the state share. */
     private WeakReference<CatchUp.Snapshot> shared = new WeakReference<>(null);
@@ -206,6 +210,7 @@ public class Replica implements Reader {
             double rate = add.rate().applyAsDouble(version);
             if (touched != null && !anew && !rounds) {
                 digest += payload.move(now, rate);
+                spanDigests.clear();
                 return;
             }
             if (touched == null && payload.hasParts()) {
@@ -214,27 +219,39 @@ public class Replica implements Reader {
             }
         }
         stream.fold().move(now, payload, version);
-        digestKnown = false;
+        forgetDigest();
     }
 
-    /** Adds a payload and updates the digest in one pass over the span. A flipped bit is detected when its fragment is next sent. */
+    private void forgetDigest() {
+        digestKnown = false;
+        spanDigests.clear();
+    }
+
+    /** Adds, rounds and hashes a span in one pass. A flipped bit is detected when its fragment is next sent. */
     private void moveSpan(Payload payload, double rate) {
         Span span = payload.span();
-        boolean whole = span.length() == now.length;
-        long grown = ParallelPasses.sum(span.length(), (start, end) -> {
+        Kernels kernels = Kernels.of(now.length);
+        long earlier = span.length() == now.length
+                ? digest
+                : spanDigests.get(span).orElseGet(() -> sum(span, (from, to) -> kernels.digest(now, from, to)));
+        long moved = sum(span, (start, end) -> {
             long sum = 0;
-            for (int from = span.from() + start; from < span.from() + end; from += Formula.PART) {
-                int to = Math.min(span.from() + end, from + Formula.PART);
-                sum -= whole ? 0 : Vectors.digest(now, from, to);
+            for (int from = start; from < end; from += PIECE) {
+                int to = Math.min(end, from + PIECE);
                 payload.addTo(now, from, rate, from, to);
                 if (rounds) {
-                    Fold.Rounded.round(now, from, to);
+                    kernels.round(now, from, to);
                 }
-                sum += Vectors.digest(now, from, to);
+                sum += kernels.digest(now, from, to);
             }
             return sum;
         });
-        digest = whole ? grown : digest + grown;
+        spanDigests.put(span, moved);
+        digest += moved - earlier;
+    }
+
+    private static long sum(Span span, ParallelPasses.Sum part) {
+        return ParallelPasses.sum(span.length(), (from, to) -> part.over(span.from() + from, span.from() + to));
     }
 
     /** The whole state, for a reader that has none. */
@@ -367,6 +384,6 @@ public class Replica implements Reader {
         before = new double[0];
         newest = null;
         newestIncrement = null;
-        digestKnown = false;
+        forgetDigest();
     }
 }

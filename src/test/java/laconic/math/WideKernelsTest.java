@@ -165,8 +165,11 @@ class WideKernelsTest {
         Kernels.WIDE.addRounded(x, from, x.length - from, narrow, from);
         boolean finite = new Float32Summary(Kernels.WIDE.widen(narrow, wide, from, x.length)).finite();
         Kernels.WIDE.drain(part, x.length - from, 0.25, -0.3, sum, from);
+        double[] rounded = x.clone();
+        Kernels.WIDE.round(rounded, from, x.length);
         for (int j = from; j < x.length; j++) {
             if (Double.compare(wide[j], (float) (0.1f + x[j])) != 0
+                    || Double.compare(rounded[j], (float) x[j]) != 0
                     || Double.compare(sum[j], y[j] - 0.3 * (x[j - from] / 4)) != 0
                     || part[j - from] != 0) {
                 throw new AssertionError("entry " + j + ": " + x[j]);

@@ -217,7 +217,15 @@ public final class ServerStreams implements ServerMethod.ServerEnds {
 
     @Override
     public double[] vector(double[] start) {
-        double[] vector = start.clone();
+        return own(start.clone());
+    }
+
+    @Override
+    public double[] zeros(int length) {
+        return own(new double[length]);
+    }
+
+    private double[] own(double[] vector) {
         vectors.add(vector);
         return vector;
     }

@@ -12,6 +12,7 @@ import laconic.math.Ranges;
 import laconic.math.SeededRandomness;
 import laconic.method.RangedMethod;
 import laconic.method.ServerMethod;
+import laconic.method.SharedScratch;
 import laconic.node.DeclinedException;
 import laconic.node.Gradients;
 import laconic.node.Message;
@@ -42,6 +43,7 @@ public final class WorkerNode implements Node {
     private final int worker;
     private final StepGradients gradients;
     private final long process;
+    private final ServerMethod.Scratch scratch;
 
     private WorkerStreams streams;
     private ServerMethod.WorkerHalf half;
@@ -75,6 +77,19 @@ public final class WorkerNode implements Node {
      * @param returning whether the run began before this process, which must then request the state
      */
     public WorkerNode(ServerMethod method, Plan plan, int worker, Gradients data, long process, boolean returning) {
+        this(method, plan, worker, data, process, returning, new SharedScratch());
+    }
+
+    /** @param scratch as {@link ServerMethod.WorkerEnds#scratchOfRanges} */
+    public WorkerNode(
+            ServerMethod method,
+            Plan plan,
+            int worker,
+            Gradients data,
+            long process,
+            boolean returning,
+            ServerMethod.Scratch scratch) {
+        this.scratch = scratch;
         this.method = method;
         this.plan = plan;
         this.worker = worker;
@@ -90,7 +105,7 @@ public final class WorkerNode implements Node {
         caughtUp = Message.Downlink.NONE;
         partial = false;
         sent = null;
-        streams = new WorkerStreams(plan, method.streams(), worker);
+        streams = new WorkerStreams(plan, method.streams(), worker, scratch);
         half = method.worker(worker, streams);
         feed = new ResidualFeed(method, streams, gradients);
     }

@@ -5,6 +5,7 @@ import java.util.List;
 import laconic.math.Draw;
 import laconic.math.Purpose;
 import laconic.method.ServerMethod;
+import laconic.method.SharedScratch;
 import laconic.node.Plan;
 import laconic.replica.Local;
 import laconic.replica.Proposal;
@@ -20,10 +21,16 @@ public final class WorkerStreams implements ServerMethod.WorkerEnds {
     private final List<Stream> streams;
     private final List<Replica> ends = new ArrayList<>();
     private final List<Local> locals = new ArrayList<>();
+    private final ServerMethod.Scratch scratchOfRanges;
     private int coins;
 
     /** Creates the replicas at version 0. */
     public WorkerStreams(Plan plan, List<Stream> streams, int worker) {
+        this(plan, streams, worker, new SharedScratch());
+    }
+
+    WorkerStreams(Plan plan, List<Stream> streams, int worker, ServerMethod.Scratch scratchOfRanges) {
+        this.scratchOfRanges = scratchOfRanges;
         this.plan = plan;
         this.streams = streams;
         for (Stream stream : streams) {
@@ -95,6 +102,11 @@ public final class WorkerStreams implements ServerMethod.WorkerEnds {
     @Override
     public Draw common(Purpose purpose, long round) {
         return plan.common(purpose, round);
+    }
+
+    @Override
+    public ServerMethod.Scratch scratchOfRanges() {
+        return scratchOfRanges;
     }
 
     @Override

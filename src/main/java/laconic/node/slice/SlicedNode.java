@@ -16,6 +16,7 @@ import laconic.coding.StateWriter;
 import laconic.compress.FragmentCompressor;
 import laconic.math.Ranges;
 import laconic.method.ServerMethod;
+import laconic.method.SharedScratch;
 import laconic.node.Gradients;
 import laconic.node.Message;
 import laconic.node.Node;
@@ -112,10 +113,11 @@ public final class SlicedNode implements Node {
                 data.checkpointed();
             }
         });
+        SharedScratch scratch = new SharedScratch();
         for (int s = 0; s < slices.count(); s++) {
             ServerMethod method = slices.methods().get(s);
             Plan plan = setup.plans().apply(s);
-            WorkerNode node = new WorkerNode(method, plan, self, gradient.of(s), process, returning);
+            WorkerNode node = new WorkerNode(method, plan, self, gradient.of(s), process, returning, scratch);
             workers.add(new SliceWorker(
                     this, s, node, returning, () -> new WorkerStreams(plan, method.streams(), self).ends()));
         }

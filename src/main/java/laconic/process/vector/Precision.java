@@ -36,9 +36,9 @@ public enum Precision {
         }
 
         @Override
-        public void round(Kernels kernels, ScratchBlock block, int count) {
-            Arrays.fill(block.narrow, 0, count, 0);
-            kernels.addRounded(block.wide, 0, count, block.narrow, 0);
+        public void round(Kernels kernels, double[] x, int from, ScratchBlock block, int at, int count) {
+            Arrays.fill(block.narrow, at, at + count, 0);
+            kernels.addRounded(x, from, count, block.narrow, at);
         }
 
         @Override
@@ -81,8 +81,8 @@ public enum Precision {
         }
 
         @Override
-        public void round(Kernels kernels, ScratchBlock block, int count) {
-            // The values are already in block.wide.
+        public void round(Kernels kernels, double[] x, int from, ScratchBlock block, int at, int count) {
+            System.arraycopy(x, from, block.wide, at, count);
         }
 
         @Override
@@ -124,7 +124,12 @@ public enum Precision {
     public abstract void put(Numbers target, long position, ScratchBlock block, int count);
 
     /** values := {@code wide}, rounded. */
-    public abstract void round(Kernels kernels, ScratchBlock block, int count);
+    public void round(Kernels kernels, ScratchBlock block, int count) {
+        round(kernels, block.wide, 0, block, 0, count);
+    }
+
+    /** The values from {@code at} on := the entries of x from {@code from} on, rounded. */
+    public abstract void round(Kernels kernels, double[] x, int from, ScratchBlock block, int at, int count);
 
     /** {@code wide} := values. Returns whether all are finite. */
     public abstract boolean widen(Kernels kernels, ScratchBlock block, int count);
