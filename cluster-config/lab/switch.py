@@ -83,6 +83,10 @@ def limit(count: int, bits_a_second: int) -> None:
         _call(f"tc -n {name} qdisc replace dev {device} root tbf rate {bits_a_second}bit burst {BURST} limit {QUEUE}")
 
 
+def limit_uplink(rank: int, bits_a_second: int) -> None:
+    _call(f"tc -n {namespace(rank)} qdisc replace dev eth0 root tbf rate {bits_a_second}bit burst {BURST} limit {QUEUE}")
+
+
 def lift_limit(count: int) -> list[int]:
     """Returns the bytes that each host has sent under the limit, with all headers."""
     sent = [

@@ -325,8 +325,8 @@ final class ClusterProgram implements Program.Assembler {
         }
         Trial trial = persistent ? stateless.withLog() : stateless;
         hosted = new WeakReference<>(trial);
-        if (site instanceof FirstSite first) {
-            trial.processes().map(ModelProcesses::automatic).ifPresent(each -> each.expectLink(first.slowestLink()));
+        if (site != null) {
+            trial.processes().map(ModelProcesses::automatic).ifPresent(each -> each.expectLinks(site::measuredLinks));
         }
         checkpoints = command == null || trial.slices() == null ? null : folder.get();
         if (checkpoints != null) {

@@ -343,10 +343,9 @@ final class JoinCommand extends Subcommand {
             boolean needsShares = complete.handle((first, e) -> e == null && first.isAutomatic())
                     .getNow(true);
             // The links are measured while the scripts start.
-            CompletableFuture<Void> measured =
-                    site != null && !state.isResumed() && checked.isAutomatic() && needsShares
-                            ? site.measureLinks()
-                            : CompletableFuture.completedFuture(null);
+            CompletableFuture<Void> measured = site != null && checked.isAutomatic() && needsShares
+                    ? site.measureLinks()
+                    : CompletableFuture.completedFuture(null);
             Experiment placed = choosesSlices && !state.isResumed() && needsShares
                     ? withShares(checked, hubs.firstMembers(), !hub.hasEarlierRelease())
                     : checked;
@@ -362,7 +361,9 @@ final class JoinCommand extends Subcommand {
                 startOtherScripts(hub, hubs.firstMembers(), question(placed), ready);
             }
             options(List.of()).whyNotAutomatic(ready.join()).ifPresent(notices);
-            measured.join();
+            if (!state.isResumed()) {
+                measured.join();
+            }
             code = train(ready.join(), checked.script(), state, settings.client(hubs.localClient()));
         } catch (Exception e) {
             if (!isStopped) { // The signal's handler has stopped the server, and has said so.

@@ -75,5 +75,6 @@ final class JoinLog {
         Stream.of(encoder, names, size, appender).forEach(each -> each.start());
         root.addAppender(appender);
         root.getLoggerContext().getLogger("laconic.choice").setLevel(Level.DEBUG); // The file lists each trial.
+        root.getLoggerContext().getLogger("laconic.links").setLevel(Level.DEBUG);
     }
 }

@@ -12,6 +12,9 @@ final class SliceShares {
     /** The share of the fastest link. Finer shares would exceed the accuracy of a measurement of a few seconds. */
     private static final int MOST = 8;
 
+    /** A link with this share of the fastest rate counts as equal, because the measurements of equal links differ as much. */
+    private static final double ALIKE = 0.6;
+
     private SliceShares() {}
 
     /** The first machine serves the whole model. */
@@ -31,7 +34,8 @@ final class SliceShares {
         double fastest = Collections.max(hosts);
         List<Integer> shares = new ArrayList<>();
         for (int machine = 0; machine < hosts.size(); machine++) {
-            shares.add((int) Math.round(MOST * hosts.get(machine) / fastest));
+            double share = hosts.get(machine) / fastest;
+            shares.add(share >= ALIKE ? MOST : (int) Math.round(MOST * share));
             shares.addAll(Collections.nCopies(workers / hosts.size() - (machine < workers % hosts.size() ? 0 : 1), 0));
         }
         return shares.stream().skip(1).allMatch(share -> share == 0) ? ofFirst(workers) : shares;

@@ -10,10 +10,28 @@ import laconic.math.Span;
  * Says which coordinates of the model a round carries. With R fragments, each slice of m coordinates is cut into pieces of ⌈m / R⌉, and
  * round t carries piece t mod R of every slice. R rounds are a <b>turn</b>.
  *
+ * <p>A worker with a slow uplink spreads the model over k turns: it cuts each piece into k again, and sends the next of these in each turn.
+ *
  * @param bounds slice s has the coordinates from bounds[s] to bounds[s + 1], exclusive; one server has one slice
  * @param count R in each round. It must give a round the same number at every call
+ * @param turns k in each round, with the same rule
  */
-public record Fragments(int[] bounds, LongToIntFunction count) {
+public record Fragments(int[] bounds, LongToIntFunction count, LongToIntFunction turns) {
+
+    /** Fragments that carry the whole model in every turn. */
+    public Fragments(int[] bounds, LongToIntFunction count) {
+        this(bounds, count, round -> 1);
+    }
+
+    /** The fragments of the server's answers, which carry the whole model in every turn. */
+    public Fragments ofAnswers() {
+        return new Fragments(bounds, count);
+    }
+
+    /** The rounds after which every coordinate has been carried once, with the settings of this round. */
+    public int period(long round) {
+        return count.applyAsInt(round) * turns.applyAsInt(round);
+    }
 
     /** The coordinates of a round, one span for each slice. A span is empty if the earlier pieces cover its slice. */
     public List<Span> spans(long round) {
@@ -24,10 +42,15 @@ public record Fragments(int[] bounds, LongToIntFunction count) {
 
     private Span span(int slice, long round) {
         int pieces = count.applyAsInt(round);
-        int length = bounds[slice + 1] - bounds[slice];
+        Span fragment = piece(new Span(bounds[slice], bounds[slice + 1]), pieces, round);
+        return piece(fragment, turns.applyAsInt(round), Math.floorDiv(round, pieces));
+    }
+
+    private static Span piece(Span whole, int pieces, long number) {
+        int length = whole.length();
         long size = (length - 1) / pieces + 1;
-        long from = Math.floorMod(round, pieces) * size;
-        return new Span((int) Math.min(length, from), (int) Math.min(length, from + size)).shifted(bounds[slice]);
+        long from = Math.floorMod(number, pieces) * size;
+        return new Span((int) Math.min(length, from), (int) Math.min(length, from + size)).shifted(whole.from());
     }
 
     /** The slice that has a coordinate. */

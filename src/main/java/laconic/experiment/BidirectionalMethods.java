@@ -39,6 +39,7 @@ import laconic.method.Method;
 import laconic.method.Optimiser;
 import laconic.method.StepSize;
 import laconic.method.TwoDirection;
+import laconic.replica.Stream;
 
 /** The catalogue entries of the methods that compress downlinks, or both directions. */
 final class BidirectionalMethods {
@@ -178,8 +179,8 @@ final class BidirectionalMethods {
                         r.n(),
                         r.sharedX0(),
                         new Optimiser.Sgd(r.givenSteps(), r.momentum(), r.nesterov()),
-                        r.inFragments(UP),
-                        r.inFragments(DOWN))
+                        r.inFragments(UP, Stream.Way.UP),
+                        r.inFragments(DOWN, Stream.Way.DOWN))
                 .with(r.residual());
         return r.roundsModel() ? method.inFloat32() : method;
     }

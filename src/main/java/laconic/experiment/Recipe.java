@@ -18,6 +18,7 @@ import laconic.method.Optimiser;
 import laconic.method.StepSize;
 import laconic.objective.Layer;
 import laconic.objective.Problem;
+import laconic.replica.Stream;
 import laconic.topology.Mixing;
 import laconic.topology.MixingMatrix;
 
@@ -157,13 +158,14 @@ public final class Recipe {
         return roundsModel;
     }
 
-    /** The contractive compressor under a key, or the automatically chosen one, for each round's fragment. */
-    Compressor inFragments(Key<Part<Function<Settings, Compressor>>> key) {
+    /** The contractive compressor under a key, or the automatically chosen one, for each round's fragment in this direction. */
+    Compressor inFragments(Key<Part<Function<Settings, Compressor>>> key, Stream.Way way) {
         Compressor given = contractive(key);
         if (fragments == null) {
             return given;
         }
-        return fragments.compressor(
+        Fragments sent = way == Stream.Way.UP ? fragments : fragments.ofAnswers();
+        return sent.compressor(
                 Span.all(problem.dimension()).shifted(offset),
                 script.automatic() == null ? round -> given : script.automatic()::compressor);
     }

@@ -73,7 +73,7 @@ public final class SliceRules {
         int slices = experiment.slices();
         long parts = given == 1 || experiment.workers() == 1
                 ? 1
-                : Math.min(slices == 1 ? 8 : 4, dimension / slices / PART_MIN);
+                : Math.min(slices == 1 ? 16 : 4, dimension / slices / PART_MIN);
         return experiment.with(experiment.settings().with(ExperimentKeys.SLICE_PARTS, parts > 1 ? parts : null, null));
     }
 

@@ -27,8 +27,11 @@ public record LoopProgress(List<Line> lines) {
             Arrays.stream(Field.values()).map(Field::key).collect(Collectors.joining(",", "", "\n"));
 
     /** The lengths of lines. Those of earlier releases lack the last columns. */
-    private static final List<Integer> COLUMNS =
-            List.of(Field.WINDOW_S.ordinal() + 1, Field.ROUND_TRIP_S.ordinal() + 1, Field.values().length);
+    private static final List<Integer> COLUMNS = List.of(
+            Field.WINDOW_S.ordinal() + 1,
+            Field.ROUND_TRIP_S.ordinal() + 1,
+            Field.STEP_SHARE.ordinal() + 1,
+            Field.values().length);
 
     /** The number of lines retained for each worker. */
     private static final int RECENT = 6;
@@ -67,7 +70,9 @@ public record LoopProgress(List<Line> lines) {
         /** The shortest of the hub's recent small calls to the worker. */
         ROUND_TRIP_S,
         /** The worker's share of all workers' steps. Only a run whose workers train at their own pace has it. */
-        STEP_SHARE;
+        STEP_SHARE,
+        /** The steps in which the worker has sent every parameter once, from the rounds that really happened. */
+        TURN_STEPS;
 
         /** The name in the header, and in JSON. */
         public String key() {
@@ -191,6 +196,9 @@ public record LoopProgress(List<Line> lines) {
                 if (field == Field.STEP_S) { // weighted by the number of steps
                     weight *= line.get(Field.TRAIN_SHARE) / line.get(field);
                 }
+                if (field == Field.TURN_STEPS) { // weighted by the number of turns
+                    weight = Math.max(line.steps() / line.get(field), Double.MIN_NORMAL);
+                }
                 sum += weight * line.get(field);
                 weights += weight;
                 boolean latest = field.compareTo(Field.TRAIN_LOSS) <= 0 || field == Field.ROUND_TRIP_S;
@@ -239,6 +247,11 @@ public record LoopProgress(List<Line> lines) {
     /** The run's step or epoch: that of the worker that is furthest behind, or furthest ahead if nobody waits for the slowest. */
     public double position(Field field) {
         return isDealt() ? max(field) : min(field);
+    }
+
+    /** The run's turn in steps: that of the first worker with a known turn. A worker with a slow uplink has a longer one. */
+    public double turn() {
+        return known(Field.TURN_STEPS).findFirst().orElse(Double.NaN);
     }
 
     /** The estimated time until the worker that is furthest behind finishes; NaN if the script does not report its length. */

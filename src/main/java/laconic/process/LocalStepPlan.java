@@ -38,7 +38,7 @@ public record LocalStepPlan(
         }
         return fragments == 0
                 ? new EarlierChoice(workers)
-                : new Calibration(workers, workersMin, slices.widest(dimension), slices.parts(), System::nanoTime);
+                : new Calibration(workers, workersMin, slices, dimension, System::nanoTime);
     }
 
     /** The settings of a built-in problem; null unless they change. */
@@ -48,7 +48,8 @@ public record LocalStepPlan(
 
     /** @param automatic null if the experiment fixes the settings, or if no worker is on this machine */
     public Fragments fragments(int dimension, RoundSettings automatic) {
-        return new Fragments(
-                slices.bounds(dimension), automatic == null ? round -> Math.max(1, fragments) : automatic::fragments);
+        return automatic == null
+                ? new Fragments(slices.bounds(dimension), round -> Math.max(1, fragments))
+                : new Fragments(slices.bounds(dimension), automatic::fragments, automatic::turns);
     }
 }

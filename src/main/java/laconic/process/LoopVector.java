@@ -138,15 +138,11 @@ final class LoopVector {
         boolean merges = valid && !pendingRequest.isCompletedExceptionally();
         List<Span> changed = new ArrayList<>();
         if (merges && plan.residualInModel()) {
-            held.values()
-                    .forEach(each -> changed.add(writeChange(each, (block, from, count) -> {
-                        z.each(
-                                from,
-                                from + count,
-                                (array, first, some, at) ->
-                                        System.arraycopy(array, first, block.wide, at - from, some));
-                        precision.round(kernels, block, count);
-                    })));
+            ScratchBlock.Pass next = (block, from, count) -> z.each(
+                    from,
+                    from + count,
+                    (array, first, some, at) -> precision.round(kernels, array, first, block, at - from, some));
+            held.values().forEach(each -> changed.add(writeChange(each, next)));
         } else if (merges) {
             changed.add(writeChange(
                     new Held(Span.all(dimension), null),
@@ -160,7 +156,7 @@ final class LoopVector {
                 "residual", plan.residualInModel(),
                 "changed", joined(changed),
                 "report", joined(reported),
-                "fragments", plan.residualInModel() ? fragments.count().applyAsInt(round) : 1);
+                "fragments", plan.residualInModel() ? fragments.period(round) : 1);
     }
 
     /** Replaces the held values by the values that {@code next} gives the block, minus the held ones. */

@@ -23,6 +23,9 @@ public record TimeSpent(long rounds, double train, double waiting, double exchan
     /** The status key, at the hub, for the summed seconds of {@link #waiting} in which a loop waited for a slower worker. */
     public static final String HELD = "held";
 
+    /** The status key for the turns that the rounds with steps have made. Earlier releases lack it, so it is not in {@link #bytes}. */
+    public static final String TURNS = "turns";
+
     /** The status keys that are summed over the rounds. The mean loss is {@code loss_sum / loss_steps}. */
     private static final List<String> SUMS = List.of("steps", "samples", "tokens", "loss_sum", "loss_steps");
 
@@ -39,8 +42,9 @@ public record TimeSpent(long rounds, double train, double waiting, double exchan
         return new TimeSpent(0, 0, 0, 0, numbers(line, NEWEST));
     }
 
-    public static TimeSpent held(double seconds) {
-        return new TimeSpent(0, 0, 0, 0, Map.of(HELD, seconds));
+    /** Zero time, with one value of the status. */
+    public static TimeSpent of(String key, double value) {
+        return new TimeSpent(0, 0, 0, 0, Map.of(key, value));
     }
 
     private static Map<String, Double> numbers(JsonNode line, List<String> keys) {
@@ -51,6 +55,7 @@ public record TimeSpent(long rounds, double train, double waiting, double exchan
     /** The summed counters in a loop's progress line for one round. */
     static Map<String, Double> statusOf(JsonNode line) {
         Map<String, Double> status = numbers(line, SUMS);
+        status.putAll(numbers(line, List.of(TURNS)));
         if (line.has("loss")) {
             status.put("loss_sum", line.get("loss").doubleValue() * status.get("steps"));
             status.put("loss_steps", status.get("steps"));
@@ -66,8 +71,8 @@ public record TimeSpent(long rounds, double train, double waiting, double exchan
     /** @param later the time of the following rounds */
     public TimeSpent plus(TimeSpent later) {
         Map<String, Double> both = new HashMap<>(status);
-        later.status.forEach((key, value) ->
-                both.merge(key, value, SUMS.contains(key) || key.equals(HELD) ? Double::sum : (old, now) -> now));
+        later.status.forEach(
+                (key, value) -> both.merge(key, value, NEWEST.contains(key) ? (old, now) -> now : Double::sum));
         return new TimeSpent(
                 rounds + later.rounds, train + later.train, waiting + later.waiting, exchange + later.exchange, both);
     }

@@ -315,6 +315,11 @@ public final class TrainingLoop implements RoundSettings.Worker {
         published.addNotice(Report.Script.Kind.CHOICE, choice);
     }
 
+    @Override
+    public void tell(String sentence) {
+        published.addNotice(Report.Script.Kind.UNDERSTOOD, sentence);
+    }
+
     /** Removes and returns the step count that the loop has posted for the hub with its last report; null for none. */
     public byte[] takePost() {
         return published.takePost();

@@ -188,6 +188,11 @@ record MemoryPlan(int dimension, double slices, int n, boolean ranged, Need serv
 
     /** What the machines of a cluster need. */
     String onCluster() {
+        if (ranged && slices > 0) { // Messages are small, and a returning worker fetches the model range by range.
+            long without = (long) (OVERHEAD * dimension * worker.inOneJvm) + JVM_BYTES;
+            return "about " + size(planned(false, 1, true)) + " for a worker that serves the widest slice, and "
+                    + size(without) + " for one that serves none, besides the script";
+        }
         return "about " + (slices > 0 ? "" : size(planned(true, 0, false)) + " on the server, and ")
                 + size(planned(false, 1, false)) + " for each worker besides its script";
     }

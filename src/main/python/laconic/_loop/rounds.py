@@ -196,7 +196,7 @@ class Rounds:
         times = self._timer.take()
         post = self.level.post(self.taken, times["trained"]) if self.delay == AUTO else {}
         connection.round, self.unsent = connection.round + 1, max(0, self.owed - 1)
-        connection.tell({"steps": self.taken, **times, **progress, **post})
+        connection.tell({"steps": self.taken, "turns": 1 / self.fragments if self.taken else 0, **times, **progress, **post})
         # Such a round may be too short for the script to log anything, or have no steps at all.
         self._logged = {**(self._logged if self.delay == AUTO or self.fragments > 1 or not self.taken else {}), **logged}
         self.taken, self.ahead, self._reported_at = 0, True, time.monotonic()

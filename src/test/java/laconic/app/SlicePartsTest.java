@@ -89,7 +89,7 @@ class SlicePartsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"'[1, 0]', 499999, 1", "'[1, 0]', 750000, 3", "'[1, 0]', 3000000, 8", "'[1, 1]', 3000000, 4"})
+    @CsvSource({"'[1, 0]', 499999, 1", "'[1, 0]', 750000, 3", "'[1, 0]', 5000000, 16", "'[1, 1]', 3000000, 4"})
     void autoGivesALargeModelMoreParts(String shares, int dimension, int parts) {
         Trial trial = trial("slice-parts=auto", "slice-shares=" + shares, "problem.dimension=" + dimension);
 

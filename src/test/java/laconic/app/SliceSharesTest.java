@@ -14,6 +14,11 @@ class SliceSharesTest {
     }
 
     @Test
+    void linksOfAboutEqualRatesGetEqualShares() {
+        assertThat(SliceShares.of(List.of(7e7, 1e8, 6e7), 3)).containsExactly(8, 8, 8);
+    }
+
+    @Test
     void aMachinesShareGoesToItsFirstWorker() {
         assertThat(SliceShares.of(List.of(1e8, 1e8), 5)).containsExactly(8, 0, 0, 8, 0);
     }

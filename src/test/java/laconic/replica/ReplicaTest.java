@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.List;
 import java.util.SplittableRandom;
 import laconic.coding.DecodeException;
+import laconic.compress.BlockSigns;
 import laconic.compress.Compressor;
+import laconic.compress.Fragments;
 import laconic.compress.Identity;
 import laconic.compress.Norm;
 import laconic.compress.Payload;
@@ -16,6 +18,7 @@ import laconic.compress.Size;
 import laconic.compress.TopK;
 import laconic.compress.Wire;
 import laconic.math.SeededRandomness;
+import laconic.math.Span;
 import laconic.math.Vectors;
 import org.junit.jupiter.api.Test;
 
@@ -59,6 +62,35 @@ class ReplicaTest {
             }
             boolean shows = round == 511;
             assertThat(reader.digest() != writer.digest()).as("round %d", round).isEqualTo(shows);
+        }
+    }
+
+    /** The fragments change every 20 rounds, so that remembered spans are both met again and overlapped. */
+    @Test
+    void theDigestAfterFragmentsIsThatOfTheWholeVector() {
+        Fragments fragments = new Fragments(new int[] {0, D}, round -> new SplittableRandom(round / 20).nextInt(1, 8));
+        Outlet writer = outlet(stream(fragments.compressor(Span.all(D), round -> new BlockSigns(1)))
+                .inFloat32());
+        for (long round = 0; round < 500; round++) {
+            writer.write(round, delta(round));
+
+            assertThat(writer.digest()).as("round %d", round).isEqualTo(Vectors.digest(writer.now()));
+        }
+    }
+
+    @Test
+    void aFlippedBitShowsWhenItsFragmentIsNextSent() throws DecodeException {
+        Stream stream =
+                stream(new Fragments(new int[] {0, D}, round -> 4).compressor(Span.all(D), round -> new BlockSigns(1)));
+        Outlet writer = outlet(stream);
+        Replica reader = reader(stream);
+        for (long round = 0; round < 12; round++) {
+            writer.write(round, delta(round));
+            reader.accept(writer.since(round), span -> {});
+            if (round == 8) {
+                reader.now()[D - 1] += 1;
+            }
+            assertThat(reader.digest() != writer.digest()).as("round %d", round).isEqualTo(round == 11);
         }
     }
 

@@ -8,6 +8,7 @@ import java.util.List;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import laconic.node.slice.SliceLayout;
+import laconic.process.calibration.AutomaticChoice;
 import org.junit.jupiter.api.Test;
 
 /** Tests the estimate of the memory that a script's model needs, computed from its layers alone. */
@@ -33,6 +34,18 @@ class MemoryPlanTest {
     void averagingNeedsWhatItsVectorsAndMessagesTake() {
         assertThat(trial("1000x100000", "range = 1000000, method.type = sgd").notes())
                 .contains("memory = about 5.1 GB on the server, and 4.2 GB for each worker besides its script");
+    }
+
+    /** A worker has 8 bytes a parameter and shares 4 with its loop. The server has 16, and messages take 0.3. Then 8 % and 0.3 GB more. */
+    @Test
+    void aRunWithOneSliceNamesTheNeedOfBothKindsOfMachine() {
+        String keys = "range = 1000000, fragments = 8, slice-shares = [1, 0], problem.loop = true\n"
+                + new AutomaticChoice(1, 8, 1).method(1.25);
+
+        assertThat(trial("1000x100000", keys).notes())
+                .contains(
+                        "memory = about 3.4 GB for a worker that serves the widest slice, and 1.6 GB for one that serves none,"
+                                + " besides the script");
     }
 
     @Test

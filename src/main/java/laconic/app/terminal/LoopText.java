@@ -32,9 +32,10 @@ public final class LoopText {
         double tokens = loops.sum(Field.TOKENS_PER_S);
         double rate = Double.isNaN(tokens) ? loops.sum(Field.SAMPLES_PER_S) : tokens;
         add(parts, (rate < 100 ? "%.3g " : "%.0f ") + (Double.isNaN(tokens) ? "samples/s" : "tokens/s"), rate);
-        // The two overlap, because updates travel while the workers train.
         add(parts, "trains %.0f%% of the time", 100 * loops.mean(Field.TRAIN_SHARE));
-        add(parts, "link load %.0f%%", 100 * loops.max(Field.LINK_BUSY_SHARE));
+        add(parts, "turn %.0f steps", loops.turn());
+        double sent = loops.max(Field.SENT_MBIT_PER_S);
+        add(parts, (sent < 10 ? "%.2f" : "%.0f") + " Mbit/s", sent);
         if (!shares.isEmpty() && shares.size() <= SHARES_MAX) {
             parts.add(shares.entrySet().stream()
                     .map(each -> each.getKey() + ": " + Math.round(100 * each.getValue()) + "%")

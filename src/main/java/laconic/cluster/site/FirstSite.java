@@ -10,18 +10,25 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.site.Connection.Hello;
 import laconic.cluster.site.Connection.Welcome;
+import laconic.node.MeasuredLinks;
 
 /** The site of {@code laconic join --invite}. It has the server, admits the other sites, and relays between them. */
 public final class FirstSite extends Site {
 
-    /** How long the reports of a measurement may take. */
+    /** How long the reports of a measurement may take. While a site has no rate, that time begins again up to this often. */
     private static final long REPORTS_MILLIS = 700;
+
+    private static final int REPORTS_WAITS = 4;
 
     /** How long the other sites get to leave the cluster, for which they need the relay. */
     private static final long LINGER_SECONDS = 5;
+
+    /** The content of a {@code MEASURE} packet that does not mean all links. */
+    private static final byte[] ONLY_TO_FIRST = {1};
 
     private final String terms;
     private final int port;
@@ -32,7 +39,9 @@ public final class FirstSite extends Site {
     private final Set<String> experiments = new HashSet<>();
     private volatile Directory directory = Directory.EMPTY;
     /** Null until the links are measured. */
-    private CompletableFuture<Void> measured;
+    private CompletableFuture<Void> measurement;
+
+    private final LinkRates rates = new LinkRates();
 
     /**
      * Opens the port.
@@ -80,10 +89,15 @@ public final class FirstSite extends Site {
         addresses.forEach((site, address) -> sites.put(site, address.getNow("")));
         directory = new Directory(sites, Set.copyOf(experiments));
         sendAll(Packet.Kind.DIRECTORY, directory.bytes());
+        publishRates();
     }
 
     private void sendAll(Packet.Kind kind, byte[] bytes) {
-        links().values().forEach(link -> link.send(new Packet(kind, name(), link.peer(), bytes), sent -> {}));
+        links().values().forEach(link -> send(link, kind, bytes));
+    }
+
+    private void send(Link link, Packet.Kind kind, byte[] bytes) {
+        link.send(new Packet(kind, name(), link.peer(), bytes), sent -> {});
     }
 
     @Override
@@ -91,6 +105,7 @@ public final class FirstSite extends Site {
         CompletableFuture<String> address = new CompletableFuture<>();
         addresses.put(link.peer(), address);
         publish();
+        measureNewcomer(link);
         link.threads().ended().thenAcceptAsync(reason -> {
             LOG.debug("the link to {} has ended: {}", link.peer(), reason);
             links().remove(link.peer(), link);
@@ -112,9 +127,7 @@ public final class FirstSite extends Site {
             String text = "the first machine cannot connect to this one at " + address
                     + (e instanceof Proxy.Failed ? " through its proxy (see NO_PROXY there)" : "")
                     + ", so --listen has no effect";
-            link.send(
-                    new Packet(Packet.Kind.NOTICE, name(), link.peer(), text.getBytes(StandardCharsets.UTF_8)),
-                    sent -> {});
+            send(link, Packet.Kind.NOTICE, text.getBytes(StandardCharsets.UTF_8));
             return "";
         }
     }
@@ -122,23 +135,63 @@ public final class FirstSite extends Site {
     @Override
     void onOwnPacket(Packet packet) {
         if (packet.kind() == Packet.Kind.RATE) {
-            rates().onReport(packet.from(), packet.content().toBytes());
+            onReport(packet.from(), packet.content().toBytes());
         }
     }
 
-    /** Measures the links to the sites that have joined, once. The result completes when their reports are here. */
+    private synchronized void onReport(String site, byte[] report) {
+        rates.onReport(site, report);
+        Filler.LOG.debug(
+                "{} sends {} bit/s, and receives {}", site, (long) rates.uplink(site), (long) rates.downlink(site));
+        publishRates();
+    }
+
+    private void publishRates() {
+        links().values().forEach(link -> send(link, Packet.Kind.RATE, LinkRates.bytes(measuredLinks(link.peer()))));
+    }
+
+    /**
+     * Measures the links to the sites that have joined, once and at the same time. The result completes when their reports are here. From
+     * now on, each new link is measured when it is opened.
+     */
     public synchronized CompletableFuture<Void> measureLinks() {
-        if (measured == null && !links().isEmpty()) {
+        if (measurement == null) {
             sendAll(Packet.Kind.MEASURE, new byte[0]);
-            measured = measure(report -> rates().onReport(name(), report))
-                    .thenRunAsync(() -> {}, CompletableFuture.delayedExecutor(REPORTS_MILLIS, TimeUnit.MILLISECONDS));
+            measurement = links().isEmpty()
+                    ? CompletableFuture.completedFuture(null)
+                    : measure(links().values().stream(), report -> onReport(name(), report))
+                            .thenCompose(measured -> awaitReports(REPORTS_WAITS));
         }
-        return measured == null ? CompletableFuture.completedFuture(null) : measured;
+        return measurement;
     }
 
-    /** The bits a second of the slowest link, in its slower direction; NaN unless {@link #measureLinks} has a rate for every link. */
-    public double slowestLink() {
-        return links().keySet().stream().allMatch(site -> rates().rate(site) > 0) ? rates().slowest() : Double.NaN;
+    /** On a slow link a report waits behind the filler. */
+    private CompletableFuture<Void> awaitReports(int waits) {
+        return CompletableFuture.supplyAsync(
+                        () -> waits == 1 || measuredLinks().slowest() > 0,
+                        CompletableFuture.delayedExecutor(REPORTS_MILLIS, TimeUnit.MILLISECONDS))
+                .thenCompose(done -> done ? CompletableFuture.completedFuture(null) : awaitReports(waits - 1));
+    }
+
+    /** Measures only the site's link to this site, because the other sites do not take part. */
+    private synchronized void measureNewcomer(Link link) {
+        if (measurement != null) {
+            send(link, Packet.Kind.MEASURE, ONLY_TO_FIRST);
+            measure(Stream.of(link), report -> onReport(name(), report));
+        }
+    }
+
+    @Override
+    public MeasuredLinks measuredLinks() {
+        return measuredLinks(name());
+    }
+
+    private MeasuredLinks measuredLinks(String site) {
+        double roundTrip = links().values().stream()
+                .mapToDouble(link -> link.filler().roundTrip())
+                .max()
+                .orElse(Double.POSITIVE_INFINITY);
+        return rates.of(site, name(), Set.copyOf(links().keySet()), roundTrip);
     }
 
     /**
@@ -160,7 +213,7 @@ public final class FirstSite extends Site {
                 .map(site -> site.equals(name())
                                 || known.containsKey(site)
                                         && !known.get(site).join().isEmpty()
-                        ? rates().rate(site)
+                        ? rates.rate(site)
                         : 0)
                 .toList();
     }

@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.site.Connection.Hello;
 import laconic.cluster.site.Connection.Welcome;
+import laconic.node.MeasuredLinks;
 
 /** The site of {@code laconic join --token}. It dials the first site and the sites that listen, again whenever a link breaks. */
 public final class JoinedSite extends Site {
@@ -32,6 +33,7 @@ public final class JoinedSite extends Site {
     private final CompletableFuture<Welcome> welcome = new CompletableFuture<>();
     private final CompletableFuture<String> refusal = new CompletableFuture<>();
     private final Set<String> dialled = ConcurrentHashMap.newKeySet();
+    private volatile MeasuredLinks measured = MeasuredLinks.UNKNOWN;
     private volatile Directory directory = Directory.EMPTY;
     /** Why the last attempt to reach the first site has failed; null if none has. */
     private volatile IOException obstacle;
@@ -180,6 +182,11 @@ public final class JoinedSite extends Site {
     }
 
     @Override
+    public MeasuredLinks measuredLinks() {
+        return measured;
+    }
+
+    @Override
     Directory directory() {
         return directory;
     }
@@ -197,9 +204,15 @@ public final class JoinedSite extends Site {
         switch (packet.kind()) {
             case DIRECTORY -> onDirectory(Directory.of(packet.content().toBytes()));
             case NOTICE -> notices.accept(new String(packet.content().toBytes(), StandardCharsets.UTF_8));
-            case MEASURE ->
-                measure(report -> route(new Packet(Packet.Kind.RATE, name(), firstName(), report), sent -> {}));
-            default -> {} // a heartbeat
+            case MEASURE -> {
+                boolean all = packet.content().length() == 0;
+                measure(
+                        links().values().stream()
+                                .filter(link -> all || link.peer().equals(firstName())),
+                        report -> route(new Packet(Packet.Kind.RATE, name(), firstName(), report), sent -> {}));
+            }
+            case RATE -> measured = LinkRates.read(packet.content().toBytes());
+            default -> {}
         }
     }
 

@@ -49,6 +49,7 @@ final class Link {
     private final Connection control;
     private final Threads threads;
     private final StripedStream bulk;
+    private final Filler filler;
     private final AtomicInteger bulkConnections = new AtomicInteger();
     private final BlockingQueue<Outgoing> small = new LinkedBlockingQueue<>(SMALL_QUEUE);
     private final BlockingQueue<Outgoing> large = new LinkedBlockingQueue<>(LARGE_QUEUE);
@@ -61,6 +62,7 @@ final class Link {
         this.receiver = receiver;
         threads = new Threads("link-" + peer);
         bulk = new StripedStream(threads);
+        filler = new Filler(bulk, packet -> send(packet, sent -> {}));
         threads.onEnd(control::close);
         threads.onEnd(this::dropQueued);
     }
@@ -82,6 +84,10 @@ final class Link {
 
     Threads threads() {
         return threads;
+    }
+
+    Filler filler() {
+        return filler;
     }
 
     void addBulk(Connection connection) throws IOException {
@@ -131,8 +137,7 @@ final class Link {
         CompositeBufferWriter frames = new CompositeBufferWriter(out);
         while (true) {
             Outgoing next = large.take();
-            boolean isEndless = next.packet.kind() == Packet.Kind.FILLER;
-            bulk.expect(isEndless ? Integer.MAX_VALUE : next.packet.content().length());
+            bulk.expect(next.packet.content().length());
             write(
                     next,
                     out,

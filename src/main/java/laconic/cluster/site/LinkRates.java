@@ -2,66 +2,26 @@ package laconic.cluster.site;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
+import laconic.node.MeasuredLinks;
 
-/**
- * Measures the sites' links before a run. All links carry filler in both directions at once, as they will carry a round's messages. Each
- * receiver counts what arrives in the second half of that time, when TCP has found its rate.
- */
+/** The first site's table of the rates that the sites have measured with {@link Filler}, in bits a second. */
 final class LinkRates {
-
-    static final long NANOS = TimeUnit.SECONDS.toNanos(3);
-
-    private static final byte[] FILLER = new byte[StripedStream.CHUNK];
 
     private record Direction(String from, String to) {}
 
-    private final Map<String, Long> received = new HashMap<>();
-    private long began = System.nanoTime() - NANOS;
-    /** The bits per second that the sites have reported. Only the first site fills this map. */
     private final Map<Direction, Double> reported = new ConcurrentHashMap<>();
 
-    synchronized void begin() {
-        began = System.nanoTime();
-        received.clear();
-    }
-
-    /** Sends filler until the measurement ends. Each packet is queued when the previous one has been written. */
-    void fill(Link link, String self) {
-        if (elapsed() < NANOS) {
-            link.send(new Packet(Packet.Kind.FILLER, self, link.peer(), FILLER), written -> {
-                if (written) {
-                    fill(link, self);
-                }
-            });
-        }
-    }
-
-    private synchronized long elapsed() {
-        return System.nanoTime() - began;
-    }
-
-    synchronized void onFiller(Packet packet) {
-        if (elapsed() >= NANOS / 2 && elapsed() < NANOS) {
-            received.merge(packet.from(), (long) packet.content().length(), Long::sum);
-        }
-    }
-
-    /** Gives one report for each site that has sent filler. */
-    synchronized void report(Consumer<byte[]> reports) {
-        received.forEach((from, bytes) -> {
-            byte[] name = from.getBytes(StandardCharsets.UTF_8);
-            double rate = Byte.SIZE * bytes / (NANOS / 2 / 1e9);
-            reports.accept(ByteBuffer.allocate(Double.BYTES + name.length)
-                    .putDouble(rate)
-                    .put(name)
-                    .array());
-        });
+    /** @param from the site whose filler has arrived at this rate */
+    static byte[] report(String from, double rate) {
+        byte[] name = from.getBytes(StandardCharsets.UTF_8);
+        return ByteBuffer.allocate(Double.BYTES + name.length)
+                .putDouble(rate)
+                .put(name)
+                .array();
     }
 
     void onReport(String site, byte[] report) {
@@ -72,18 +32,64 @@ final class LinkRates {
         }
     }
 
-    /** The slower direction of a site's link, in bits a second; 0 if nothing was measured. */
+    /** The slower direction of a site's link; 0 if nothing was measured. */
     double rate(String site) {
-        double up = sum(reported.keySet().stream().filter(each -> each.from.equals(site)));
-        return Math.min(up, sum(reported.keySet().stream().filter(each -> each.to.equals(site))));
+        return Math.min(uplink(site), downlink(site));
     }
 
-    /** The bits a second of the slowest direction between two sites; NaN if nothing was measured. */
-    double slowest() {
-        return reported.values().stream().min(Double::compare).orElse(Double.NaN);
+    double uplink(String site) {
+        return sum(each -> each.from.equals(site));
     }
 
-    private double sum(Stream<Direction> directions) {
-        return directions.mapToDouble(reported::get).sum();
+    double downlink(String site) {
+        return sum(each -> each.to.equals(site));
+    }
+
+    private double sum(Predicate<Direction> which) {
+        return reported.keySet().stream()
+                .filter(which)
+                .mapToDouble(reported::get)
+                .sum();
+    }
+
+    /**
+     * The rates as one site needs them. The slowest is unknown until all joined sites have a rate. The first site's uplink is never slow,
+     * because it carries the answers.
+     *
+     * @param joined the sites that are connected to the first one
+     */
+    MeasuredLinks of(String site, String first, Set<String> joined, double roundTrip) {
+        double downlink = joined.stream()
+                .filter(each -> rate(each) > 0)
+                .mapToDouble(this::downlink)
+                .min()
+                .orElse(Double.NaN);
+        Predicate<String> counts =
+                each -> each.equals(first) || joined.contains(each) && !MeasuredLinks.isSlow(uplink(each), downlink);
+        double slowest = reported.entrySet().stream()
+                .filter(each -> counts.test(each.getKey().from))
+                .filter(each -> each.getKey().to.equals(first) || joined.contains(each.getKey().to))
+                .mapToDouble(Map.Entry::getValue)
+                .min()
+                .orElse(Double.NaN);
+        return new MeasuredLinks(
+                joined.stream().allMatch(each -> rate(each) > 0) ? slowest : Double.NaN,
+                downlink,
+                joined.contains(site) && rate(site) > 0 ? uplink(site) : Double.NaN,
+                roundTrip);
+    }
+
+    static byte[] bytes(MeasuredLinks links) {
+        return ByteBuffer.allocate(4 * Double.BYTES)
+                .putDouble(links.slowest())
+                .putDouble(links.downlink())
+                .putDouble(links.uplink())
+                .putDouble(links.roundTrip())
+                .array();
+    }
+
+    static MeasuredLinks read(byte[] bytes) {
+        ByteBuffer in = ByteBuffer.wrap(bytes);
+        return new MeasuredLinks(in.getDouble(), in.getDouble(), in.getDouble(), in.getDouble());
     }
 }

@@ -21,9 +21,10 @@ record Packet(Kind kind, String from, String to, CompositeBuffer content) {
         DIRECTORY,
         /** From the first site: a sentence for the user. */
         NOTICE,
-        /** From the first site: begin to measure the links. See {@link LinkRates}. */
+        /** From the first site: begin to measure the links. See {@link Filler}. */
         MEASURE,
         FILLER,
+        /** To the first site: a report of {@link Filler}. From the first site: what {@link LinkRates} knows. */
         RATE
     }
 

@@ -9,13 +9,14 @@ import java.util.HexFormat;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.site.Connection.Hello;
 import laconic.cluster.site.Connection.Welcome;
 import laconic.frame.CompositeBuffer;
+import laconic.node.MeasuredLinks;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,7 +52,6 @@ public abstract sealed class Site implements AutoCloseable permits FirstSite, Jo
     private final Map<String, Link> links = new ConcurrentHashMap<>();
     private final Map<String, Endpoint> endpoints = new ConcurrentHashMap<>();
     private final AtomicInteger ports = new AtomicInteger(new SecureRandom().nextInt(PORTS));
-    private final LinkRates rates = new LinkRates();
 
     Site(Identity identity, Token token, ProxySettings proxies) {
         this.identity = identity;
@@ -61,6 +61,9 @@ public abstract sealed class Site implements AutoCloseable permits FirstSite, Jo
 
     /** The site's name, which is the host name of this process's members. */
     public abstract String name();
+
+    /** The rates that the first site has measured. */
+    public abstract MeasuredLinks measuredLinks();
 
     abstract Directory directory();
 
@@ -80,10 +83,6 @@ public abstract sealed class Site implements AutoCloseable permits FirstSite, Jo
 
     final Map<String, Link> links() {
         return links;
-    }
-
-    final LinkRates rates() {
-        return rates;
     }
 
     final String firstName() {
@@ -163,19 +162,20 @@ public abstract sealed class Site implements AutoCloseable permits FirstSite, Jo
             return;
         }
         if (packet.kind() == Packet.Kind.FILLER) {
-            rates.onFiller(packet);
+            link.filler().onFiller(packet.content().toBytes());
+        } else if (packet.kind() == Packet.Kind.HEARTBEAT) {
+            link.filler().onHeartbeat(packet.content().toBytes());
         } else if (!isMembers) {
             onOwnPacket(packet);
         }
         taken.run();
     }
 
-    /** Sends filler over all links, and then reports how much has arrived. */
-    final CompletableFuture<Void> measure(Consumer<byte[]> reports) {
-        rates.begin();
-        links.values().forEach(link -> rates.fill(link, name()));
-        return CompletableFuture.runAsync(
-                () -> rates.report(reports), CompletableFuture.delayedExecutor(LinkRates.NANOS, TimeUnit.NANOSECONDS));
+    /** Sends filler over these links, and then reports for each how much has arrived. */
+    final CompletableFuture<Void> measure(Stream<Link> which, Consumer<byte[]> reports) {
+        return CompletableFuture.allOf(which.map(link ->
+                        link.filler().measure().thenAccept(rate -> reports.accept(LinkRates.report(link.peer(), rate))))
+                .toArray(CompletableFuture[]::new));
     }
 
     /** Registers a link to a site, in place of any earlier link to that site. */

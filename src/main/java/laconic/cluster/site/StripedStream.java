@@ -4,18 +4,22 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * An ordered stream of bytes in both directions, over several connections. A lost packet halves the rate of one TCP connection only, so
  * several fill a long, lossy link. Numbered chunks go to the connections in turn, and skip one whose buffer is full.
+ *
+ * <p>On a link without losses one connection is better. Several would overflow the router's buffer at the start of each message.
  */
 final class StripedStream {
 
@@ -37,13 +41,54 @@ final class StripedStream {
 
     private static final Chunk HEARTBEAT = new Chunk(-1, new byte[0]);
 
+    /** The inboxes of the connections' writers. */
+    private static final class Inboxes {
+
+        private final List<BlockingQueue<Chunk>> all = new ArrayList<>();
+        private final Deque<BlockingQueue<Chunk>> ready = new ArrayDeque<>();
+        private boolean onlyFirst;
+
+        synchronized BlockingQueue<Chunk> open() {
+            BlockingQueue<Chunk> inbox = new ArrayBlockingQueue<>(1);
+            all.add(inbox);
+            onReady(inbox);
+            return inbox;
+        }
+
+        synchronized void onReady(BlockingQueue<Chunk> inbox) {
+            ready.add(inbox);
+            notifyAll();
+        }
+
+        synchronized BlockingQueue<Chunk> takeReady() throws InterruptedException {
+            while (ready.isEmpty() || onlyFirst && !ready.contains(all.get(0))) {
+                wait();
+            }
+            BlockingQueue<Chunk> next = onlyFirst ? all.get(0) : ready.peek();
+            ready.remove(next);
+            return next;
+        }
+
+        synchronized void useOnlyFirst(boolean whether) {
+            onlyFirst = whether;
+            notifyAll();
+        }
+
+        synchronized int count() {
+            return all.size();
+        }
+
+        synchronized int inUse() {
+            return onlyFirst ? 1 : Math.max(1, all.size());
+        }
+    }
+
     private final Threads threads;
-    /** The inboxes of the connections that can take a chunk. */
-    private final BlockingQueue<BlockingQueue<Chunk>> ready = new LinkedBlockingQueue<>();
+    private final Inboxes inboxes = new Inboxes();
 
     private final Map<Long, byte[]> arrived = new HashMap<>();
-    private final AtomicInteger connections = new AtomicInteger();
     private long wanted;
+    private long receivedBytes;
     /** The size at which the sending end closes a chunk. */
     private int chunkBytes = CHUNK;
 
@@ -52,9 +97,9 @@ final class StripedStream {
     }
 
     void add(Connection connection) {
-        connections.incrementAndGet();
+        BlockingQueue<Chunk> inbox = inboxes.open();
         threads.onEnd(connection::close);
-        threads.start(() -> write(connection));
+        threads.start(() -> write(connection, inbox));
         threads.start(() -> {
             connection.expectHeartbeats(SILENCE_MILLIS);
             while (true) {
@@ -63,9 +108,16 @@ final class StripedStream {
         });
     }
 
-    private void write(Connection connection) throws IOException, InterruptedException {
-        BlockingQueue<Chunk> inbox = new ArrayBlockingQueue<>(1);
-        ready.add(inbox);
+    int connections() {
+        return inboxes.count();
+    }
+
+    /** Whether the sending end uses one connection, or all. */
+    void useOneConnection(boolean whether) {
+        inboxes.useOnlyFirst(whether);
+    }
+
+    private void write(Connection connection, BlockingQueue<Chunk> inbox) throws IOException, InterruptedException {
         while (true) {
             Chunk next = inbox.poll(HEARTBEAT_MILLIS, TimeUnit.MILLISECONDS);
             Chunk chunk = next == null ? HEARTBEAT : next;
@@ -73,13 +125,14 @@ final class StripedStream {
             connection.writeBytes(chunk.bytes);
             connection.out().flush();
             if (next != null) {
-                ready.add(inbox);
+                inboxes.onReady(inbox);
             }
         }
     }
 
     /** Each connection's chunks are in order, so the wanted chunk never waits behind a later one. */
     private synchronized void put(Chunk chunk) throws InterruptedException {
+        receivedBytes += chunk.bytes.length;
         while (chunk.number - wanted >= WINDOW) {
             wait();
         }
@@ -89,6 +142,11 @@ final class StripedStream {
         if (chunk.number == wanted) {
             notifyAll();
         }
+    }
+
+    /** Includes chunks that wait for an earlier one. On a slow link a lost packet can hold these up for a second. */
+    synchronized long receivedBytes() {
+        return receivedBytes;
     }
 
     private synchronized byte[] take() throws InterruptedException {
@@ -104,7 +162,7 @@ final class StripedStream {
      * frames would travel side by side, and the first would arrive only with the last.
      */
     void expect(long bytes) {
-        chunkBytes = (int) Math.min(CHUNK, Math.max(CHUNK_MIN, bytes / Math.max(1, connections.get()) + 1));
+        chunkBytes = (int) Math.min(CHUNK, Math.max(CHUNK_MIN, bytes / inboxes.inUse() + 1));
     }
 
     /** The sending end of the stream. Only one thread may use it. */
@@ -136,7 +194,7 @@ final class StripedStream {
             public void flush() throws IOException {
                 try {
                     if (length > 0) {
-                        ready.take().add(new Chunk(number++, Arrays.copyOf(buffer, length)));
+                        inboxes.takeReady().add(new Chunk(number++, Arrays.copyOf(buffer, length)));
                         length = 0;
                     }
                 } catch (InterruptedException e) {

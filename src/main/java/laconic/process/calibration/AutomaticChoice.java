@@ -3,7 +3,6 @@ package laconic.process.calibration;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.stream.IntStream;
 import laconic.compress.BlockSigns;
 import laconic.compress.Compressor;
@@ -12,7 +11,7 @@ import laconic.compress.Identity;
 /**
  * The settings that a run chooses from its {@link RoundCosts}, so that an update reaches the other workers soonest.
  *
- * @param steps local steps in a round
+ * @param steps the fewest local steps in a round. A loop takes more while its answer is late
  * @param fragments the rounds of a turn
  * @param bits for each entry of a fragment; {@link #DENSE} for no compression
  */
@@ -20,17 +19,8 @@ public record AutomaticChoice(int steps, int fragments, int bits) {
 
     public static final int DENSE = Float.SIZE;
 
-    /** The share of a round of one step that its exchange may take. The rest is for exchanges that take longer than usual. */
-    static final double EXCHANGE_SHARE = 0.8;
-
-    /** The same for longer rounds. A late answer adds a step to its round, which matters less there. */
-    private static final double SHARE_OF_LONGER = 0.9;
-
-    /** More bits than signs gain little, so they must not bring an exchange near its round's end. */
-    private static final double SHARE_WITH_MORE_BITS = EXCHANGE_SHARE / 2;
-
-    /** The share of its training time that a loop may spend on copying and merging. */
-    static final double PAUSE_SHARE = 0.06;
+    /** More bits than signs gain little, so their exchange may take only this share of a round. */
+    static final double SHARE_WITH_MORE_BITS = 0.4;
 
     /** A step spent waiting for the answer harms training this many times as much as a step spent waiting to be sent. */
     private static final double DELAY_WEIGHT = 3;
@@ -38,7 +28,6 @@ public record AutomaticChoice(int steps, int fragments, int bits) {
     /** The entries of each slice in the smallest messages, whose transfer time is negligible even on the slowest link. */
     private static final int SMALLEST_ENTRIES = 1024;
 
-    private static final int STEPS_MAX = 1_000_000;
     private static final double OUTER_RATE_MAX = 1.5;
 
     static final int BYTES = 3 * Integer.BYTES;
@@ -58,35 +47,18 @@ public record AutomaticChoice(int steps, int fragments, int bits) {
 
     /** The best choice with a {@link #load} of at most {@code loadMax}, for slices of this length. More bits never lengthen the turn. */
     public static AutomaticChoice of(RoundCosts costs, int sliceLength, double loadMax) {
-        AutomaticChoice smallest = smallest(STEPS_MAX, sliceLength);
-        AutomaticChoice signs = IntStream.iterate(1, steps -> steps <= STEPS_MAX, steps -> steps + 1 + steps / 16)
-                .mapToObj(steps -> fitting(costs, steps, 1, smallest.fragments, loadMax))
-                .filter(Objects::nonNull)
-                .min(Comparator.comparingDouble(AutomaticChoice::lateness))
-                .orElse(smallest);
+        int most = smallest(1, sliceLength).fragments;
+        int fewest = (int) Math.min(most, Math.max(1, Math.ceil(BlockSigns.OVERHEAD / loadMax - 1e-9)));
+        AutomaticChoice signs = IntStream.iterate(fewest, count -> count <= most, count -> count + 1 + count / 32)
+                .mapToObj(fragments -> new AutomaticChoice(costs.fewestSteps(fragments), fragments, 1))
+                .min(Comparator.comparingDouble(each -> each.lateness(costs)))
+                .orElseThrow();
         return IntStream.of(DENSE, 4, 2)
-                .mapToObj(bits -> fitting(costs, signs.steps, bits, signs.fragments, loadMax))
-                .filter(Objects::nonNull)
+                .mapToObj(bits -> new AutomaticChoice(signs.steps, signs.fragments, bits))
+                .filter(each -> each.load() <= loadMax
+                        && costs.exchange(each.load()) <= SHARE_WITH_MORE_BITS * signs.steps * costs.step())
                 .findFirst()
                 .orElse(signs);
-    }
-
-    /** The choice with the fewest fragments that fit into rounds of these steps; null if none does. */
-    private static AutomaticChoice fitting(RoundCosts costs, int steps, int bits, int fragmentsMax, double loadMax) {
-        AutomaticChoice whole = new AutomaticChoice(steps, 1, bits);
-        double exchange = whole.exchangeShareMax() * steps * costs.step() - costs.exchange();
-        double pause = PAUSE_SHARE * steps * costs.step() - costs.pause();
-        double load = whole.load();
-        double fragments = Math.max(
-                load / loadMax, Math.max(load * costs.exchangePerLoad() / exchange, costs.pausePerModel() / pause));
-        return exchange > 0 && pause > 0 && fragments <= fragmentsMax
-                ? new AutomaticChoice(steps, (int) Math.max(1, Math.ceil(fragments - 1e-9)), bits)
-                : null;
-    }
-
-    /** The share of a round that its exchange may take. */
-    double exchangeShareMax() {
-        return bits > 1 ? SHARE_WITH_MORE_BITS : steps > 1 ? SHARE_OF_LONGER : EXCHANGE_SHARE;
     }
 
     /** The bits of a round's message for each parameter of the model. */
@@ -95,8 +67,13 @@ public record AutomaticChoice(int steps, int fragments, int bits) {
     }
 
     /** The steps that an update waits, weighted by their harm. With few bits, part of an update waits for later turns. */
-    double lateness() {
-        return steps * (fragments * (1 + 0.5 / (bits * bits)) + DELAY_WEIGHT);
+    double lateness(RoundCosts costs) {
+        return costs.expectedSteps(steps, load()) * (fragments * (1 + 0.5 / (bits * bits)) + DELAY_WEIGHT);
+    }
+
+    /** The steps of a turn if no answer is late. */
+    double turn() {
+        return (double) steps * fragments;
     }
 
     Compressor compressor() {

@@ -10,9 +10,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import laconic.compress.Compressor;
+import laconic.node.MeasuredLinks;
 import laconic.node.Report;
+import laconic.node.slice.SliceLayout;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,7 +44,7 @@ public final class Calibration implements RoundSettings {
 
     private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(20);
 
-    private static final int SCHEDULE_MAX = 64;
+    static final int SCHEDULE_MAX = 64;
     private static final int CALL_BYTES = 2 * Long.BYTES + 2 * Integer.BYTES + AutomaticChoice.BYTES;
 
     private final int workers;
@@ -50,6 +53,10 @@ public final class Calibration implements RoundSettings {
 
     private final int sliceLength;
     private final int parts;
+    /** The worker that serves the whole model; −1 if several share that work. */
+    private final int onlyHost;
+
+    private final UplinkSchedule uplink;
     private final LongSupplier clock;
     private final Map<Integer, RecentTimes> recent = new HashMap<>();
 
@@ -57,7 +64,7 @@ public final class Calibration implements RoundSettings {
     private final TreeMap<Long, AutomaticChoice> schedule = new TreeMap<>();
 
     private long newestRound = -1;
-    private double linkRate = Double.NaN;
+    private Supplier<MeasuredLinks> links = () -> MeasuredLinks.UNKNOWN;
 
     /** Null unless a worker of this JVM leads. */
     private Chooser chooser;
@@ -76,23 +83,20 @@ public final class Calibration implements RoundSettings {
     private int silentRounds;
 
     /** @param clock in nanoseconds */
-    public Calibration(int workers, int sliceLength, LongSupplier clock) {
-        this(workers, workers, sliceLength, 1, clock);
-    }
-
-    /** @param parts of a slice, which travel one after the other */
-    public Calibration(int workers, int workersMin, int sliceLength, int parts, LongSupplier clock) {
-        this.parts = parts;
+    public Calibration(int workers, int workersMin, SliceLayout slices, int dimension, LongSupplier clock) {
         this.workersMin = workersMin;
         this.workers = workers;
-        this.sliceLength = sliceLength;
         this.clock = clock;
+        parts = slices.parts();
+        sliceLength = slices.widest(dimension);
+        onlyHost = slices.count() == parts ? slices.hosts().get(0) : -1;
+        uplink = new UplinkSchedule(dimension);
         schedule.put(Long.MIN_VALUE, AutomaticChoice.smallest(1, sliceLength));
     }
 
     @Override
-    public synchronized void expectLink(double bitsPerSecond) {
-        linkRate = bitsPerSecond;
+    public synchronized void expectLinks(Supplier<MeasuredLinks> measured) {
+        links = measured;
     }
 
     private synchronized AutomaticChoice at(long round) {
@@ -111,6 +115,12 @@ public final class Calibration implements RoundSettings {
     }
 
     @Override
+    public synchronized int turns(long round) {
+        newestRound = Math.max(newestRound, round);
+        return uplink.turns(round);
+    }
+
+    @Override
     public Compressor compressor(long round) {
         return at(round).compressor();
     }
@@ -126,11 +136,22 @@ public final class Calibration implements RoundSettings {
         if (schedule.size() > SCHEDULE_MAX) {
             schedule.pollFirstEntry();
         }
+        planUplink();
+    }
+
+    private void planUplink() {
+        uplink.plan(Math.max(newestRound + 1, schedule.lastKey()), latest(), links.get(), recent.size());
     }
 
     @Override
     public synchronized void onRound(Worker worker, Times times) {
         recent.computeIfAbsent(worker.number(), absent -> new RecentTimes()).add(times);
+        uplink.onRound(times);
+        planUplink();
+        String news = uplink.takeNews(worker.number());
+        if (news != null) {
+            worker.tell(news);
+        }
         long now = clock.getAsLong();
         calledNanos = calledNanos == null ? now : calledNanos;
         int number = worker.number();
@@ -158,7 +179,8 @@ public final class Calibration implements RoundSettings {
     }
 
     private void lead(Worker worker, long round) {
-        chooser = new Chooser(sliceLength, sliceLength * (1 + 1.0 / parts) / linkRate);
+        MeasuredLinks measured = links.get();
+        chooser = new Chooser(sliceLength, sliceLength * (1 + 1.0 / parts) / measured.slowest(), measured.roundTrip());
         leader = worker.number();
         measuredFrom = round;
         if (round > 0) {
@@ -198,13 +220,14 @@ public final class Calibration implements RoundSettings {
     }
 
     private void onTimes(Worker worker, List<byte[]> replies) {
-        Measurement measured = RecentTimes.combine(latest(), replies);
+        Measurement measured = RecentTimes.combine(latest(), replies, onlyHost);
         if (Double.isNaN(measured.exchange())) {
             return;
         }
         AutomaticChoice next = chooser.next(measured);
+        LOG.debug("round {}: {}; next {}", newestRound, measured, next);
         if (!next.equals(latest())) {
-            LOG.debug("round {}: {}; next {}", newestRound, measured, next);
+
             change(newestRound + (chooser.hasLongSteps() ? 1 : NOTICE_ROUNDS), next);
             measuredFrom = schedule.lastKey();
             callAll(worker, measuredFrom, 0);

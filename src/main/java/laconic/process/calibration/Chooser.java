@@ -19,6 +19,9 @@ final class Chooser {
     /** The longest that a trial exchange can take, even if the last one was all transfer time. Long steps allow more. */
     private static final double TRIAL_SECONDS = 1;
 
+    /** With long steps, the share of a step that a trial exchange can take. */
+    private static final double TRIAL_SHARE = 0.8;
+
     /** Messages may grow by this factor even if an exchange is already that long, as with long steps. */
     private static final double GROWTH_MIN = 2;
 
@@ -28,13 +31,16 @@ final class Chooser {
     /** The assumed seconds for which the processors work on one entry of an exchange, until a trial has measured that. */
     private static final double ASSUMED_ENTRY = 30e-9;
 
+    /** The same for an exchange of empty messages. A run's first rounds take much longer, because their code is not compiled yet. */
+    private static final double ASSUMED_ROUND = 0.03;
+
     private static final int TRIALS_MAX = 16;
 
     /** A search ends after so many trials that were too large. On a lossy link it would else swing between small and large. */
     private static final int RETREATS_MAX = 2;
 
     /** Another choice must lower the lateness by this factor to be worth a trial. */
-    private static final double BETTER = 1.07;
+    private static final double BETTER = 1.05;
 
     /** During a meeting a trial must shorten the turn by this factor. */
     private static final double FEWER_FRAGMENTS = 1.5;
@@ -42,11 +48,14 @@ final class Chooser {
     /** The assumed seconds of a step, until a worker has taken one. */
     private static final double ASSUMED_STEP = 1;
 
-    /** A choice is announced if its lateness differs by this factor. */
-    private static final double UNLIKE = 1.15;
+    /** A choice is announced if its turn differs by this factor. */
+    private static final double UNLIKE = 1.25;
 
     /** A measurement may exceed the planned shares of a round by this factor. */
     private static final double TOLERANCE = 1.15;
+
+    /** An exchange may take this many times its planned round. Later on, it may take this many times its share at the choice. */
+    private static final double SLOWER = 1.3;
 
     /** A step has changed if it takes less than this share of its time at the choice. */
     private static final double SHORTER = 0.7;
@@ -64,6 +73,7 @@ final class Chooser {
 
     private final int sliceLength;
     private final double transferPerLoad;
+    private final double roundTrip;
     private Phase phase = Phase.SMALLEST;
     private Measurement smallest;
     /** The last measurement of larger messages; null for none. */
@@ -75,11 +85,18 @@ final class Chooser {
     private double step = Double.NaN;
     private int trials;
     private int retreats;
+    /** Whether a trial that seems too large is measured again. A checkpoint or the compiler may have delayed it. */
+    private boolean doubts;
+
     private int changes;
     private int persistent = PERSISTENT;
 
-    /** @param transferPerLoad the seconds on the slowest link, there and back, for each unit of load; NaN if unknown */
-    Chooser(int sliceLength, double transferPerLoad) {
+    /**
+     * @param transferPerLoad the seconds on the slowest link, there and back, for each unit of load; NaN if unknown
+     * @param roundTrip in seconds; infinite if unknown
+     */
+    Chooser(int sliceLength, double transferPerLoad, double roundTrip) {
+        this.roundTrip = roundTrip;
         this.sliceLength = sliceLength;
         this.transferPerLoad = transferPerLoad;
     }
@@ -95,7 +112,7 @@ final class Chooser {
 
     /** A round lasts at least the slowest step. If that is long, so is each trial, and a search must do with few of them. */
     boolean hasLongSteps() {
-        return AutomaticChoice.EXCHANGE_SHARE * step > TRIAL_SECONDS;
+        return TRIAL_SHARE * step > TRIAL_SECONDS;
     }
 
     /** What another chooser needs to {@link #resume} the last finished search; empty during a search. */
@@ -125,7 +142,7 @@ final class Chooser {
         Measurement now = measured.withStep(step);
         if (phase == Phase.SMALLEST) {
             phase = Phase.TRYING;
-            smallest = now;
+            smallest = larger == null ? now.atMost(roundTrip + ASSUMED_ROUND) : now;
             return larger != null ? proposal(larger) : Double.isNaN(transferPerLoad) ? proposal(now) : sizedForLink();
         }
         larger = now;
@@ -134,11 +151,17 @@ final class Chooser {
             return FEWER_FRAGMENTS * proposal.fragments() <= now.choice().fragments() ? proposal : now.choice();
         }
         if (++trials < TRIALS_MAX && retreats < RETREATS_MAX && isWorthTrying(proposal, now)) {
-            retreats += proposal.lateness() > now.choice().lateness() ? 1 : 0;
+            boolean isRetreat = proposal.turn() > now.choice().turn();
+            doubts = isRetreat && !doubts && !hasLongSteps();
+            if (doubts) {
+                return now.choice();
+            }
+            retreats += isRetreat ? 1 : 0;
             return proposal;
         }
         phase = Phase.CHOSEN;
         chosen = now;
+        doubts = false;
         changes = 0;
         return now.choice();
     }
@@ -150,7 +173,16 @@ final class Chooser {
         double carried = last.choice().steps() * expectedStep() / transferPerLoad;
         double allowed = Double.isNaN(carried) ? safe : Math.min(safe, Math.max(carried, GROWTH_BEYOND_LINK * load));
         double loadMax = Math.max(GROWTH_MIN * load, allowed);
-        return AutomaticChoice.of(RoundCosts.through(smallest, last, expectedStep()), sliceLength, loadMax);
+        return AutomaticChoice.of(costs(last), sliceLength, loadMax);
+    }
+
+    private RoundCosts costs(Measurement last) {
+        return RoundCosts.through(smallest, last, expectedStep());
+    }
+
+    /** The factor by which a proposal would lower the lateness. */
+    private double gain(AutomaticChoice proposal, Measurement now) {
+        return now.choice().lateness(costs(now)) / proposal.lateness(costs(now));
     }
 
     private AutomaticChoice sizedForLink() {
@@ -160,19 +192,20 @@ final class Chooser {
     }
 
     private double trialSeconds() {
-        return hasLongSteps() ? AutomaticChoice.EXCHANGE_SHARE * step : TRIAL_SECONDS;
+        return hasLongSteps() ? TRIAL_SHARE * step : TRIAL_SECONDS;
     }
 
     private double expectedStep() {
         return Double.isNaN(step) ? ASSUMED_STEP : step;
     }
 
-    private static boolean isWorthTrying(AutomaticChoice proposal, Measurement now) {
+    private boolean isWorthTrying(AutomaticChoice proposal, Measurement now) {
         AutomaticChoice present = now.choice();
-        boolean fits = now.exchangeShare() <= Math.min(1, TOLERANCE * present.exchangeShareMax())
-                && now.pauseShare() <= TOLERANCE * AutomaticChoice.PAUSE_SHARE;
-        double gain = present.lateness() / proposal.lateness();
-        return !proposal.equals(present) && (!fits || gain > (proposal.bits() > present.bits() ? 1 : BETTER));
+        boolean fits = now.pauseShare() <= TOLERANCE * RoundCosts.PAUSE_SHARE
+                && now.exchangeShare()
+                        <= (present.bits() == 1 ? SLOWER : TOLERANCE * AutomaticChoice.SHARE_WITH_MORE_BITS);
+        return !proposal.equals(present)
+                && (!fits || gain(proposal, now) > (proposal.bits() > present.bits() ? 1 : BETTER));
     }
 
     /**
@@ -185,10 +218,9 @@ final class Chooser {
         }
         step = now.step();
         AutomaticChoice proposal = proposal(now);
-        double gain = now.choice().lateness() / proposal.lateness();
-        boolean changed = now.exchangeShare() > Math.max(1, TOLERANCE * chosen.exchangeShare())
-                || now.step() < SHORTER * chosen.step() && now.pauseShare() > TOLERANCE * AutomaticChoice.PAUSE_SHARE;
-        changes = changed || gain > BETTER ? changes + 1 : 0;
+        boolean changed = now.exchangeShare() > Math.max(1, SLOWER * chosen.exchangeShare())
+                || now.step() < SHORTER * chosen.step() && now.pauseShare() > TOLERANCE * RoundCosts.PAUSE_SHARE;
+        changes = changed || gain(proposal, now) > BETTER ? changes + 1 : 0;
         if (changes < persistent) {
             return now.choice();
         }
@@ -211,6 +243,6 @@ final class Chooser {
 
     private static boolean isAlike(AutomaticChoice one, AutomaticChoice other) {
         return one.bits() == other.bits()
-                && Math.max(one.lateness(), other.lateness()) <= UNLIKE * Math.min(one.lateness(), other.lateness());
+                && Math.max(one.turn(), other.turn()) <= UNLIKE * Math.min(one.turn(), other.turn());
     }
 }

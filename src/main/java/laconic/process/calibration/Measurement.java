@@ -28,6 +28,11 @@ record Measurement(
         return new Measurement(choice, seconds, exchange, quickest, pause, meeting);
     }
 
+    /** With exchanges of at most these seconds. */
+    Measurement atMost(double seconds) {
+        return new Measurement(choice, step, Math.min(exchange, seconds), Math.min(quickest, seconds), pause, meeting);
+    }
+
     ByteBuffer write(ByteBuffer out) {
         return choice.write(out)
                 .putFloat((float) step)

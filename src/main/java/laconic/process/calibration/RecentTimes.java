@@ -5,10 +5,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /** Holds one worker's times of its last rounds, and combines those of all workers into a {@link Measurement}. */
@@ -16,6 +17,9 @@ final class RecentTimes {
 
     /** The most rounds of a measurement. */
     static final int ROUNDS = 9;
+
+    /** An exchange counts as at most this many times the only host's. A longer one has waited for that worker's steps. */
+    private static final double HIDDEN_MAX = 3;
 
     private static final int RETAINED = 8 * ROUNDS;
     private static final int BYTES = Byte.BYTES + Integer.BYTES + 3 * Float.BYTES;
@@ -55,19 +59,17 @@ final class RecentTimes {
     }
 
     /**
-     * Takes medians over the rounds. A worker that reports early waits for the others, so only a round's shortest exchange counts.
+     * Takes medians over the rounds.
      *
      * @param replies each worker's {@link #bytes}; null from a worker that is lost
+     * @param onlyHost the worker that serves the whole model; −1 for none
      */
-    static Measurement combine(AutomaticChoice choice, List<byte[]> replies) {
-        List<List<RoundSettings.Times>> workers =
-                replies.stream().filter(Objects::nonNull).map(RecentTimes::read).toList();
-        double[] exchanges = known(LongStream.range(0, ROUNDS).mapToDouble(round -> workers.stream()
-                .flatMap(List::stream)
-                .filter(times -> times.round() == round)
-                .mapToDouble(RoundSettings.Times::exchange)
-                .min()
-                .orElse(Double.NaN)));
+    static Measurement combine(AutomaticChoice choice, List<byte[]> replies, int onlyHost) {
+        List<List<RoundSettings.Times>> workers = replies.stream()
+                .map(reply -> reply == null ? List.<RoundSettings.Times>of() : read(reply))
+                .toList();
+        double[] exchanges =
+                known(LongStream.range(0, ROUNDS).mapToDouble(round -> exchange(workers, round, onlyHost)));
         return new Measurement(
                 choice,
                 slowest(workers, times -> times.steps() == 0 ? Double.NaN : times.trained() / times.steps()),
@@ -77,6 +79,30 @@ final class RecentTimes {
                 workers.stream()
                         .allMatch(
                                 own -> own.isEmpty() || own.get(own.size() - 1).steps() == 0));
+    }
+
+    /**
+     * A worker that reports early waits for the others, so a round's shortest exchange counts. But the only host's exchange uses no link.
+     * If that worker reports last, its exchange is too short by about as much as the next one is too long.
+     */
+    private static double exchange(List<List<RoundSettings.Times>> workers, long round, int onlyHost) {
+        double ofHost = shortest(workers, round, worker -> worker == onlyHost);
+        double ofOthers = shortest(workers, round, worker -> worker != onlyHost);
+        if (Double.isNaN(ofOthers)) {
+            return ofHost;
+        }
+        return ofHost < ofOthers ? Math.min((ofHost + ofOthers) / 2, HIDDEN_MAX * ofHost) : ofOthers;
+    }
+
+    private static double shortest(List<List<RoundSettings.Times>> workers, long round, IntPredicate among) {
+        return IntStream.range(0, workers.size())
+                .filter(among)
+                .mapToObj(workers::get)
+                .flatMap(List::stream)
+                .filter(times -> times.round() == round)
+                .mapToDouble(RoundSettings.Times::exchange)
+                .min()
+                .orElse(Double.NaN);
     }
 
     private static double slowest(List<List<RoundSettings.Times>> workers, ToDoubleFunction<RoundSettings.Times> of) {

@@ -2,7 +2,9 @@ package laconic.process.calibration;
 
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import laconic.compress.Compressor;
+import laconic.node.MeasuredLinks;
 
 /**
  * Gives each round of a run with automatic settings its steps, fragments and compressor. Each JVM has one for all its workers. Messages
@@ -36,11 +38,19 @@ public interface RoundSettings {
 
         /** Reports the text of a {@link laconic.node.Report.Script.Kind#CHOICE}. */
         void announce(String choice);
+
+        /** Tells the user a sentence that begins with this worker's name. */
+        void tell(String sentence);
     }
 
     int steps(long round);
 
     int fragments(long round);
+
+    /** The turns in which the workers of this JVM send the model once. */
+    default int turns(long round) {
+        return 1;
+    }
 
     Compressor compressor(long round);
 
@@ -50,8 +60,8 @@ public interface RoundSettings {
     /** Handles another worker's call to a worker of this JVM. */
     byte[] answer(int worker, byte[] argument);
 
-    /** Tells the rate of the slowest link, as measured when the machines joined; NaN if unknown. Call it before the first round. */
-    default void expectLink(double bitsPerSecond) {}
+    /** Gives the links' rates, as measured when the machines joined. Call it before the first round. */
+    default void expectLinks(Supplier<MeasuredLinks> links) {}
 
     /** Names the file in which an earlier process of a worker may have stored its settings. */
     default void readStored(Path file) {}

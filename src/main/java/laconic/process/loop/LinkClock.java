@@ -82,20 +82,25 @@ final class LinkClock {
     }
 
     /**
-     * The result of {@link TimeMeter#SPENT}: the loop's time, {@link #newest}, {@link #takeBefore}, and the bits sent.
+     * The result of {@link TimeMeter#SPENT}: the loop's time, {@link #newest}, {@link #takeBefore}, the bits sent, and the turns.
      *
-     * @param call the call's arguments. A hub of an earlier release does not ask for the bits
+     * @param call the call's arguments. A hub of an earlier release does not ask for the bits, or for the turns
      */
     byte[] answer(TimeSpent spent, String... call) {
         Map<Integer, Sum> sums = takeBefore(Long.parseLong(call[1]));
         boolean withBits = call.length > 2;
-        ByteBuffer out = ByteBuffer.allocate(
-                TimeSpent.BYTES + Long.BYTES + SUM_BYTES * sums.size() + (withBits ? Long.BYTES : 0));
+        boolean withTurns = call.length > 3;
+        int more = (withBits ? Long.BYTES : 0) + (withTurns ? Float.BYTES : 0);
+        ByteBuffer out = ByteBuffer.allocate(TimeSpent.BYTES + Long.BYTES + SUM_BYTES * sums.size() + more);
         out.put(spent.bytes()).putLong(newest);
         sums.forEach((peer, sum) ->
                 out.putInt(peer).putInt(sum.messages).putLong(sum.rounds).putLong(sum.nanos));
         if (withBits) {
             out.putLong(sentBits);
+        }
+        if (withTurns) {
+            out.putFloat(
+                    (float) spent.status().getOrDefault(TimeSpent.TURNS, 0.0).doubleValue());
         }
         sentBits = 0;
         return out.array();

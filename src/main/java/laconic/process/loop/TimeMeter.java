@@ -15,6 +15,7 @@ import static laconic.node.LoopProgress.Field.TIME_S;
 import static laconic.node.LoopProgress.Field.TOKENS_PER_S;
 import static laconic.node.LoopProgress.Field.TRAIN_LOSS;
 import static laconic.node.LoopProgress.Field.TRAIN_SHARE;
+import static laconic.node.LoopProgress.Field.TURN_STEPS;
 import static laconic.node.LoopProgress.Field.VALIDATION_LOSS;
 import static laconic.node.LoopProgress.Field.WINDOW_S;
 import static laconic.node.LoopProgress.Field.WORKER;
@@ -50,7 +51,7 @@ import laconic.process.TimeSpent;
  */
 final class TimeMeter {
 
-    /** Call to a worker. Arguments: a round, and "bits". The result is {@link LinkClock#answer} for the time since the last such call. */
+    /** Call to a worker. Arguments: a round, "bits" and "turns". The result is {@link LinkClock#answer} for the time since the last such call. */
     static final String SPENT = "spent";
 
     static final Timer POLL = new Timer(Timer.Cause.CALL, 2);
@@ -152,7 +153,7 @@ final class TimeMeter {
                 worker.idle = false;
                 long asked = nanos.getAsLong();
                 double heldSeconds = held.applyAsDouble(number);
-                call.apply(number, SPENT + " " + end + " bits")
+                call.apply(number, SPENT + " " + end + " bits turns")
                         .thenAccept(bytes -> add(worker, bytes, heldSeconds, nanos.getAsLong() - asked));
             }
         }
@@ -174,13 +175,14 @@ final class TimeMeter {
             worker.roundTrips.removeFirst();
         }
         ByteBuffer in = ByteBuffer.wrap(bytes);
-        TimeSpent spent = TimeSpent.read(in).plus(TimeSpent.held(held));
-        worker.unreported = worker.unreported.plus(spent);
-        worker.total = worker.total.plus(spent);
+        TimeSpent spent = TimeSpent.read(in).plus(TimeSpent.of(TimeSpent.HELD, held));
         worker.round = in.getLong();
         Map<Integer, LinkClock.Sum> sums = LinkClock.read(in);
         worker.links = sums.isEmpty() ? worker.links : sums;
         worker.bits += in.remaining() >= Long.BYTES ? in.getLong() : Double.NaN;
+        spent = spent.plus(TimeSpent.of(TimeSpent.TURNS, in.hasRemaining() ? in.getFloat() : Double.NaN));
+        worker.unreported = worker.unreported.plus(spent);
+        worker.total = worker.total.plus(spent);
     }
 
     /** Reports each worker's latest rounds and position. */
@@ -278,6 +280,7 @@ final class TimeMeter {
                 .set(LINK_WAIT_SHARE, (spent.waiting() - peers) / all)
                 .set(PEER_WAIT_SHARE, peers / all)
                 .set(LINK_BUSY_SHARE, Math.min(1, linkSeconds * spent.rounds() / all))
+                .set(TURN_STEPS, spent.get("steps") / spent.get(TimeSpent.TURNS))
                 .set(WINDOW_S, all);
     }
 }

@@ -52,7 +52,8 @@ final class LoopReport {
                 + tile("Samples per second", workers.sum(Field.SAMPLES_PER_S), value -> NumberText.quantity(value, ""))
                 + tile("Tokens per second", workers.sum(Field.TOKENS_PER_S), value -> NumberText.quantity(value, ""))
                 + tile("Workers train", workers.mean(Field.TRAIN_SHARE), value -> percent(value) + " of the time")
-                + tile("Fullest link, busy", workers.max(Field.LINK_BUSY_SHARE), LoopReport::percent);
+                + tile("Turn", workers.turn(), value -> measure(value, "steps"))
+                + tile("Busiest worker sends", workers.max(Field.SENT_MBIT_PER_S), value -> measure(value, "Mbit/s"));
     }
 
     private static String tile(String label, double value, DoubleFunction<String> text) {
@@ -82,7 +83,7 @@ final class LoopReport {
                 <thead><tr><th>worker</th><th>steps</th><th>time of a step</th>\
                 <th class="shares"><i class="train"></i>trains <i class="link"></i>waits for the exchange \
                 <i class="peers"></i>waits for others</th><th>trains</th><th>link busy</th>\
-                <th>sends</th><th>round trip</th></tr></thead>
+                <th>sends</th><th>turn</th><th>round trip</th></tr></thead>
                 <tbody>
                 """);
         workers.lines().forEach(line -> html.append(row(line)));
@@ -98,7 +99,7 @@ final class LoopReport {
 
     private String row(LoopProgress.Line line) {
         return """
-                <tr><th scope="row">%d</th><td>%s</td>%s<td><div class="bar">%s%s%s</div></td><td>%s</td>%s<td>%s</td><td>%s</td></tr>
+                <tr><th scope="row">%d</th><td>%s</td>%s<td><div class="bar">%s%s%s</div></td><td>%s</td>%s<td>%s</td><td>%s</td><td>%s</td></tr>
                 """.formatted(
                         line.worker(),
                         progress.isDealt()
@@ -111,6 +112,7 @@ final class LoopReport {
                         percent(line.get(Field.TRAIN_SHARE)),
                         cell(percent(line.get(Field.LINK_BUSY_SHARE)), workers.hasSlowLink(line)),
                         measure(line.get(Field.SENT_MBIT_PER_S), "Mbit/s"),
+                        measure(line.get(Field.TURN_STEPS), "steps"),
                         measure(1000 * line.get(Field.ROUND_TRIP_S), "ms"));
     }
 

@@ -26,7 +26,8 @@ class ProgressLineTest {
                 .set(Field.SAMPLES_PER_S, 640)
                 .set(Field.STEP_S, stepSeconds)
                 .set(Field.TRAIN_SHARE, 0.93)
-                .set(Field.LINK_BUSY_SHARE, 0.45)
+                .set(Field.TURN_STEPS, 8.6)
+                .set(Field.SENT_MBIT_PER_S, 13.2)
                 .set(Field.WINDOW_S, window);
         progress.accept(new Report.Script(Report.Script.Kind.PROGRESS, 1, 0, 0, line.text()));
         return progress.ofLoops(0);
@@ -36,7 +37,7 @@ class ProgressLineTest {
     void hasNoRatesWhileTheLoopsStandStill() {
         after(5, 100, 5, 0.05);
         assertThat(after(10, 200, 5, 0.05))
-                .isEqualTo("step 200  640 samples/s  trains 93% of the time  link load 45%  ETA 40 s");
+                .isEqualTo("step 200  640 samples/s  trains 93% of the time  turn 9 steps  13 Mbit/s  ETA 40 s");
         assertThat(after(35, 200, 0, 0.05)).isEqualTo("step 200  no step for 25 s");
         assertThat(after(40, 300, 5, 0.05)).startsWith("step 300  640 samples/s");
     }

@@ -200,15 +200,18 @@ class SiteTest {
     }
 
     @Test
-    void theSlowestLinkIsKnownOnlyWhileEveryLinkIsMeasured() throws Exception {
-        join();
-        assertThat(first.slowestLink()).isNaN();
-
+    void aSiteThatComesAfterTheMeasurementIsMeasuredAloneAndLearnsItsRates() throws Exception {
+        JoinedSite early = join();
+        assertThat(first.measuredLinks().slowest()).isNaN();
         first.measureLinks().join();
-        await().atMost(TIMEOUT).until(() -> first.slowestLink() > 0);
+        await().atMost(TIMEOUT).until(() -> early.measuredLinks().slowest() > 0);
 
-        join();
-        assertThat(first.slowestLink()).isNaN();
+        JoinedSite late = join();
+
+        assertThat(first.measuredLinks().slowest()).isNaN();
+        await().atMost(TIMEOUT).until(() -> late.measuredLinks().uplink() > 0);
+        assertThat(first.measuredLinks().slowest()).isPositive();
+        assertThat(first.measuredLinks().roundTrip()).isStrictlyBetween(0.0, 1.0);
     }
 
     @Test

@@ -1,6 +1,7 @@
 package laconic.process.calibration;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -9,6 +10,8 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import laconic.compress.BlockSigns;
 import laconic.compress.Identity;
+import laconic.node.MeasuredLinks;
+import laconic.node.slice.SliceLayout;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -38,10 +41,11 @@ class CalibrationTest {
     private final Random random = new Random(1);
     private final BitSet lost = new BitSet();
     private final List<String> announced = new ArrayList<>();
+    private final List<String> told = new ArrayList<>();
     private final List<Calibration> machines = new ArrayList<>(List.of(machine(), machine()));
 
     private Calibration machine() {
-        return new Calibration(2, PARAMETERS / 2, () -> (long) (seconds * 1e9));
+        return new Calibration(2, 2, SliceLayout.equal(2, 2), PARAMETERS, () -> (long) (seconds * 1e9));
     }
 
     private final class Worker implements RoundSettings.Worker {
@@ -67,6 +71,15 @@ class CalibrationTest {
         public void announce(String choice) {
             announced.add(choice);
         }
+
+        @Override
+        public void tell(String sentence) {
+            told.add(sentence);
+        }
+    }
+
+    private void expectLink(double measured) {
+        machines.get(0).expectLinks(() -> new MeasuredLinks(measured, measured, Double.NaN, latency));
     }
 
     private AutomaticChoice at(int machine) {
@@ -137,7 +150,7 @@ class CalibrationTest {
 
         AutomaticChoice choice = train(60);
 
-        assertThat(linkShare(choice)).isBetween(0.5, 0.92);
+        assertThat(linkShare(choice)).isBetween(0.5, 1.0);
         assertThat(choice.steps()).isLessThanOrEqualTo(link < 10e6 ? 5 : 3);
         assertThat(longestExchange).isLessThanOrEqualTo(1);
         assertThat(announced).singleElement().asString().contains("fragments = " + choice.fragments(), "step = 1.25");
@@ -180,7 +193,7 @@ class CalibrationTest {
 
         for (double link : new double[] {10e6, 100e6}) {
             rate = link;
-            assertThat(linkShare(train(60))).isBetween(0.5, 0.92);
+            assertThat(linkShare(train(60))).isBetween(0.5, 1.0);
         }
 
         assertThat(announced).hasSize(3);
@@ -191,7 +204,7 @@ class CalibrationTest {
         AutomaticChoice before = train(60);
         step = 1;
 
-        assertThat(train(120).load()).isGreaterThan(3 * before.load());
+        assertThat(train(120).load()).isGreaterThanOrEqualTo(3 * before.load());
     }
 
     @Test
@@ -214,7 +227,7 @@ class CalibrationTest {
         }
         extraPause = 0;
 
-        assertThat(linkShare(train(15))).isBetween(0.5, 0.92);
+        assertThat(linkShare(train(15))).isBetween(0.5, 1.0);
     }
 
     @Test
@@ -280,7 +293,7 @@ class CalibrationTest {
         assertThat(smallestRounds).isZero();
         assertThat(announced).hasSize(1);
         rate /= 10;
-        assertThat(linkShare(train(60))).isBetween(0.5, 0.92);
+        assertThat(linkShare(train(60))).isBetween(0.5, 1.0);
     }
 
     /** Every other exchange takes a second longer. A search has four rounds with the smallest messages. */
@@ -308,7 +321,7 @@ class CalibrationTest {
             run.latency = 0.1;
             run.jitter = 0.3;
             run.stalls = 0.5;
-            run.machines.get(0).expectLink(seed % 2 == 0 ? run.rate : Double.NaN);
+            run.expectLink(seed % 2 == 0 ? run.rate : Double.NaN);
 
             // At one of the two moments a new search may have just begun.
             int fragments = Math.min(run.train(300).fragments(), run.train(100).fragments());
@@ -325,7 +338,7 @@ class CalibrationTest {
         train(4);
         smallestRounds = 0;
 
-        assertThat(linkShare(before)).isBetween(0.5, 0.92);
+        assertThat(linkShare(before)).isBetween(0.5, 1.0);
         assertThat(train(60)).isEqualTo(before);
         assertThat(smallestRounds).isZero();
     }
@@ -348,26 +361,72 @@ class CalibrationTest {
     void theNextWorkerLeadsIfTheFirstIsLost() {
         lost.set(0);
 
-        assertThat(linkShare(train(90))).isBetween(0.5, 0.92);
+        assertThat(linkShare(train(90))).isBetween(0.5, 1.0);
     }
 
     @ParameterizedTest
     @CsvSource({"2e6", "20e6", "100e6"})
     void aMeasuredLinkIsInUseFromTheFifthRound(double link) {
         rate = link;
-        machines.get(0).expectLink(link);
+        expectLink(link);
 
         train(4 * step);
 
-        assertThat(linkShare(oneRound())).isBetween(0.2, 0.92);
-        assertThat(linkShare(train(10))).isBetween(0.5, 0.92);
+        assertThat(linkShare(oneRound())).isBetween(0.2, 1.0);
+        assertThat(linkShare(train(10))).isBetween(0.5, 1.0);
         assertThat(longestExchange).isLessThanOrEqualTo(1);
+    }
+
+    /** An uplink of a tenth may take 70 % of the downlink's time: 10 / 0.7 turns. In a meeting it may take three times as long. */
+    @Test
+    void aSlowUplinkIsSpreadOverTurnsAndTheRunSaysSo() {
+        expectLink(rate);
+        machines.get(1).expectLinks(() -> new MeasuredLinks(rate, rate, rate / 10, latency));
+
+        train(60);
+
+        assertThat(machines.get(0).turns(round)).isEqualTo(1);
+        assertThat(machines.get(1).turns(round)).isEqualTo(15);
+        stepless = true;
+        train(2);
+        assertThat(machines.get(1).turns(round)).isEqualTo(5);
+        assertThat(told)
+                .containsExactly(
+                        "Worker 1 has a slow uplink: 10.0 Mbit/s, where the slowest downlink has 100. It gets every answer,"
+                                + " and sends only as much as its link allows.");
+    }
+
+    @Test
+    void aSlowUplinkSendsEverythingIfTheStepsAreLongEnough() {
+        step = 60;
+        machines.get(1).expectLinks(() -> new MeasuredLinks(rate, rate, rate / 10, latency));
+
+        train(20 * step);
+
+        assertThat(machines.get(1).turns(round)).isEqualTo(1);
+        assertThat(told).isEmpty();
+    }
+
+    /** Worker 0 serves the model and reports 0.3 s late. Its exchange then seems short, and the other's long. */
+    @ParameterizedTest
+    @CsvSource({"0, 0.5", "-1, 0.2"})
+    void theOnlyHostsExchangeDoesNotHideTheLink(int onlyHost, double expected) {
+        List<byte[]> replies = new ArrayList<>();
+        for (double exchange : new double[] {0.2, 0.8}) {
+            RecentTimes times = new RecentTimes();
+            times.add(new RoundSettings.Times(7, 2, 0.5, 0, exchange));
+            replies.add(times.bytes(7, 1));
+        }
+
+        assertThat(RecentTimes.combine(new AutomaticChoice(2, 4, 1), replies, onlyHost)
+                        .exchange())
+                .isCloseTo(expected, within(1e-6));
     }
 
     @Test
     void longStepsGetHalfTheModelInTheFourthRoundAndThenAll() {
         step = 4;
-        machines.get(0).expectLink(rate);
+        expectLink(rate);
         train(3 * step);
 
         assertThat(oneRound().fragments()).isLessThanOrEqualTo(2);

@@ -149,6 +149,16 @@ class TimeMeterTest {
         assertThat(roundTripAfter(800)).isEqualTo(0.7);
     }
 
+    /** Four rounds of two steps carry a quarter of the model each, and four rounds of three steps an eighth. */
+    @Test
+    void theTurnIsTheStepsDividedByTheModelsSent() {
+        meter.onTimer(0, out);
+        answer(new TimeSpent(4, 2, 0, 1, Map.of("steps", 8.0, TimeSpent.TURNS, 1.0)), TimeSpent.NONE);
+        answer(new TimeSpent(4, 3, 0, 1, Map.of("steps", 12.0, TimeSpent.TURNS, 0.5)), TimeSpent.NONE);
+
+        assertThat(lines().get(0).text()).endsWith(",13.333\n");
+    }
+
     @Test
     void theBitsAreLeftOutBetweenReleases() {
         meter.onTimer(0, out);
@@ -158,7 +168,7 @@ class TimeMeterTest {
         assertThat(earlier).as("an int, three floats, nine doubles and a long").hasSize(96);
         open.remove(0).complete(earlier);
 
-        assertThat(lines().get(0).text()).endsWith(",2,,0.03,\n");
+        assertThat(lines().get(0).text()).endsWith(",2,,0.03,,\n");
     }
 
     @Test
@@ -183,7 +193,7 @@ class TimeMeterTest {
 
         assertThat(lines())
                 .extracting(LoopProgress.Line::text)
-                .containsExactly("0,0,10,,,,2,,100,0.75,0.75,0.25,0,,4,0,0,\n");
+                .containsExactly("0,0,10,,,,2,,100,0.75,0.75,0.25,0,,4,0,0,,\n");
     }
 
     @Test

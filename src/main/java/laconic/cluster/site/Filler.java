@@ -1,0 +1,138 @@
+package laconic.cluster.site;
+
+import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One site's end of the measurement of a link. The link carries filler in both directions at once, as it will carry a round's messages.
+ * It does so over one connection, and then over all. Only the second half of each phase counts, when TCP has found its rate. If one
+ * connection is about as fast as all, the link goes on with one.
+ *
+ * <p>TCP alone would fill a router's buffer, which can hold many seconds of a slow link. Heartbeats would wait there, and members would
+ * count as lost. So the receiver acknowledges each packet with the time that it has waited in queues. As in LEDBAT, the sender's window
+ * grows only while that time is short.
+ */
+final class Filler {
+
+    static final Logger LOG = LoggerFactory.getLogger("laconic.links");
+
+    private static final long ONE_MILLIS = 3000;
+    private static final long ALL_MILLIS = 2000;
+
+    /** One connection suffices if it has this share of the rate of all. */
+    private static final double SUFFICES = 0.6;
+
+    private static final long QUEUED_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
+
+    private static final int PACKET_MIN = 1300;
+    private static final int WINDOW_MIN = 3 * PACKET_MIN;
+    private static final int WINDOW_MAX = 16 << 20;
+
+    /** A window has this many packets, unless they would be shorter than {@link #PACKET_MIN}. */
+    private static final int PACKETS = 32;
+
+    private static final int ACKNOWLEDGEMENT_BYTES = Integer.BYTES + 2 * Long.BYTES;
+
+    /** In bits a second. */
+    private record Rates(double sent, double received) {}
+
+    private record Count(long nanos, long sent, long received) {
+
+        Rates since(Count earlier) {
+            double factor = Byte.SIZE * 1e9 / (nanos - earlier.nanos);
+            return new Rates(factor * (sent - earlier.sent), factor * (received - earlier.received));
+        }
+    }
+
+    private final StripedStream bulk;
+    private final Consumer<Packet> link;
+    private CompletableFuture<Double> measurement;
+    private int window = WINDOW_MIN;
+    private int unacknowledged;
+    private long acknowledged;
+    private double roundTrip = Double.POSITIVE_INFINITY;
+
+    /** The shortest time from a packet's timestamp to its arrival. It includes the difference of the two clocks. */
+    private long transitMin = Long.MAX_VALUE;
+
+    Filler(StripedStream bulk, Consumer<Packet> link) {
+        this.bulk = bulk;
+        this.link = link;
+    }
+
+    /** Sends filler, once. The result is the bits a second that have arrived from the other end. */
+    synchronized CompletableFuture<Double> measure() {
+        if (measurement == null) {
+            bulk.useOneConnection(true);
+            measurement = phase(ONE_MILLIS).thenCompose(this::compareWithAll);
+            fill();
+        }
+        return measurement;
+    }
+
+    /** The seconds of the shortest round trip; infinite if nothing was measured. */
+    synchronized double roundTrip() {
+        return roundTrip;
+    }
+
+    private CompletableFuture<Double> compareWithAll(Rates one) {
+        bulk.useOneConnection(false);
+        if (bulk.connections() == 1) {
+            return CompletableFuture.completedFuture(one.received);
+        }
+        return phase(ALL_MILLIS).thenApply(all -> {
+            bulk.useOneConnection(one.sent > SUFFICES * all.sent);
+            LOG.debug("one connection has sent {} bit/s, and all have sent {}", (long) one.sent, (long) all.sent);
+            return Math.max(one.received, all.received);
+        });
+    }
+
+    private CompletableFuture<Rates> phase(long millis) {
+        Executor halfLater = CompletableFuture.delayedExecutor(millis / 2, TimeUnit.MILLISECONDS);
+        return CompletableFuture.supplyAsync(this::count, halfLater)
+                .thenApplyAsync(half -> count().since(half), halfLater);
+    }
+
+    private synchronized Count count() {
+        return new Count(System.nanoTime(), acknowledged, bulk.receivedBytes());
+    }
+
+    private void fill() {
+        while (unacknowledged < window && measurement != null && !measurement.isDone()) {
+            int length = Math.max(PACKET_MIN, window / PACKETS);
+            unacknowledged += length;
+            send(Packet.Kind.FILLER, ByteBuffer.allocate(length).putLong(System.nanoTime()));
+        }
+    }
+
+    private void send(Packet.Kind kind, ByteBuffer content) {
+        link.accept(new Packet(kind, "", "", content.array()));
+    }
+
+    /** An acknowledgement is a heartbeat with a content, which an earlier release ignores. */
+    synchronized void onFiller(byte[] content) {
+        long stamp = ByteBuffer.wrap(content).getLong();
+        long transit = System.nanoTime() - stamp;
+        transitMin = Math.min(transitMin, transit);
+        ByteBuffer out = ByteBuffer.allocate(ACKNOWLEDGEMENT_BYTES);
+        send(Packet.Kind.HEARTBEAT, out.putInt(content.length).putLong(stamp).putLong(transit - transitMin));
+    }
+
+    synchronized void onHeartbeat(byte[] content) {
+        if (content.length == ACKNOWLEDGEMENT_BYTES) {
+            ByteBuffer in = ByteBuffer.wrap(content);
+            int length = in.getInt();
+            unacknowledged -= length;
+            acknowledged += length;
+            roundTrip = Math.min(roundTrip, (System.nanoTime() - in.getLong()) / 1e9);
+            window += in.getLong() < QUEUED_NANOS_MAX ? length : -length / 2;
+            window = Math.max(WINDOW_MIN, Math.min(WINDOW_MAX, window));
+            fill();
+        }
+    }
+}

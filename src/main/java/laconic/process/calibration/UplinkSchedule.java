@@ -1,0 +1,106 @@
+package laconic.process.calibration;
+
+import java.util.Locale;
+import java.util.TreeMap;
+import laconic.node.MeasuredLinks;
+
+/**
+ * Decides over how many turns a machine spreads its uplinks, so that a slow uplink does not set everybody's turn. Each machine decides for
+ * itself, because a message names its coordinates. What a worker has not sent stays in its model.
+ */
+final class UplinkSchedule {
+
+    /** An uplink that takes at most this share of a round holds up nobody. */
+    private static final double HARMLESS_SHARE = 0.5;
+
+    /** The same as a share of the slowest downlink's time. Answers wait for their uplinks, and a full uplink delays the downlink's TCP. */
+    private static final double DOWNLINK_SHARE = 0.7;
+
+    /** In a round without steps an uplink may take this many times as long, because the workers then wait for the whole model. */
+    private static final double IN_MEETING = 3;
+
+    /** Another number of turns begins the worker's turn again. Under the same choice, it must differ by this factor to be worth that. */
+    private static final double UNLIKE = 1.4;
+
+    /** TCP's acknowledgements alone need about this fraction of a downlink's rate, so an even slower uplink was measured wrongly. */
+    private static final int TURNS_MAX = 32;
+
+    private final int dimension;
+    /** The turns by their first round. */
+    private final TreeMap<Long, Integer> schedule = new TreeMap<>();
+
+    private AutomaticChoice planned;
+    private MeasuredLinks links = MeasuredLinks.UNKNOWN;
+    private double step = Double.NaN;
+    private boolean meets;
+    private boolean isTold;
+
+    UplinkSchedule(int dimension) {
+        this.dimension = dimension;
+        schedule.put(Long.MIN_VALUE, 1);
+    }
+
+    int turns(long round) {
+        return schedule.get(schedule.floorKey(Math.max(round, schedule.firstKey())));
+    }
+
+    void onRound(RoundSettings.Times times) {
+        meets = times.steps() == 0;
+        step = meets ? step : times.trained() / times.steps();
+    }
+
+    /**
+     * @param from a round whose settings nobody has asked for
+     * @param senders the workers of this machine
+     */
+    void plan(long from, AutomaticChoice choice, MeasuredLinks measured, int senders) {
+        links = measured;
+        int needed = needed(choice, Math.max(1, senders));
+        if (!choice.equals(planned) || isUnlike(needed, latest())) {
+            // A loop begins its turn again only if the number of its rounds changes.
+            boolean isHidden = needed != latest()
+                    && planned != null
+                    && needed * choice.fragments() == latest() * planned.fragments();
+            planned = choice;
+            schedule.tailMap(from).clear();
+            schedule.put(from, isHidden ? needed + 1 : needed);
+        }
+        if (schedule.size() > Calibration.SCHEDULE_MAX) {
+            schedule.pollFirstEntry();
+        }
+    }
+
+    /** A run takes more bits than signs only if all links have room for them. */
+    private int needed(AutomaticChoice choice, int senders) {
+        if (!links.hasSlowUplink() || choice.bits() > 1) {
+            return 1;
+        }
+        double bits = choice.load() * dimension;
+        double harmless = Double.isNaN(step) ? 0 : HARMLESS_SHARE * choice.steps() * step;
+        double allowed = Math.max(harmless, DOWNLINK_SHARE * bits / links.downlink()) * (meets ? IN_MEETING : 1);
+        return (int) Math.min(TURNS_MAX, Math.ceil(senders * bits / links.uplink() / allowed));
+    }
+
+    private int latest() {
+        return schedule.lastEntry().getValue();
+    }
+
+    private static boolean isUnlike(int one, int other) {
+        return Math.max(one, other) > UNLIKE * Math.min(one, other);
+    }
+
+    /** A sentence for the user when the machine first holds back a part of its steps' progress; else null. */
+    String takeNews(int worker) {
+        if (isTold || latest() == 1 || Double.isNaN(step)) {
+            return null;
+        }
+        isTold = true;
+        return String.format(
+                Locale.ROOT,
+                "Worker %d has a slow uplink: %.3g Mbit/s, where the slowest downlink has %.3g. It gets every answer, and sends only as"
+                        + " much as its link allows.",
+                worker,
+                links.uplink() / 1e6,
+                links.downlink() / 1e6);
+    }
+}
