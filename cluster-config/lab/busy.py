@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Trains a model of GPT-2's size with the automatic settings, while the links take one rate after the other.
 
-For each rate it prints the run's choice, the share of time that a worker trains, and what its host sends. The last two are measured in the
+For each rate it prints the run's choice, the true turn, the share of time that a worker trains, and what its host sends. These are measured in the
 last 15 s of the first minute. The hosts are network namespaces on this machine (network.sh; root). A step takes 0.25 s and little of
 the processor, as on a GPU. It needs Linux, PyTorch, and 6 GB of memory for each host at the default size.
 
@@ -12,9 +12,12 @@ command until half a minute after the returned worker's first step.
 from __future__ import annotations
 
 import argparse
+import csv
 import os
+import re
 import shutil
 import signal
+import statistics
 import subprocess
 import sys
 import tempfile
@@ -28,6 +31,7 @@ from members import LACONIC, NETWORK, inside
 STEP_SECONDS = 0.25
 SETTLE_SECONDS, MEASURE_SECONDS, START_SECONDS = 45, 15, 300
 AWAY_SECONDS, RETURNED_SECONDS = 30, 30
+PROGRESS_SECONDS = 5
 SHAPE = 1000, 2500
 MOVED_EVERY = 8
 
@@ -83,7 +87,10 @@ def measure(rate: str, folder: Path) -> str:
     time.sleep(MEASURE_SECONDS)
     seconds, steps, sent = (after - first for first, after in zip(before, counters(folder)))
     choice = (folder / "run" / "experiment.conf").read_text().partition("# Laconic has chosen ")[2].partition("\n")[0]
-    return f"{rate}: trains {steps * STEP_SECONDS / seconds:.0%}, sends {sent * 8e-6 / seconds:.1f} Mbit/s; {choice or 'no choice yet'}"
+    with (folder / "run" / "progress.csv").open() as file:
+        turns = [float(row["turn_steps"]) for row in csv.DictReader(file) if row["worker"] == "1" and row["turn_steps"]]
+    turn = statistics.harmonic_mean(turns[-MEASURE_SECONDS // PROGRESS_SECONDS :])
+    return f"{rate}: a turn of {turn:.0f} steps, trains {steps * STEP_SECONDS / seconds:.0%}, sends {sent * 8e-6 / seconds:.1f} Mbit/s; {choice or 'no choice yet'}"
 
 
 def kill_and_return(host: int, start: Callable[[int], None], folder: Path) -> str:
@@ -106,19 +113,32 @@ def kill_and_return(host: int, start: Callable[[int], None], folder: Path) -> st
     )
 
 
+def token(folder: Path) -> str:
+    """Waits until the first host has printed it."""
+    deadline = time.monotonic() + START_SECONDS
+    while not (found := re.search(r"--token (\S+) ", (folder / "printed-0").read_text())):
+        if time.monotonic() > deadline:
+            sys.exit("the first host has printed no token")
+        time.sleep(0.1)
+    return found[1]
+
+
 def train(hosts: int, layers: int, args: argparse.Namespace, folder: Path) -> None:
     for name in "busy.py", "members.py":
         shutil.copy(Path(__file__).with_name(name), folder)
     parameters = layers * SHAPE[0] * SHAPE[1]
-    options = ["--server", "10.99.0.10:2551", "--members", str(hosts), "--plaintext", "--out", "run"]
-    command = [LACONIC, "join", *options, "busy.py", "worker", str(layers), str(int(args.moments)), str(folder)]
-    heap = f"-Xmx{500 + (16 + (1 + args.kill) * 32 // hosts) * parameters // 10**6}m"  # Members on one machine do not know of each other.
+    script = ["busy.py", "worker", str(layers), str(int(args.moments)), str(folder)]
+    servers = hosts if args.server else 1
+    heap = f"-Xmx{500 + (16 + (1 + args.kill) * 32 // servers) * parameters // 10**6}m"  # Members on one machine do not know of each other.
     environment = {"JDK_JAVA_OPTIONS": heap, **os.environ, "OMP_NUM_THREADS": "1", "LACONIC_PYTHON": sys.executable}
-    environment["LACONIC_STATE"] = str(folder / "state")
     members: list[subprocess.Popen[bytes]] = []
 
     def start(host: int) -> None:
-        members.append(subprocess.Popen([*inside(host), *command], cwd=folder, env=environment, stdout=sys.stderr))
+        first = ["10.99.0.10:2551", "--members", str(hosts), "--out", "run"]
+        options = ["--plaintext", "--server", *first] if args.server else ["--token", token(folder)] if host else ["--invite", *first]
+        variables = {**environment, "LACONIC_STATE": str(folder / f"state-{host}")}
+        with (folder / f"printed-{host}").open("a") as printed:
+            members.append(subprocess.Popen([*inside(host), LACONIC, "join", *options, *script], cwd=folder, env=variables, stdout=printed))
 
     try:
         for host in range(hosts):
@@ -130,7 +150,8 @@ def train(hosts: int, layers: int, args: argparse.Namespace, folder: Path) -> No
             time.sleep(0.1)
         for rate in args.rates:
             print(measure(rate, folder), flush=True)
-        print(f"host 1 has {resident(1) / parameters - 4:.1f} bytes a parameter beside the script's model")
+        for host in 0, 1:
+            print(f"host {host} has {resident(host) / parameters - 4:.1f} bytes a parameter beside the script's model")
         if args.kill:
             print(kill_and_return(hosts - 1, start, folder))
     finally:
@@ -144,6 +165,7 @@ def main() -> None:
     parser.add_argument("rates", nargs="*", default=["100mbit"], help="of all links, one after the other (default: 100mbit)")
     parser.add_argument("--millions", type=float, default=125, help="of parameters (default: 125)")
     parser.add_argument("--hosts", type=int, default=2, choices=range(2, 9), help="(default: 2)")
+    parser.add_argument("--server", action="store_true", help="joins the hosts by address, not by token; each then serves a slice")
     parser.add_argument("--kill", action="store_true", help="kills the last host at the end, and lets it return")
     parser.add_argument("--moments", action="store_true", help="gives the optimizer Adam's moments, which a returning worker must copy")
     args = parser.parse_args()

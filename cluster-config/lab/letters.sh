@@ -9,11 +9,11 @@
 #   TEXT   the race has Tiny Shakespeare: data/tinyshakespeare/input.txt of github.com/karpathy/char-rnn
 #   OUT    gets a JSON file for each run, and a folder with its logs and Laconic's run directory
 #   SIDE   laconic, blocking or overlapped (local SGD), power-sgd, torchft
-#   LINK   0.04, 0.2 or 2 bits for each parameter and step; free has no limit and no padding, for tuning a rival
+#   LINK   0.04, 0.2 or 2 bits for each parameter and step; 0.2-unequal has hosts of four speeds; free has no limit and no padding
 #   SEED   the race has 1, 2 and 3, tuning 7; 0 is for short runs that time an exchange
 #   --set KEY=VALUE    a key of Laconic's experiment, or a rival's setting, as the head of its file in letters/ lists them
 #   --name NAME        the row for settings of Laconic; without settings it takes its automatic ones
-#                      as-gpt2 is the race's row: the settings that 125 million parameters get on the link
+#                      with one-port, only the first host opens a port
 #   --timeout SECONDS  from the first step to the final model, by default 1800
 #
 # LACONIC_PYTHON is a Python with PyTorch; for torchft also with torchft==0.2.0 and 'opentelemetry-sdk<1.40'.

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 import results
 from record import Record
 from results import Result
-from terms import LINKS, LINKS_FOR_GPT2, SIDES, TARGET
+from terms import LINKS, LINKS_FOR_GPT2, SIDES, SPEEDS, TARGET, UNEQUAL
 
 WIDTH, LEFT, LONGEST_BAR = 800, 190, 420
 TOP, GROUP, BAR = 44, 60, 20
@@ -35,7 +35,8 @@ def svg(records: list[Record]) -> Iterator[str]:
     for group, (link, pair) in enumerate(pairs.items()):
         y = TOP + group * GROUP
         yield f'<text x="10" y="{y + 17}" font-weight="bold">as {LINKS_FOR_GPT2[link]} for GPT-2</text>'
-        yield f'<text x="10" y="{y + 33}" font-size="11" fill="#555">{link} bits a parameter and step</text>'
+        detail = "speeds " + ", ".join(map(str, SPEEDS)) if link == UNEQUAL else f"{link} bits a parameter and step"
+        yield f'<text x="10" y="{y + 33}" font-size="11" fill="#555">{detail}</text>'
         for place, result in enumerate(pair):
             if result:
                 yield from _bar(y + place * (BAR + 2), result, LONGEST_BAR / longest)

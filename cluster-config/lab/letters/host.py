@@ -7,7 +7,7 @@ import time
 from pathlib import Path
 
 from model import Trainer
-from terms import FORWARD_SECONDS, FREE, STEP_SECONDS
+from terms import FORWARD_SECONDS, FREE, SPEEDS, STEP_SECONDS, UNEQUAL
 
 START_TIMEOUT = 600
 
@@ -19,13 +19,15 @@ class Host:
         self.settings: dict[str, str] = order["settings"]
         self.trainer = Trainer(Path(order["text"]), order["seed"], order["steps"], rank)
         self.rank = rank
+        self.is_unequal: bool = order["link"] == UNEQUAL
+        self._speed = SPEEDS[rank] if self.is_unequal else 1
         self._folder = folder
         self._padded = order["link"] != FREE
         self._start = self._overrun = 0.0
         self._step_ends: list[float] = []
 
     def start(self) -> None:
-        """Waits until all hosts are ready and the links are slow, and starts the clock."""
+        """Waits until all hosts are ready, and starts the clock."""
         (self._folder / f"ready-{self.rank}").touch()
         deadline = time.monotonic() + START_TIMEOUT
         while not (self._folder / "go").exists():
@@ -35,7 +37,7 @@ class Host:
         self._start = time.monotonic()
 
     def step(self, exchanges_in_backward: bool = False) -> None:
-        """A step as on a device of its own, which needs STEP_SECONDS.
+        """A step as on a device of its own, which needs STEP_SECONDS at speed 1.
 
         The padding comes before the optimizer's step, so it hides no exchange that the optimizer's hooks wait for.
         An exchange in the backward pass may use all of the step's time except that of the forward pass.
@@ -43,10 +45,10 @@ class Host:
         began = time.monotonic()
         loss = self.trainer.loss()
         if exchanges_in_backward:
-            self._sleep_until(began + FORWARD_SECONDS)
+            self._sleep_until(began + FORWARD_SECONDS / self._speed)
         self.trainer.backward(loss)
-        self._sleep_until(began + STEP_SECONDS)
-        self._overrun += max(0.0, time.monotonic() - began - STEP_SECONDS)
+        self._sleep_until(began + STEP_SECONDS / self._speed)
+        self._overrun += max(0.0, time.monotonic() - began - STEP_SECONDS / self._speed)
         self.trainer.update()
         self._step_ends.append(round(time.monotonic() - self._start, 3))
 

@@ -15,7 +15,7 @@ import results
 import rule
 from record import Order, Record
 from run import RunFailed, run
-from terms import AS_GPT2, FREE, LINKS, SIDES, TARGET
+from terms import FREE, LINKS, SIDES, TARGET
 
 MOST_BUDGETS = 4
 # For choosing the next budget only: a slope for a side that has none yet, and how far to aim beyond the target.
@@ -100,8 +100,6 @@ def parse() -> argparse.Namespace:
             parser.error("a run needs at least one step")
         if arguments.side == "laconic" and arguments.set and not arguments.name:
             parser.error("settings for Laconic need a --name")
-        if arguments.name == AS_GPT2 and (arguments.side != "laconic" or arguments.link == FREE):
-            parser.error(f"--name {AS_GPT2} is for Laconic on one of the links {', '.join(LINKS)}")
     return arguments
 
 
@@ -113,8 +111,7 @@ def main() -> None:
     elif arguments.command == "race":
         race(arguments)
     else:
-        settings = {**(plan.as_gpt2(arguments.link) if arguments.name == AS_GPT2 else {}), **dict(arguments.set)}
-        order = Order(arguments.side, arguments.link, arguments.seed, arguments.steps, settings, arguments.name)
+        order = Order(arguments.side, arguments.link, arguments.seed, arguments.steps, dict(arguments.set), arguments.name)
         (reach if arguments.command == "reach" else run_once)(order, arguments)
 
 

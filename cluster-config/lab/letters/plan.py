@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from record import Order
-from terms import AS_GPT2, HOSTS, PROBE_SEED, ROUNDS_OF_GPT2, SEEDS, TUNING_SEED
+from terms import PROBE_SEED, SEEDS, TUNING_SEED, UNEQUAL
 
 PROBES = """
 blocking 0.04 2 rounds=1
@@ -41,9 +41,10 @@ RACE = """
 blocking 0.04 2000 rounds=2
 overlapped 0.2 1800 rounds=12 delay=133 momentum=0.3
 power-sgd 2 520 rank=4
+power-sgd 0.2-unequal 620 rank=2
 """
 
-LACONIC_STEPS = {"0.04": 1600, "0.2": 860, "2": 780}
+LACONIC_STEPS = {"0.04": 1600, "0.2": 860, "2": 780, UNEQUAL: 2200}
 
 
 def _orders(lines: str, seed: int) -> list[Order]:
@@ -53,27 +54,10 @@ def _orders(lines: str, seed: int) -> list[Order]:
     ]
 
 
-def as_gpt2(link: str) -> dict[str, str]:
-    """The keys of the automatic settings for four workers, with the choice of 125 million parameters on this link."""
-    steps, fragments = ROUNDS_OF_GPT2[link]
-    signs = "{ type = block-signs }"
-    return {
-        "local": f"{{ steps = {steps}, delay = auto }}",
-        "fragments": str(fragments),
-        "method": f"{{ type = double-squeeze, residual-in-model = true, step = 1.5, up {signs}, down {signs} }}",
-        "slices": str(HOSTS),
-        "participation.lost": "leave",
-        "evaluate.every": "500",
-        "durability.every": "20",
-    }
-
-
 def preparation() -> list[Order]:
     return _orders(PROBES, PROBE_SEED) + _orders(TUNING, TUNING_SEED)
 
 
 def race() -> list[Order]:
     rivals = [order for seed in SEEDS for order in _orders(RACE, seed)]
-    return rivals + [
-        Order("laconic", link, seed, steps, as_gpt2(link), AS_GPT2) for seed in SEEDS for link, steps in LACONIC_STEPS.items()
-    ]
+    return rivals + [Order("laconic", link, seed, steps, {}) for seed in SEEDS for link, steps in LACONIC_STEPS.items()]

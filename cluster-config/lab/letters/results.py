@@ -11,7 +11,7 @@ from dataclasses import dataclass
 import extrapolate
 import rule
 from record import Record
-from terms import AS_GPT2, FREE, LINKS, RIVALS, SEEDS, SIDES, TUNING_SEED
+from terms import FREE, LINKS, RIVALS, SEEDS, SIDES, TUNING_SEED
 
 NEAR_FOR_TUNING = 0.08
 
@@ -75,8 +75,8 @@ def best_rival(records: list[Record], link: str) -> Result | None:
     return _best(result for side in RIVALS for result in measured(records, side, link))
 
 
-def laconic(records: list[Record], link: str, name: str = AS_GPT2) -> Result | None:
-    """With an empty name: with the automatic settings of the race's own model."""
+def laconic(records: list[Record], link: str, name: str = "") -> Result | None:
+    """With an empty name: with the automatic settings."""
     return _best(result for result in measured(records, "laconic", link) if result.variant == name)
 
 
@@ -87,8 +87,8 @@ def markdown(records: list[Record]) -> Iterator[str]:
     }
     rivals = rows["best rival"] = [best_rival(records, link) for link in LINKS]
     own_times = rows["Laconic"] = [laconic(records, link) for link in LINKS]
-    for name in sorted({record.order.name for record in records if record.order.side == "laconic"} - {AS_GPT2}):
-        rows[f"Laconic, {name or 'automatic settings'}"] = [laconic(records, link, name) for link in LINKS]
+    for name in sorted({record.order.name for record in records if record.order.side == "laconic"} - {""}):
+        rows[f"Laconic, {name}"] = [laconic(records, link, name) for link in LINKS]
     ratios = (f"{rival.median / own.median:.2f}" if rival and own else "-" for rival, own in zip(rivals, own_times))
 
     yield "| seconds | " + " | ".join(f"{link} bits" for link in LINKS) + " |"

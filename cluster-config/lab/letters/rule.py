@@ -8,7 +8,7 @@ from dataclasses import replace
 from itertools import combinations
 
 from record import Record
-from terms import PROBE_SEED, STEP_SECONDS, TARGET
+from terms import PROBE_SEED, SPEEDS, STEP_SECONDS, TARGET, UNEQUAL
 
 NEAR = 0.035
 
@@ -40,7 +40,7 @@ def steps_to_target(run: Record, side_slope: float) -> float:
 def _step_seconds(run: Record) -> float:
     """What a further step costs. With a fixed number of rounds it brings no further exchange."""
     if "rounds" in run.order.settings:
-        return STEP_SECONDS
+        return STEP_SECONDS / (min(SPEEDS) if run.order.link == UNEQUAL else 1)
     return run.late_step_seconds if run.order.side == "power-sgd" else run.seconds / run.order.steps
 
 

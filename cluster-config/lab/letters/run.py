@@ -1,10 +1,11 @@
-"""One run: starts a side on four hosts, slows the links before the first step, and collects the hosts' reports."""
+"""One run: starts a side on four hosts with slow links, and collects the hosts' reports."""
 
 from __future__ import annotations
 
 import contextlib
 import json
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -14,10 +15,11 @@ from pathlib import Path
 
 import switch
 from record import Order, Record
-from terms import FREE, HOSTS, LINKS
+from terms import FREE, HOSTS, LINKS, ONE_PORT
 
 HERE = Path(__file__).resolve().parent
 START_TIMEOUT, EXIT_TIMEOUT = 600, 60
+PORT = 2551
 
 
 class RunFailed(Exception):
@@ -29,17 +31,30 @@ def _launcher() -> str:
     return os.path.abspath(shutil.which(launcher) or launcher)
 
 
-def _command(order: Order, folder: Path) -> list[str]:
+def _token(folder: Path) -> str:
+    """Waits until the first host has printed it."""
+    deadline = time.monotonic() + EXIT_TIMEOUT
+    while not (found := re.search(r"--token (\S+) ", (folder / "host-0.log").read_text())):
+        if time.monotonic() > deadline:
+            raise RunFailed(f"the first host has printed no token; see its log in {folder}")
+        time.sleep(0.1)
+    return found[1]
+
+
+def _command(order: Order, folder: Path, rank: int) -> list[str]:
     if order.side != "laconic":
         return [sys.executable, str(HERE / "rival.py"), str(folder)]
-    options = ["--server", f"{switch.address(0)}:2551", "--members", str(HOSTS), "--plaintext"]
+    if rank == 0:
+        options = ["--invite", f"{switch.address(0)}:{PORT}", "--members", str(HOSTS)]
+    else:
+        options = ["--token", _token(folder), *([] if order.name == ONE_PORT else ["--listen", str(PORT)])]
     for key, value in order.settings.items():
         options += ["--set", f"{key}={value}"]
     return [_launcher(), "join", *options, str(HERE / "with_laconic.py"), str(folder)]
 
 
 def _start(order: Order, folder: Path, rank: int) -> subprocess.Popen[bytes]:
-    environment = {**os.environ, "OMP_NUM_THREADS": "1", "LACONIC_PYTHON": sys.executable}
+    environment = {**os.environ, "OMP_NUM_THREADS": "1", "LACONIC_PYTHON": sys.executable, "LACONIC_STATE": str(folder / f"state-{rank}")}
     if order.side != "laconic":
         environment.update(
             RANK=str(rank),
@@ -49,7 +64,7 @@ def _start(order: Order, folder: Path, rank: int) -> subprocess.Popen[bytes]:
             HOST_ADDRESS=switch.address(rank),
             GLOO_SOCKET_IFNAME="eth0",
         )
-    command = ["ip", "netns", "exec", switch.namespace(rank), *_command(order, folder)]
+    command = ["ip", "netns", "exec", switch.namespace(rank), *_command(order, folder, rank)]
     with (folder / f"host-{rank}.log").open("w") as log:
         return subprocess.Popen(command, cwd=folder, env=environment, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
 
@@ -79,9 +94,12 @@ def run(order: Order, text: Path, out: Path, timeout: float) -> Record:
     if order.side == "laconic":  # compiles if needed, which the hosts cannot: they reach no repository
         subprocess.run([_launcher(), "--version"], check=True, stdout=subprocess.DEVNULL, timeout=START_TIMEOUT)
     with switch.hosts(HOSTS):
+        measures_links = order.side == "laconic"  # The rivals start on fast links, because DDP then broadcasts its model.
+        if order.link != FREE and measures_links:
+            switch.limit(HOSTS, LINKS[order.link])
         processes = [_start(order, folder, rank) for rank in range(HOSTS)]
         _await_files(folder, "ready", processes, START_TIMEOUT)
-        if order.link != FREE:
+        if order.link != FREE and not measures_links:
             switch.limit(HOSTS, LINKS[order.link])
         (folder / "go").touch()
         reports = [json.loads(file.read_text()) for file in _await_files(folder, "report", processes, timeout)]
@@ -93,7 +111,7 @@ def run(order: Order, text: Path, out: Path, timeout: float) -> Record:
     if len({report["digest"] for report in reports}) > 1:
         raise RunFailed(f"the hosts ended with different models; see the reports in {folder}")
     ends = [0.0, *reports[0]["step_ends"]]
-    late = ends[order.steps // 2 :]
+    late = ends[(len(ends) - 1) // 2 :]
     record = Record(
         order,
         seconds=max(report["end"] for report in reports) - min(report["start"] for report in reports),
