@@ -20,6 +20,7 @@ from terms import FREE, HOSTS, LINKS, ONE_PORT
 HERE = Path(__file__).resolve().parent
 START_TIMEOUT, EXIT_TIMEOUT = 600, 60
 PORT = 2551
+START_RATE_MIN = LINKS["0.2"]  # On the slowest link the hosts' handshakes would outlast their time-outs.
 
 
 class RunFailed(Exception):
@@ -94,12 +95,11 @@ def run(order: Order, text: Path, out: Path, timeout: float) -> Record:
     if order.side == "laconic":  # compiles if needed, which the hosts cannot: they reach no repository
         subprocess.run([_launcher(), "--version"], check=True, stdout=subprocess.DEVNULL, timeout=START_TIMEOUT)
     with switch.hosts(HOSTS):
-        measures_links = order.side == "laconic"  # The rivals start on fast links, because DDP then broadcasts its model.
-        if order.link != FREE and measures_links:
-            switch.limit(HOSTS, LINKS[order.link])
+        if order.link != FREE and order.side == "laconic":  # It measures the links as it starts. The rivals start without a limit.
+            switch.limit(HOSTS, max(LINKS[order.link], START_RATE_MIN))
         processes = [_start(order, folder, rank) for rank in range(HOSTS)]
         _await_files(folder, "ready", processes, START_TIMEOUT)
-        if order.link != FREE and not measures_links:
+        if order.link != FREE:
             switch.limit(HOSTS, LINKS[order.link])
         (folder / "go").touch()
         reports = [json.loads(file.read_text()) for file in _await_files(folder, "report", processes, timeout)]

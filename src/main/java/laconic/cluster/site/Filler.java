@@ -87,7 +87,10 @@ final class Filler {
         }
         return phase(ALL_MILLIS).thenApply(all -> {
             bulk.useOneConnection(one.sent > SUFFICES * all.sent);
-            LOG.debug("one connection has sent {} bit/s, and all have sent {}", (long) one.sent, (long) all.sent);
+            LOG.debug(
+                    "a link has sent {} kbit/s over one connection, and {} over all",
+                    Math.round(one.sent / 1e3),
+                    Math.round(all.sent / 1e3));
             return Math.max(one.received, all.received);
         });
     }

@@ -141,8 +141,6 @@ public final class FirstSite extends Site {
 
     private synchronized void onReport(String site, byte[] report) {
         rates.onReport(site, report);
-        Filler.LOG.debug(
-                "{} sends {} bit/s, and receives {}", site, (long) rates.uplink(site), (long) rates.downlink(site));
         publishRates();
     }
 

@@ -28,7 +28,9 @@ final class LinkRates {
         ByteBuffer in = ByteBuffer.wrap(report);
         double rate = in.getDouble();
         if (rate > 0 && Double.isFinite(rate)) {
-            reported.put(new Direction(StandardCharsets.UTF_8.decode(in).toString(), site), rate);
+            String from = StandardCharsets.UTF_8.decode(in).toString();
+            reported.put(new Direction(from, site), rate);
+            Filler.LOG.debug("the link from {} to {} carries {} kbit/s", from, site, Math.round(rate / 1e3));
         }
     }
 
@@ -37,11 +39,11 @@ final class LinkRates {
         return Math.min(uplink(site), downlink(site));
     }
 
-    double uplink(String site) {
+    private double uplink(String site) {
         return sum(each -> each.from.equals(site));
     }
 
-    double downlink(String site) {
+    private double downlink(String site) {
         return sum(each -> each.to.equals(site));
     }
 

@@ -68,7 +68,12 @@ public record AutomaticChoice(int steps, int fragments, int bits) {
 
     /** The steps that an update waits, weighted by their harm. With few bits, part of an update waits for later turns. */
     double lateness(RoundCosts costs) {
-        return costs.expectedSteps(steps, load()) * (fragments * (1 + 0.5 / (bits * bits)) + DELAY_WEIGHT);
+        return costs.expectedSteps(steps, load()) / steps * lateness();
+    }
+
+    /** The same if no answer is late. */
+    double lateness() {
+        return steps * (fragments * (1 + 0.5 / (bits * bits)) + DELAY_WEIGHT);
     }
 
     /** The steps of a turn if no answer is late. */

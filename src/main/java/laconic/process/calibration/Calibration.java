@@ -225,9 +225,8 @@ public final class Calibration implements RoundSettings {
             return;
         }
         AutomaticChoice next = chooser.next(measured);
-        LOG.debug("round {}: {}; next {}", newestRound, measured, next);
         if (!next.equals(latest())) {
-
+            LOG.debug("round {}: {}; next {}", newestRound, measured, next);
             change(newestRound + (chooser.hasLongSteps() ? 1 : NOTICE_ROUNDS), next);
             measuredFrom = schedule.lastKey();
             callAll(worker, measuredFrom, 0);

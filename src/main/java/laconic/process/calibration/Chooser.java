@@ -48,8 +48,8 @@ final class Chooser {
     /** The assumed seconds of a step, until a worker has taken one. */
     private static final double ASSUMED_STEP = 1;
 
-    /** A choice is announced if its turn differs by this factor. */
-    private static final double UNLIKE = 1.25;
+    /** A choice is announced if its lateness differs by this factor. */
+    private static final double UNLIKE = 1.15;
 
     /** A measurement may exceed the planned shares of a round by this factor. */
     private static final double TOLERANCE = 1.15;
@@ -243,6 +243,6 @@ final class Chooser {
 
     private static boolean isAlike(AutomaticChoice one, AutomaticChoice other) {
         return one.bits() == other.bits()
-                && Math.max(one.turn(), other.turn()) <= UNLIKE * Math.min(one.turn(), other.turn());
+                && Math.max(one.lateness(), other.lateness()) <= UNLIKE * Math.min(one.lateness(), other.lateness());
     }
 }
