@@ -27,6 +27,9 @@ final class Filler {
     /** One connection suffices if it has this share of the rate of all. */
     private static final double SUFFICES = 0.6;
 
+    /** With a round trip of fewer seconds, one connection recovers from losses soon enough, and needs no comparison. */
+    private static final double SHORT_ROUND_TRIP = 0.005;
+
     private static final long QUEUED_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
 
     private static final int PACKET_MIN = 1300;
@@ -81,10 +84,10 @@ final class Filler {
     }
 
     private CompletableFuture<Double> compareWithAll(Rates one) {
-        bulk.useOneConnection(false);
-        if (bulk.connections() == 1) {
+        if (roundTrip() < SHORT_ROUND_TRIP) {
             return CompletableFuture.completedFuture(one.received);
         }
+        bulk.useOneConnection(false);
         return phase(ALL_MILLIS).thenApply(all -> {
             bulk.useOneConnection(one.sent > SUFFICES * all.sent);
             LOG.debug(

@@ -74,10 +74,6 @@ final class StripedStream {
             notifyAll();
         }
 
-        synchronized int count() {
-            return all.size();
-        }
-
         synchronized int inUse() {
             return onlyFirst ? 1 : Math.max(1, all.size());
         }
@@ -106,10 +102,6 @@ final class StripedStream {
                 put(new Chunk(connection.in().readLong(), connection.readBytes(CHUNK)));
             }
         });
-    }
-
-    int connections() {
-        return inboxes.count();
     }
 
     /** Whether the sending end uses one connection, or all. */
