@@ -36,11 +36,14 @@ public interface Kernels {
     /** {@code x[to + j]} += {@code z[from + j]} for j &lt; count. Only the sum is rounded to float32. */
     void addRounded(double[] z, int from, int count, float[] x, int to);
 
+    /** As {@link #addRounded} if x is zero, without reading x. */
+    void narrow(double[] z, int from, int count, float[] x, int to);
+
     /** Rounds x_j to float32 for j = from … to − 1. */
     void round(double[] x, int from, int to);
 
-    /** into_j := x_j for j = from … to − 1. Returns {@link #NOT_FINITE} or 0. */
-    long widen(float[] x, double[] into, int from, int to);
+    /** {@code into[to + j]} := {@code x[from + j]} for j &lt; count. Returns {@link #NOT_FINITE} or 0. */
+    long widen(float[] x, int from, int count, double[] into, int to);
 
     /** {@code v[to + j]} += rate · (part_j · inverse), and part_j := 0, for j &lt; count. */
     void drain(double[] part, int count, double inverse, double rate, double[] v, int to);

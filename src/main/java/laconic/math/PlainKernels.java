@@ -87,11 +87,11 @@ final class PlainKernels implements Kernels {
     }
 
     @Override
-    public long widen(float[] x, double[] into, int from, int to) {
+    public long widen(float[] x, int from, int count, double[] into, int to) {
         int carry = 0;
-        for (int j = from; j < to; j++) {
-            carry |= (Float.floatToRawIntBits(x[j]) & Integer.MAX_VALUE) + EXPONENT_UNIT;
-            into[j] = x[j];
+        for (int j = 0; j < count; j++) {
+            carry |= (Float.floatToRawIntBits(x[from + j]) & Integer.MAX_VALUE) + EXPONENT_UNIT;
+            into[to + j] = x[from + j];
         }
         return carry >= 0 ? 0 : NOT_FINITE;
     }
@@ -175,6 +175,13 @@ final class PlainKernels implements Kernels {
             }
         }
         return count;
+    }
+
+    @Override
+    public void narrow(double[] z, int from, int count, float[] x, int to) {
+        for (int j = 0; j < count; j++) {
+            x[to + j] = (float) (z[from + j] + 0.0);
+        }
     }
 
     @Override

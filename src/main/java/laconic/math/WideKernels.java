@@ -25,7 +25,7 @@ final class WideKernels implements Kernels {
     private static final VectorSpecies<Double> DOUBLES = DoubleVector.SPECIES_256;
 
     private static final int N = DOUBLES.length();
-    /** Whether one instruction multiplies longs, as with AVX-512. Without it hashes are faster one by one. */
+    /** Whether one instruction multiplies longs, as with AVX-512. Without it products are faster one by one. */
     private static final boolean MULTIPLIES = LongVector.SPECIES_PREFERRED.length() >= 8;
     /** The shape of a float32 vector with as many lanes as {@link #DOUBLES}. */
     private static final VectorShape HALF = VectorShape.forBitSize(DOUBLES.vectorBitSize() / 2);
@@ -56,6 +56,9 @@ final class WideKernels implements Kernels {
     private static final double[] FACTORS = IntStream.range(0, 4 * 256)
             .mapToDouble(i -> (i / 64 >> i % 4 & 1) == 1 ? -0.0 : (i / 4 >> i % 4 & 1) == 1 ? -1 : 1)
             .toArray();
+
+    /** Room for a digest's unfinished hashes. It fits the first-level cache. */
+    private static final ThreadLocal<long[]> HASHES = ThreadLocal.withInitial(() -> new long[512]);
 
     private WideKernels() {}
 
@@ -130,6 +133,16 @@ final class WideKernels implements Kernels {
     }
 
     @Override
+    public void narrow(double[] z, int from, int count, float[] x, int to) {
+        int whole = count - count % N;
+        for (int j = 0; j < whole; j += N) {
+            DoubleVector sum = DoubleVector.fromArray(DOUBLES, z, from + j).add(0.0);
+            ((FloatVector) sum.convertShape(VectorOperators.D2F, FLOATS, 0)).intoArray(x, to + j);
+        }
+        PLAIN.narrow(z, from + whole, count - whole, x, to + whole);
+    }
+
+    @Override
     public void round(double[] x, int from, int to) {
         int whole = to - (to - from) % N;
         for (int j = from; j < whole; j += N) {
@@ -142,15 +155,16 @@ final class WideKernels implements Kernels {
     }
 
     @Override
-    public long widen(float[] x, double[] into, int from, int to) {
-        int whole = to - (to - from) % N;
+    public long widen(float[] x, int from, int count, double[] into, int to) {
+        int whole = count - count % N;
         IntVector carry = IntVector.zero(INTS);
-        for (int j = from; j < whole; j += N) {
-            FloatVector value = FloatVector.fromArray(FLOATS, x, j);
+        for (int j = 0; j < whole; j += N) {
+            FloatVector value = FloatVector.fromArray(FLOATS, x, from + j);
             carry = carry.or(value.reinterpretAsInts().and(Integer.MAX_VALUE).add(EXPONENT_UNIT));
-            ((DoubleVector) value.convertShape(VectorOperators.F2D, DOUBLES, 0)).intoArray(into, j);
+            ((DoubleVector) value.convertShape(VectorOperators.F2D, DOUBLES, 0)).intoArray(into, to + j);
         }
-        return (carry.reduceLanes(VectorOperators.OR) >= 0 ? 0 : NOT_FINITE) | PLAIN.widen(x, into, whole, to);
+        return (carry.reduceLanes(VectorOperators.OR) >= 0 ? 0 : NOT_FINITE)
+                | PLAIN.widen(x, from + whole, count - whole, into, to + whole);
     }
 
     @Override
@@ -277,10 +291,15 @@ final class WideKernels implements Kernels {
 
     @Override
     public long digest(double[] x, int start, int end) {
-        if (!MULTIPLIES) {
-            return PLAIN.digest(x, start, end);
-        }
         int whole = end - (end - start) % N;
+        if (!MULTIPLIES) {
+            long[] hashes = HASHES.get();
+            long sum = PLAIN.digest(x, whole, end);
+            for (int from = start; from < whole; from += hashes.length) {
+                sum += digest(x, from, Math.min(hashes.length, whole - from), hashes);
+            }
+            return sum;
+        }
         LongVector sum = LongVector.zero(LONGS);
         for (int from = start; from < whole; from += N) {
             LongVector z = DoubleVector.fromArray(DOUBLES, x, from)
@@ -293,6 +312,31 @@ final class WideKernels implements Kernels {
             sum = sum.add(z.lanewise(VectorOperators.XOR, z.lanewise(VectorOperators.LSHR, 31)));
         }
         return sum.reduceLanes(VectorOperators.ADD) + PLAIN.digest(x, whole, end);
+    }
+
+    /** Multiplies one by one, and leaves the hash's first and last steps to SIMD. That takes two thirds of the plain loop's time. */
+    private static long digest(double[] x, int from, int count, long[] hashes) {
+        LongVector counter = COUNTER.add(from * GAMMA);
+        for (int j = 0; j < count; j += N) {
+            LongVector z = DoubleVector.fromArray(DOUBLES, x, from + j)
+                    .reinterpretAsLongs()
+                    .add(counter);
+            z.lanewise(VectorOperators.XOR, z.lanewise(VectorOperators.LSHR, 30))
+                    .intoArray(hashes, j);
+            counter = counter.add(N * GAMMA);
+        }
+        for (int j = 0; j < count; j += 2) { // In pairs, so that the compiler does not vectorize this loop.
+            long one = hashes[j] * SeededRandomness.FIRST;
+            hashes[j] = (one ^ one >>> 27) * SeededRandomness.SECOND;
+            long other = hashes[j + 1] * SeededRandomness.FIRST;
+            hashes[j + 1] = (other ^ other >>> 27) * SeededRandomness.SECOND;
+        }
+        LongVector sum = LongVector.zero(LONGS);
+        for (int j = 0; j < count; j += N) {
+            LongVector z = LongVector.fromArray(LONGS, hashes, j);
+            sum = sum.add(z.lanewise(VectorOperators.XOR, z.lanewise(VectorOperators.LSHR, 31)));
+        }
+        return sum.reduceLanes(VectorOperators.ADD);
     }
 
     @Override

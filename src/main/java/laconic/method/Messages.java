@@ -13,7 +13,7 @@ import laconic.replica.Writer;
 /** Averages the workers' compressed gradients at the server, for uplinks without a memory ({@link Stream#messages}). */
 public final class Messages {
 
-    private static final int BLOCK = 8192;
+    private static final int BLOCK = 2048;
 
     private final ServerMethod.ServerEnds ends;
     private final Stream up;

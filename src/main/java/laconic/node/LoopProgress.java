@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
 
@@ -25,6 +26,8 @@ public record LoopProgress(List<Line> lines) {
 
     public static final String HEADER =
             Arrays.stream(Field.values()).map(Field::key).collect(Collectors.joining(",", "", "\n"));
+
+    private static final Pattern CELL = Pattern.compile("(-?[0-9]+(\\.[0-9]+)?)?");
 
     /** The lengths of lines. Those of earlier releases lack the last columns. */
     private static final List<Integer> COLUMNS = List.of(
@@ -122,8 +125,7 @@ public record LoopProgress(List<Line> lines) {
         List<Line> lines = new ArrayList<>();
         String whole = text.substring(0, text.lastIndexOf('\n') + 1);
         for (String[] cells : whole.lines().map(line -> line.split(",", -1)).toList()) {
-            if (COLUMNS.contains(cells.length)
-                    && Arrays.stream(cells).allMatch(cell -> cell.matches("(-?[0-9]+(\\.[0-9]+)?)?"))) {
+            if (COLUMNS.contains(cells.length) && Arrays.stream(cells).allMatch(CELL.asMatchPredicate())) {
                 Line line = new Line();
                 for (Field field : Field.values()) {
                     String cell = field.ordinal() < cells.length ? cells[field.ordinal()] : "";

@@ -203,10 +203,9 @@ final class LoopVector {
                 } else {
                     precision.get(memory, span.from() + from, block, count);
                 }
-                if (!precision.widen(kernels, block, count)) {
+                if (!precision.widen(kernels, block, count, into, span.from() - offset + from)) {
                     finite.set(false);
                 }
-                System.arraycopy(block.wide, 0, into, span.from() - offset + from, count);
             });
             for (int j = span.from(); !finite.get(); j++) {
                 if (!Double.isFinite(into[j - offset])) {

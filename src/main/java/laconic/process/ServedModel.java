@@ -50,14 +50,15 @@ public final class ServedModel extends WorkerModel<ServedModel.Result> {
         if (whole) {
             return (first, into) -> {
                 long seen = Kernels.over(
-                        into.length, (kernels, from, count) -> kernels.widen(gradient, into, from, from + count));
+                        into.length, (kernels, from, count) -> kernels.widen(gradient, from, count, into, from));
                 record(answer, new Float32Summary(seen).finite());
                 decay(answer, 0, into);
             };
         }
         record(answer, ParallelPasses.sum(gradient.length, (from, to) -> isFinite(gradient, from, to) ? 0 : 1) == 0);
         return (first, into) -> {
-            ParallelPasses.each(into.length, (from, to) -> widen(gradient, first, into, from, to));
+            Kernels.over(
+                    into.length, (kernels, from, count) -> kernels.widen(gradient, first + from, count, into, from));
             decay(answer, first, into);
         };
     }
@@ -82,12 +83,6 @@ public final class ServedModel extends WorkerModel<ServedModel.Result> {
             carry |= (Float.floatToRawIntBits(vector[j]) & Integer.MAX_VALUE) + (1 << 23);
         }
         return carry >= 0;
-    }
-
-    private static void widen(float[] vector, int offset, double[] into, int from, int to) {
-        for (int j = from; j < to; j++) {
-            into[j] = vector[offset + j];
-        }
     }
 
     /** Adds the weight decay to the gradient's coordinates from {@code first} on. */

@@ -26,8 +26,8 @@ public class Replica implements Reader {
 
     private static final int VERSIONS_PER_RECOUNT = 256;
 
-    /** The entries that are added, rounded and hashed at a time. With so few, the processor fetches the next ones while it hashes. */
-    private static final int PIECE = 512;
+    /** The entries that are added, rounded and hashed at a time. They fit the processor's first-level cache. */
+    private static final int PIECE = 1024;
 
     private final Stream stream;
     private final Randomness randomness;
@@ -47,7 +47,8 @@ public class Replica implements Reader {
     private long version;
     private long digest;
     private boolean digestKnown;
-    private final SpanDigests spanDigests = new SpanDigests();
+    /** What each {@link #PIECE} adds to the digest, so that a fragment's old values need no hash; null if unknown. */
+    private long[] pieceDigests;
 
     /** The last result of {@link #sharedSnapshot}, which all readers that lack the state share. */
     private WeakReference<CatchUp.Snapshot> shared = new WeakReference<>(null);
@@ -210,7 +211,7 @@ public class Replica implements Reader {
             double rate = add.rate().applyAsDouble(version);
             if (touched != null && !anew && !rounds) {
                 digest += payload.move(now, rate);
-                spanDigests.clear();
+                pieceDigests = null;
                 return;
             }
             if (touched == null && payload.hasParts()) {
@@ -224,34 +225,35 @@ public class Replica implements Reader {
 
     private void forgetDigest() {
         digestKnown = false;
-        spanDigests.clear();
+        pieceDigests = null;
     }
 
     /** Adds, rounds and hashes a span in one pass. A flipped bit is detected when its fragment is next sent. */
     private void moveSpan(Payload payload, double rate) {
         Span span = payload.span();
+        Span hashed = pieceDigests == null ? Span.all(now.length) : span;
+        long[] digests = pieceDigests == null ? new long[(now.length - 1) / PIECE + 1] : pieceDigests;
+        int first = hashed.from() / PIECE * PIECE;
         Kernels kernels = Kernels.of(now.length);
-        long earlier = span.length() == now.length
-                ? digest
-                : spanDigests.get(span).orElseGet(() -> sum(span, (from, to) -> kernels.digest(now, from, to)));
-        long moved = sum(span, (start, end) -> {
-            long sum = 0;
-            for (int from = start; from < end; from += PIECE) {
-                int to = Math.min(end, from + PIECE);
-                payload.addTo(now, from, rate, from, to);
-                if (rounds) {
-                    kernels.round(now, from, to);
+        ParallelPasses.each(hashed.to() - first, (start, end) -> {
+            int added = Math.max(span.from(), first + start);
+            for (int from = first + start; from < first + end; from += PIECE) {
+                int to = Math.min(now.length, from + PIECE);
+                while (added < Math.min(span.to(), to)) {
+                    // The payload's blocks are counted from the span's start, and whole blocks are added faster.
+                    int next =
+                            Math.min(Math.min(span.to(), first + end), added + PIECE - (added - span.from()) % PIECE);
+                    payload.addTo(now, added, rate, added, next);
+                    if (rounds) {
+                        kernels.round(now, added, next);
+                    }
+                    added = next;
                 }
-                sum += kernels.digest(now, from, to);
+                digests[from / PIECE] = kernels.digest(now, from, to);
             }
-            return sum;
         });
-        spanDigests.put(span, moved);
-        digest += moved - earlier;
-    }
-
-    private static long sum(Span span, ParallelPasses.Sum part) {
-        return ParallelPasses.sum(span.length(), (from, to) -> part.over(span.from() + from, span.from() + to));
+        pieceDigests = digests;
+        digest = Arrays.stream(digests).sum();
     }
 
     /** The whole state, for a reader that has none. */

@@ -163,12 +163,14 @@ class WideKernelsTest {
         Arrays.fill(start, 0.1f);
         System.arraycopy(start, from, narrow, from, x.length - from);
         Kernels.WIDE.addRounded(x, from, x.length - from, narrow, from);
-        boolean finite = new Float32Summary(Kernels.WIDE.widen(narrow, wide, from, x.length)).finite();
+        boolean finite = new Float32Summary(Kernels.WIDE.widen(narrow, from, x.length - from, wide, from)).finite();
         Kernels.WIDE.drain(part, x.length - from, 0.25, -0.3, sum, from);
         double[] rounded = x.clone();
         Kernels.WIDE.round(rounded, from, x.length);
+        Kernels.WIDE.narrow(x, from, x.length - from, start, 0);
         for (int j = from; j < x.length; j++) {
             if (Double.compare(wide[j], (float) (0.1f + x[j])) != 0
+                    || Float.compare(start[j - from], (float) (0 + x[j])) != 0
                     || Double.compare(rounded[j], (float) x[j]) != 0
                     || Double.compare(sum[j], y[j] - 0.3 * (x[j - from] / 4)) != 0
                     || part[j - from] != 0) {

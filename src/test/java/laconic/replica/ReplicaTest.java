@@ -4,8 +4,10 @@ import static laconic.Contents.contentsOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.LongToIntFunction;
 import laconic.coding.DecodeException;
 import laconic.compress.BlockSigns;
 import laconic.compress.Compressor;
@@ -21,6 +23,8 @@ import laconic.math.SeededRandomness;
 import laconic.math.Span;
 import laconic.math.Vectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a replica has its writer's bits at equal versions, after lost or duplicated increments and resyncs. */
 class ReplicaTest {
@@ -65,30 +69,43 @@ class ReplicaTest {
         }
     }
 
-    /** The fragments change every 20 rounds, so that remembered spans are both met again and overlapped. */
-    @Test
-    void theDigestAfterFragmentsIsThatOfTheWholeVector() {
-        Fragments fragments = new Fragments(new int[] {0, D}, round -> new SplittableRandom(round / 20).nextInt(1, 8));
-        Outlet writer = outlet(stream(fragments.compressor(Span.all(D), round -> new BlockSigns(1)))
-                .inFloat32());
-        for (long round = 0; round < 500; round++) {
-            writer.write(round, delta(round));
+    private static Stream inFragments(int length, LongToIntFunction count) {
+        Compressor signs =
+                new Fragments(new int[] {0, length}, count).compressor(Span.all(length), round -> new BlockSigns(1));
+        return Stream.broadcast("H", new double[length], Fold.add(0.5), signs).inFloat32();
+    }
 
-            assertThat(writer.digest()).as("round %d", round).isEqualTo(Vectors.digest(writer.now()));
+    /** Nobody asks for the reader's digest, so the reader adds and rounds in separate passes. The longest vector's passes are parallel. */
+    @ParameterizedTest
+    @ValueSource(ints = {D, 5003, 600_011})
+    void onePassOverAFragmentGivesTheSameStateAndDigest(int length) throws DecodeException {
+        Stream stream = inFragments(length, round -> 1 + (int) round / 5);
+        Outlet writer = outlet(stream);
+        Replica reader = reader(stream);
+        for (long round = 0; round < 20; round++) {
+            writer.write(
+                    round, new SplittableRandom(round).doubles(length, -1, 1).toArray());
+            reader.accept(writer.since(round), span -> {});
+
+            assertThat(Arrays.mismatch(writer.now(), reader.now()))
+                    .as("round %d", round)
+                    .isEqualTo(-1);
+            assertThat(writer.digest()).as("round %d", round).isEqualTo(Vectors.digest(reader.now()));
         }
     }
 
     @Test
     void aFlippedBitShowsWhenItsFragmentIsNextSent() throws DecodeException {
-        Stream stream =
-                stream(new Fragments(new int[] {0, D}, round -> 4).compressor(Span.all(D), round -> new BlockSigns(1)));
+        int length = 10_000;
+        Stream stream = inFragments(length, round -> 4);
         Outlet writer = outlet(stream);
         Replica reader = reader(stream);
         for (long round = 0; round < 12; round++) {
-            writer.write(round, delta(round));
+            writer.write(
+                    round, new SplittableRandom(round).doubles(length, -1, 1).toArray());
             reader.accept(writer.since(round), span -> {});
             if (round == 8) {
-                reader.now()[D - 1] += 1;
+                reader.now()[length - 1] += 1;
             }
             assertThat(reader.digest() != writer.digest()).as("round %d", round).isEqualTo(round == 11);
         }

@@ -37,13 +37,12 @@ public enum Precision {
 
         @Override
         public void round(Kernels kernels, double[] x, int from, ScratchBlock block, int at, int count) {
-            Arrays.fill(block.narrow, at, at + count, 0);
-            kernels.addRounded(x, from, count, block.narrow, at);
+            kernels.narrow(x, from, count, block.narrow, at);
         }
 
         @Override
-        public boolean widen(Kernels kernels, ScratchBlock block, int count) {
-            return new Float32Summary(kernels.widen(block.narrow, block.wide, 0, count)).finite();
+        public boolean widen(Kernels kernels, ScratchBlock block, int count, double[] into, int at) {
+            return new Float32Summary(kernels.widen(block.narrow, 0, count, into, at)).finite();
         }
 
         @Override
@@ -86,7 +85,8 @@ public enum Precision {
         }
 
         @Override
-        public boolean widen(Kernels kernels, ScratchBlock block, int count) {
+        public boolean widen(Kernels kernels, ScratchBlock block, int count, double[] into, int at) {
+            System.arraycopy(block.wide, 0, into, at, count);
             return Arrays.stream(block.wide, 0, count).allMatch(Double::isFinite);
         }
 
@@ -131,8 +131,8 @@ public enum Precision {
     /** The values from {@code at} on := the entries of x from {@code from} on, rounded. */
     public abstract void round(Kernels kernels, double[] x, int from, ScratchBlock block, int at, int count);
 
-    /** {@code wide} := values. Returns whether all are finite. */
-    public abstract boolean widen(Kernels kernels, ScratchBlock block, int count);
+    /** Writes the values to an array from {@code at} on. Returns whether all are finite. */
+    public abstract boolean widen(Kernels kernels, ScratchBlock block, int count, double[] into, int at);
 
     /** The coordinates {@code from} … {@code from + count} − 1 of x as little-endian numbers. */
     public abstract byte[] encode(Parameters x, int from, int count);
