@@ -30,7 +30,7 @@ record StoredStart(Path folder, ModelDescription model, int range) {
         Path aside = folder.resolve("start-" + ProcessHandle.current().pid() + ".new");
         try {
             try (OutputStream out = Files.newOutputStream(aside)) {
-                for (long from = 0; from < model.dimension(); from += range) {
+                for (long from = 0; from < model.dimension(); from += VectorTransfer.BLOCK) {
                     out.write(model.precision().encode(start.values(), (int) from, count(from)));
                 }
             }
@@ -52,7 +52,7 @@ record StoredStart(Path folder, ModelDescription model, int range) {
         }
         StoredVector start = new StoredVector(model.dimension(), range, model.precision());
         try (InputStream in = Files.newInputStream(file())) {
-            for (long from = 0; from < model.dimension(); from += range) {
+            for (long from = 0; from < model.dimension(); from += VectorTransfer.BLOCK) {
                 start.append(in.readNBytes(bytes * count(from)));
             }
             return start;
@@ -63,6 +63,6 @@ record StoredStart(Path folder, ModelDescription model, int range) {
     }
 
     private int count(long from) {
-        return (int) Math.min(range, model.dimension() - from);
+        return (int) Math.min(VectorTransfer.BLOCK, model.dimension() - from);
     }
 }
