@@ -14,12 +14,12 @@ import laconic.compress.BlockSigns;
 public record RoundCosts(double step, double exchange, double exchangePerLoad, double pause, double pausePerModel) {
 
     /** The share of its training time that a loop may spend on copying and merging. */
-    static final double PAUSE_SHARE = 0.06;
+    static final double PAUSE_SHARE = 0.08;
 
     /** Exchanges take up to this share more or less than their median. */
     private static final double SPREAD = 0.08;
 
-    /** A loop waits this share of its time for an answer that is about to arrive, as {@code wait_budget.py} says. */
+    /** An exchange may outlast its steps by this share, because a loop waits briefly. {@code wait_budget.py} allows more, as a reserve. */
     private static final double WAIT_SHARE = 0.04;
 
     private static final int STEPS_MAX = 1_000_000;

@@ -16,8 +16,11 @@ final class UplinkSchedule {
     /** The same as a share of the slowest downlink's time. Answers wait for their uplinks, and a full uplink delays the downlink's TCP. */
     private static final double DOWNLINK_SHARE = 0.7;
 
-    /** In a round without steps an uplink may take this many times as long, because the workers then wait for the whole model. */
+    /** In a meeting an uplink may take this many times as long, because the workers then wait for the whole model. */
     private static final double IN_MEETING = 3;
+
+    /** So many rounds without steps are a meeting. A worker that waits for a slower one has fewer of them in a row. */
+    private static final int ROUNDS_OF_MEETING = 3;
 
     /** Another number of turns begins the worker's turn again. Under the same choice, it must differ by this factor to be worth that. */
     private static final double UNLIKE = 1.4;
@@ -32,7 +35,7 @@ final class UplinkSchedule {
     private AutomaticChoice planned;
     private MeasuredLinks links = MeasuredLinks.UNKNOWN;
     private double step = Double.NaN;
-    private boolean meets;
+    private int steplessRounds;
     private boolean isTold;
 
     UplinkSchedule(int dimension) {
@@ -45,8 +48,8 @@ final class UplinkSchedule {
     }
 
     void onRound(RoundSettings.Times times) {
-        meets = times.steps() == 0;
-        step = meets ? step : times.trained() / times.steps();
+        steplessRounds = times.steps() == 0 ? steplessRounds + 1 : 0;
+        step = times.steps() == 0 ? step : times.trained() / times.steps();
     }
 
     /**
@@ -77,7 +80,8 @@ final class UplinkSchedule {
         }
         double bits = choice.load() * dimension;
         double harmless = Double.isNaN(step) ? 0 : HARMLESS_SHARE * choice.steps() * step;
-        double allowed = Math.max(harmless, DOWNLINK_SHARE * bits / links.downlink()) * (meets ? IN_MEETING : 1);
+        double allowed = Math.max(harmless, DOWNLINK_SHARE * bits / links.downlink())
+                * (steplessRounds >= ROUNDS_OF_MEETING ? IN_MEETING : 1);
         return (int) Math.min(TURNS_MAX, Math.ceil(senders * bits / links.uplink() / allowed));
     }
 

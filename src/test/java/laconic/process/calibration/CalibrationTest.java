@@ -162,6 +162,7 @@ class CalibrationTest {
     @CsvSource({"400e6, 1", "1e9, 2"})
     void moreBitsNeedMuchRoom(double link, int bits) {
         rate = link;
+        pausePerModel = 0.07;
 
         assertThat(train(60)).isEqualTo(new AutomaticChoice(1, 4, bits));
     }
@@ -175,7 +176,7 @@ class CalibrationTest {
         assertThat(machines.get(0).compressor(round)).isEqualTo(new Identity());
     }
 
-    /** Copying the model takes 0.2 s, which is 6 % of 13.3 steps. */
+    /** Copying the model takes 0.2 s, which is 8 % of 10 steps. */
     @Test
     void slowCopiesLengthenTheTurnAndTheLinkCarriesMoreBits() {
         rate = 1e9;
@@ -183,7 +184,7 @@ class CalibrationTest {
 
         AutomaticChoice choice = train(60);
 
-        assertThat(choice.steps() * choice.fragments()).isBetween(12, 16);
+        assertThat(choice.steps() * choice.fragments()).isBetween(10, 12);
         assertThat(choice.bits()).isGreaterThan(1);
     }
 
@@ -388,6 +389,9 @@ class CalibrationTest {
         assertThat(machines.get(0).turns(round)).isEqualTo(1);
         assertThat(machines.get(1).turns(round)).isEqualTo(15);
         stepless = true;
+        oneRound();
+        oneRound();
+        assertThat(machines.get(1).turns(round)).as("a short wait").isEqualTo(15);
         train(2);
         assertThat(machines.get(1).turns(round)).isEqualTo(5);
         assertThat(told)
