@@ -7,7 +7,8 @@ import java.nio.ByteBuffer;
  *
  * <p>A search starts with the smallest messages, which show the fixed costs. Each further trial has larger messages, but only as large as
  * the last measurement shows to be safe. If the links' rates are known, the first trial is already sized for them. The search ends when
- * the costs suggest nothing better. If the link then gets slower for good, or the steps shorter, a new search begins.
+ * the costs suggest nothing better than its best trial. If even the quickest exchanges then get slower for good, or the steps shorter, a
+ * new search begins.
  *
  * <p>A meeting of the workers, as in {@code run.average()}, takes a whole turn, and the turn restarts when the fragments change. So no
  * search begins during a meeting, and an open search continues only to leave the small messages behind.
@@ -65,6 +66,9 @@ final class Chooser {
 
     private static final int PERSISTENT_MAX = 12;
 
+    /** A better choice is tried after as many measurements. Each trial that ends where it began doubles that, up to this number. */
+    private static final int PATIENCE_MAX = 48;
+
     private enum Phase {
         SMALLEST,
         TRYING,
@@ -78,6 +82,8 @@ final class Chooser {
     private Measurement smallest;
     /** The last measurement of larger messages; null for none. */
     private Measurement larger;
+    /** The measurement of this search with the least lateness; null until one has fitted its round. */
+    private Measurement best;
     /** The measurement that ended the last search. */
     private Measurement chosen;
 
@@ -90,6 +96,7 @@ final class Chooser {
 
     private int changes;
     private int persistent = PERSISTENT;
+    private int patience = PERSISTENT;
 
     /**
      * @param transferPerLoad the seconds on the slowest link, there and back, for each unit of load; NaN if unknown
@@ -150,20 +157,26 @@ final class Chooser {
         if (now.meeting() && (Double.isNaN(step) || isWorthTrying(proposal, now))) {
             return FEWER_FRAGMENTS * proposal.fragments() <= now.choice().fragments() ? proposal : now.choice();
         }
+        best = fits(now) && (best == null || lateness(now) <= lateness(best)) ? now : best;
         if (++trials < TRIALS_MAX && retreats < RETREATS_MAX && isWorthTrying(proposal, now)) {
             boolean isRetreat = proposal.turn() > now.choice().turn();
             doubts = isRetreat && !doubts && !hasLongSteps();
             if (doubts) {
                 return now.choice();
             }
-            retreats += isRetreat ? 1 : 0;
-            return proposal;
+            if (best == null || best == now || proposal.lateness(costs(now)) < lateness(best)) {
+                retreats += isRetreat ? 1 : 0;
+                return proposal;
+            }
         }
         phase = Phase.CHOSEN;
-        chosen = now;
+        Measurement found = best == null || now.meeting() ? now : best;
+        boolean isFutile = chosen != null && found.choice().equals(chosen.choice());
+        patience = isFutile ? Math.min(2 * patience, PATIENCE_MAX) : PERSISTENT;
+        chosen = found;
         doubts = false;
         changes = 0;
-        return now.choice();
+        return chosen.choice();
     }
 
     /** If the worker beside the server reports last, a short exchange hides the link's time. So the link's rate limits the growth, too. */
@@ -182,7 +195,11 @@ final class Chooser {
 
     /** The factor by which a proposal would lower the lateness. */
     private double gain(AutomaticChoice proposal, Measurement now) {
-        return now.choice().lateness(costs(now)) / proposal.lateness(costs(now));
+        return lateness(now) / proposal.lateness(costs(now));
+    }
+
+    private double lateness(Measurement measured) {
+        return measured.choice().lateness(costs(measured));
     }
 
     private AutomaticChoice sizedForLink() {
@@ -201,11 +218,14 @@ final class Chooser {
 
     private boolean isWorthTrying(AutomaticChoice proposal, Measurement now) {
         AutomaticChoice present = now.choice();
-        boolean fits = now.pauseShare() <= TOLERANCE * RoundCosts.PAUSE_SHARE
-                && now.exchangeShare()
-                        <= (present.bits() == 1 ? SLOWER : TOLERANCE * AutomaticChoice.SHARE_WITH_MORE_BITS);
         return !proposal.equals(present)
-                && (!fits || gain(proposal, now) > (proposal.bits() > present.bits() ? 1 : BETTER));
+                && (!fits(now) || gain(proposal, now) > (proposal.bits() > present.bits() ? 1 : BETTER));
+    }
+
+    private static boolean fits(Measurement now) {
+        return now.pauseShare() <= TOLERANCE * RoundCosts.PAUSE_SHARE
+                && now.exchangeShare()
+                        <= (now.choice().bits() == 1 ? SLOWER : TOLERANCE * AutomaticChoice.SHARE_WITH_MORE_BITS);
     }
 
     /**
@@ -218,14 +238,15 @@ final class Chooser {
         }
         step = now.step();
         AutomaticChoice proposal = proposal(now);
-        boolean changed = now.exchangeShare() > Math.max(1, SLOWER * chosen.exchangeShare())
+        boolean changed = now.atMost(now.quickest()).exchangeShare() > Math.max(1, SLOWER * chosen.exchangeShare())
                 || now.step() < SHORTER * chosen.step() && now.pauseShare() > TOLERANCE * RoundCosts.PAUSE_SHARE;
         changes = changed || gain(proposal, now) > BETTER ? changes + 1 : 0;
-        if (changes < persistent) {
+        if (changes < (changed ? persistent : Math.max(persistent, patience))) {
             return now.choice();
         }
         phase = changed ? Phase.SMALLEST : Phase.TRYING;
         larger = now;
+        best = changed || !fits(now) ? null : now;
         trials = 0;
         retreats = 0;
         persistent = changed ? Math.min(2 * persistent, PERSISTENT_MAX) : persistent;

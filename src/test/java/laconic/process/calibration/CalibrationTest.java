@@ -38,6 +38,9 @@ class CalibrationTest {
     /** This share of the exchanges takes a second longer, as after a lost packet. */
     private double stalls;
 
+    /** The bits of a message that take no time. */
+    private double burst;
+
     private final Random random = new Random(1);
     private final BitSet lost = new BitSet();
     private final List<String> announced = new ArrayList<>();
@@ -90,7 +93,7 @@ class CalibrationTest {
 
     private double exchange(AutomaticChoice choice) {
         double bits = choice.bits() == 32 ? 32 : choice.bits() * 17 / 16.0;
-        return latency + bits * PARAMETERS / choice.fragments() / rate;
+        return latency + Math.max(0, bits * PARAMETERS / choice.fragments() - burst) / rate;
     }
 
     /** Returns the settings of the last round. Worker 0 reports earlier than worker 1, so its exchanges look longer. */
@@ -186,6 +189,36 @@ class CalibrationTest {
 
         assertThat(choice.steps() * choice.fragments()).isBetween(10, 12);
         assertThat(choice.bits()).isGreaterThan(1);
+    }
+
+    /** As when TCP has lost its estimate of the rate, just while the run tries shorter rounds. */
+    @Test
+    void aTrialDuringADisturbanceReturnsToTheChoiceBefore() {
+        latency = 0.15;
+        AutomaticChoice before = train(60);
+        latency = 0.02;
+        while (oneRound().equals(before)) {
+            assertThat(seconds).isLessThan(120);
+        }
+        rate /= 3;
+
+        assertThat(train(12)).isEqualTo(before);
+    }
+
+    /** A token bucket lets small messages pass faster than the link's rate, so larger ones always look promising. */
+    @Test
+    void aTrialThatFailsIsRepeatedEverMoreRarely() {
+        burst = 8e6;
+        rate = 30e6;
+        AutomaticChoice usual = train(600);
+        int trials = 0;
+        for (AutomaticChoice last = usual; seconds < 1200; ) {
+            AutomaticChoice now = oneRound();
+            trials += last.equals(usual) && !now.equals(usual) ? 1 : 0;
+            last = now;
+        }
+
+        assertThat(trials).isBetween(1, 5);
     }
 
     @Test
