@@ -19,7 +19,7 @@ def _bar(y: int, result: Result, scale: float) -> Iterator[str]:
     low, high = (LEFT + scale * end(result.by_seed.values()) for end in (min, max))
     yield f'<rect x="{LEFT}" y="{y}" width="{scale * result.median:.1f}" height="{BAR}" fill="{colour}"/>'
     yield f'<path d="M{low:.1f} {y + BAR // 2}H{high:.1f}" stroke="#000" stroke-width="1.5"/>'
-    label = f"{result.median:.0f} s, {SIDES[result.side]}"
+    label = f"{result.median:.0f} s, {SIDES[result.side]}" + (" (one seed)" if len(result.by_seed) == 1 else "")
     yield f'<text x="{high + 6:.1f}" y="{y + 14}" font-weight="{weight}">{label}</text>'
 
 
