@@ -2,6 +2,7 @@ package laconic.cluster.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.ConfigFactory;
 import java.net.URI;
@@ -65,8 +66,15 @@ class KnownMembersTest {
             server = start(own, MemberConfig.Role.SERVER, own.seedPort(0));
 
             URI page = URI.create("http://127.0.0.1:" + server.metricsPort() + "/live.json");
-            assertThat(new ObjectMapper().readTree(page.toURL().openStream()).get("members"))
-                    .hasSize(1);
+            // The page shows Akka's view of the cluster, which may hear of the join a moment later than the member.
+            JsonNode members = Awaitility.await()
+                    .atMost(LIMIT)
+                    .until(
+                            () -> new ObjectMapper()
+                                    .readTree(page.toURL().openStream())
+                                    .get("members"),
+                            shown -> !shown.isEmpty());
+            assertThat(members).hasSize(1);
         } finally {
             own.stop();
             strange.stop();
