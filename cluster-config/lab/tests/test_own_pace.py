@@ -27,5 +27,6 @@ def test_no_row_is_missing_while_machines_come_leave_and_die_and_after_a_power_c
     assert result.loss < task.GOOD_LOSS
     assert set(result.rows) == {(epoch, row) for epoch in range(EPOCHS) for row in range(task.ROWS)}
     assert all(result.rows[EPOCHS - 1, row] == 1 for row in range(task.ROWS))
+    assert "aggregation = split" in next(job.first.folder.glob("runs/*/experiment.conf")).read_text()
     assert any(each.startswith("Batches were trained twice") for each in summary["suffered"])
     assert abs(sum(summary["step_shares"]) - 1) < 0.01 and "steps by worker 0: " in job.first.printed()

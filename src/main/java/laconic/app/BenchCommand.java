@@ -10,6 +10,7 @@ import laconic.lab.bench.LargeBench;
 import laconic.lab.bench.PeersBench;
 import laconic.lab.bench.ProcessBench;
 import laconic.lab.bench.RoundsBench;
+import laconic.lab.bench.SplitBench;
 import laconic.lab.bench.WireBench;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -19,7 +20,8 @@ import picocli.CommandLine.Parameters;
 @Command(name = "bench", description = "Measures speed and sizes, each beside a limit or baseline.")
 final class BenchCommand extends Subcommand {
 
-    private static final List<String> NAMES = List.of("kernels", "wire", "rounds", "process", "large", "peers");
+    private static final List<String> NAMES =
+            List.of("kernels", "wire", "rounds", "process", "large", "peers", "split");
     private static final int DIMENSION = 1_000_000;
     private static final int REPEATS = 3;
 
@@ -28,8 +30,8 @@ final class BenchCommand extends Subcommand {
             paramLabel = "NAME|D",
             description =
                     "kernels, wire, rounds, process (needs python3 with NumPy), large (rounds with large vectors, "
-                            + "also on a cluster of three processes) or peers (rounds beside PyTorch's all-reduce); by default "
-                            + "the first three. Numbers are dimensions, except for rounds.")
+                            + "also on a cluster of three processes), peers (rounds beside PyTorch's all-reduce) or split (the split rule beside PyTorch's products); by default "
+                            + "the first three. Numbers are dimensions, except for rounds and split.")
     private List<String> arguments = new ArrayList<>();
 
     @Option(names = "--json", description = "Prints JSON, one object per line.")
@@ -72,6 +74,7 @@ final class BenchCommand extends Subcommand {
                 case "wire" -> WireBench.run(d, json, System.out);
                 case "large" -> LargeBench.run(Main.class, d, json, System.out);
                 case "peers" -> PeersBench.run(Main.class, dimensions, json, System.out);
+                case "split" -> SplitBench.run(json, System.out);
                 case "process" -> ProcessBench.run(d, json, System.out);
                 default -> new RoundsBench(data, seconds, REPEATS).run(json, out);
             }

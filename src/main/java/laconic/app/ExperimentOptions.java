@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Catalogue;
 import laconic.experiment.Experiment;
@@ -23,12 +24,16 @@ final class ExperimentOptions {
 
     private static final String AVERAGING = ", method.type = sgd, local.steps = 16";
 
+    /** Matches the keys of the method, but for the one that the automatic settings accept. */
+    private static final String METHOD = "method(?!\\.aggregation\\b)";
+
     /** Matches an override that sets the method, or assumes one server and rounds of known length. {@code slice-shares} does neither. */
     private static final String OF_ROUNDS =
-            "\\s*(method|local|participation|mode|slices|fragments|faults|stop|evaluate|keep)\\b.*";
+            "\\s*(" + METHOD + "|local|participation|mode|slices|fragments|faults|stop|evaluate|keep)\\b.*";
 
     /** Matches those of them that the automatic settings refuse. */
-    private static final String CONTRADICTING = "\\s*(method|local|mode|participation\\b.*(fraction|deadline))\\b.*";
+    private static final String CONTRADICTING =
+            "\\s*(" + METHOD + "|local|mode|participation\\b.*(fraction|deadline))\\b.*";
 
     private static final String CHOOSES_METHOD = "\\s*method(\\.type)?\\s*=.*";
 
@@ -92,6 +97,20 @@ final class ExperimentOptions {
         StringBuilder arguments = new StringBuilder(file == null ? "" : file + " ");
         overrides().forEach(each -> arguments.append("--set '").append(each).append("' "));
         return arguments.toString();
+    }
+
+    /**
+     * For a new run on this machine: gives a script with {@code pace="own"} the split rule, unless the user sets the method.
+     *
+     * @param varied the further overrides of a sweep
+     */
+    void chooseRuleByPace(List<String> varied) {
+        if (named()
+                && isScript(file)
+                && Stream.concat(overrides.stream(), varied.stream())
+                        .noneMatch(each -> each.strip().startsWith("method"))) {
+            overrides.add("method.aggregation=auto");
+        }
     }
 
     /** Reads and checks the experiment. The overrides in {@code more} are applied last. */

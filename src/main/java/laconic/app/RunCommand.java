@@ -45,6 +45,7 @@ final class RunCommand extends Subcommand {
 
     @Override
     public Integer call() throws Exception {
+        experiment.chooseRuleByPace(List.of());
         Experiment checked = experiment.readForActors();
         if (!arguments.isEmpty()) {
             if (!checked.hasScript()) {

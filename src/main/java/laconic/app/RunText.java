@@ -85,7 +85,7 @@ final class RunText {
         PrintWriter lines = options.json() ? err : out;
         if (script.kind() == Report.Script.Kind.OUTPUT && script.worker() == 0) {
             lines.print(script.text());
-        } else if (script.namesDevices() || script.namesArrival()) {
+        } else if (script.namesDevices() || script.namesChange()) {
             if (told.add(script.text())) { // A worker that returns reports the devices again.
                 lines.println("  " + script.text());
             }

@@ -2,6 +2,7 @@ package laconic.app;
 
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.List;
 import laconic.app.terminal.ProgressLine;
 import laconic.batch.RunReplay;
 import laconic.batch.SeedRange;
@@ -73,6 +74,7 @@ final class SimulateCommand extends Subcommand {
         if (allMethods || swarm) {
             throw new BadInputException((swarm ? "--swarm" : "--all-methods") + " needs --seeds A..B");
         }
+        experiment.chooseRuleByPace(List.of());
         Experiment checked = experiment.read();
         Simulation.checkClock(checked);
         return new Training(checked, output.folder(checked.name()), output, this).run(trial -> {

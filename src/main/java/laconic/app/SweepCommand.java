@@ -226,6 +226,7 @@ final class SweepCommand extends Subcommand {
         if (over.isEmpty() && tune.isEmpty()) {
             throw new BadInputException("sweep needs --over KEY=V,V,… or --tune KEY=V,V,…");
         }
+        experiment.chooseRuleByPace(Stream.concat(over.stream(), tune.stream()).toList());
         return new SweepFile(experiment.file(), experiment.overrides(), over, tune, criterionText, seeds, "", Map.of());
     }
 

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import laconic.check.FaultShrinker;
 import laconic.check.Invariants;
 import laconic.check.Swarm;
+import laconic.experiment.AggregationConfig;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Catalogue;
 import laconic.experiment.Experiment;
@@ -157,7 +158,7 @@ public final class SeedSweep {
         Trial trial = Trial.of(reader.apply(overrides));
         if (trial.method() instanceof GossipMethod gossip) {
             boolean free = gossip.needsTicks() == null && trial.mixing().period() == 1;
-            return new Swarm.Abilities(true, gossip.survives(), free, false, false, false);
+            return new Swarm.Abilities(true, gossip.survives(), free, false, false, false, false);
         }
         ServerMethod method = (ServerMethod) trial.method();
         return new Swarm.Abilities(
@@ -166,7 +167,8 @@ public final class SeedSweep {
                 method.runsAsynchronously(),
                 !method.needsEveryone(),
                 sliced,
-                trial.experiment().fragments() != 0);
+                trial.experiment().fragments() != 0,
+                AggregationConfig.splits(trial.experiment()));
     }
 
     private List<String> overrides(long seed, Variant variant, Swarm.Abilities can) {

@@ -27,6 +27,7 @@ public final class Swarm {
      * @param leaving whether lost workers can leave its means, as they do in half of the seeds then
      * @param sliced whether its server is in slices, of which each seed then draws the number or the shares
      * @param fragmented whether a round carries a fragment. Each seed then draws the fragments, ranges, local steps and delay
+     * @param splits whether the server has the split rule. The problem is then a network, because that rule needs matrices
      */
     public record Abilities(
             boolean gossips,
@@ -34,11 +35,13 @@ public final class Swarm {
             boolean asynchronous,
             boolean leaving,
             boolean sliced,
-            boolean fragmented) {}
+            boolean fragmented,
+            boolean splits) {}
 
     /** Overrides that give a built-in problem the method of the automatic settings. A seed draws the numbers. */
     public static final List<String> AUTOMATIC = List.of(
-            "method={ type = double-squeeze, residual-in-model = true, step = 1.25, up.type = block-signs, down.type = block-signs }",
+            "method={ type = double-squeeze, residual-in-model = true, aggregation = split,"
+                    + " up.type = block-signs, down.type = block-signs }",
             "local={ steps = 1, step = 0.02 }",
             "fragments=changing",
             "slices=2",
@@ -52,6 +55,7 @@ public final class Swarm {
     private final boolean gossips;
     private final boolean sliced;
     private final boolean fragmented;
+    private final boolean splits;
     private final boolean barrier;
     private final boolean dying;
     /** Whether workers of the upper half come after the start, as with a range of members. */
@@ -68,6 +72,7 @@ public final class Swarm {
         gossips = method.gossips;
         sliced = method.sliced;
         fragmented = method.fragmented;
+        splits = method.splits;
         barrier = !method.asynchronous || sliced || seed % 3 != 0;
         dying = method.survives;
         comeLate = sliced && seed % 3 == 1;
@@ -81,7 +86,7 @@ public final class Swarm {
         List<String> drawn = new ArrayList<>(List.of(
                 "workers=" + n,
                 "workers-min=null",
-                "problem={ type = quadratic, dimension = " + d + ", strong-convexity = 0.1 }",
+                "problem=" + problem(d),
                 "stop={ rounds = " + ROUNDS + " }",
                 "evaluate={ every = 10 }",
                 "optimum=none",
@@ -110,12 +115,19 @@ public final class Swarm {
         return drawn;
     }
 
+    private String problem(int size) {
+        return splits
+                ? "{ type = mlp, hidden = [18], batch = 1, data { type = synthetic, rows = 40, classes = 2, features = "
+                        + (36 + size) + " } }"
+                : "{ type = quadratic, dimension = " + size + ", strong-convexity = 0.1 }";
+    }
+
     /** Half of the seeds take the participation of the automatic settings, and half of those have one slice, as a run by token does. */
     private List<String> fragments(int n) {
         int steps = 1 + random.nextInt(3);
         List<String> drawn = new ArrayList<>(List.of(
                 "fragments=" + pick("changing", "changing", "1", "3", "8"),
-                "range=" + pick("null", "3", "8"),
+                "range=" + (splits ? pick("null", "400", "777") : pick("null", "3", "8")),
                 "precision.model=" + pick("float32", "float32", "float64"),
                 "local={ steps = " + steps + ", delay = " + random.nextInt(1 + steps) + ", step = 0.02 }"));
         if (barrier && random.nextBoolean()) {

@@ -11,8 +11,9 @@ import laconic.math.ParallelPasses;
  * stays zero. Each further bit sends the signs of what the earlier bits have left.
  *
  * @param bits signs for each entry, from 1 to {@link #BITS_MAX}
+ * @param sendsOutliers whether a block with an outlier sends only its largest entries. The mean magnitude would need a hundred turns for it
  */
-public record BlockSigns(int bits) implements Compressor.Contractive {
+public record BlockSigns(int bits, boolean sendsOutliers) implements Compressor.Contractive {
 
     public static final int BITS_MAX = 8;
 
@@ -21,6 +22,13 @@ public record BlockSigns(int bits) implements Compressor.Contractive {
 
     /** The bits of a message for each bit of an entry, with the scale's share. */
     public static final double OVERHEAD = 1 + (double) Short.SIZE / BLOCK;
+
+    /** An outlier is so many times the mean magnitude. It then has more energy than all signs of its block, so {@link #alpha} still holds. */
+    private static final double OUTLIER = 16;
+
+    public BlockSigns(int bits) {
+        this(bits, false);
+    }
 
     public BlockSigns {
         if (bits < 1 || bits > BITS_MAX) {
@@ -67,9 +75,11 @@ public record BlockSigns(int bits) implements Compressor.Contractive {
         private final Output out;
         private final Sink sink = new Sink();
         private final double[] rest = new double[BLOCK];
+        private final double[] largest = new double[BLOCK];
         private final double[] sums = new double[4];
         private final int[] below = new int[BlockSignsCode.WORDS];
         private final int[] zero = new int[BlockSignsCode.WORDS];
+        private int nonZeros;
         private boolean any;
 
         Piece(Kernels kernels, int length, Output out) {
@@ -96,17 +106,46 @@ public record BlockSigns(int bits) implements Compressor.Contractive {
 
         /** Writes one plane and returns its scale. x has a whole block at {@code from}, zero beyond {@code count} entries. */
         private double writeSigns(double[] x, int from, int count) {
-            Arrays.fill(sums, 0);
-            kernels.signs(x, from, 0, below.length, below, zero, sums);
-            int nonZeros = BLOCK;
-            for (int word : zero) {
-                nonZeros -= Integer.bitCount(word);
+            double mean = findSigns(x, from);
+            if (sendsOutliers && exceeds(x, from, OUTLIER * mean)) {
+                keepLargest(x, from);
+                mean = findSigns(largest, 0);
             }
-            double mean = out.finite((float) ((sums[0] + sums[1] + sums[2] + sums[3]) / Math.max(1, nonZeros)));
             double scale = out.finite(BlockSignsCode.rounded(mean));
             BlockSignsCode.write(scale, count, below, nonZeros < count ? zero : null, sink);
             any |= scale > 0;
             return scale;
+        }
+
+        /** Sets the masks of a block, and returns the mean magnitude of its entries that are not zero. */
+        private double findSigns(double[] x, int from) {
+            Arrays.fill(sums, 0);
+            kernels.signs(x, from, 0, below.length, below, zero, sums);
+            nonZeros = BLOCK;
+            for (int word : zero) {
+                nonZeros -= Integer.bitCount(word);
+            }
+            return out.finite((float) ((sums[0] + sums[1] + sums[2] + sums[3]) / Math.max(1, nonZeros)));
+        }
+
+        private static boolean exceeds(double[] x, int from, double bound) {
+            for (int j = from; j < from + BLOCK; j++) {
+                if (Math.abs(x[j]) > bound) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        /** Keeps the entries with at least half of the largest magnitude. */
+        private void keepLargest(double[] x, int from) {
+            double most = 0;
+            for (int j = 0; j < BLOCK; j++) {
+                most = Math.max(most, Math.abs(x[from + j]));
+            }
+            for (int j = 0; j < BLOCK; j++) {
+                largest[j] = 2 * Math.abs(x[from + j]) >= most ? x[from + j] : 0;
+            }
         }
     }
 }

@@ -6,7 +6,10 @@ import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigValue;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import laconic.process.calibration.AutomaticChoice;
+import laconic.process.calibration.ServerRule;
 
 /** Fills in the automatic settings for a script's experiment that names no method, or has {@code local.steps = auto}. */
 final class AutomaticSettings {
@@ -18,13 +21,18 @@ final class AutomaticSettings {
     /** The settings for a single worker, which exchanges nothing. */
     private static final String ALONE = "local.steps = 16, method.type = sgd";
 
+    /** The only key of {@code method} that leaves the other settings automatic. */
+    private static final String AGGREGATION = AggregationConfig.KEY.name();
+
     private AutomaticSettings() {}
 
     static ConfigObject completed(ConfigObject root, Place place) {
         Object steps = value(root, "local", "steps");
         boolean auto = "auto".equals(steps);
         boolean script = ProcessProblem.NAME.equals(value(root, "problem", "type"));
-        boolean method = value(root, "method") != null;
+        boolean method = value(root, "method") != null
+                && !(value(root, "method") instanceof Map<?, ?> keys
+                        && keys.keySet().equals(Set.of(AGGREGATION)));
         if (!auto && (method || steps != null || !script)) {
             return root;
         }
@@ -40,6 +48,7 @@ final class AutomaticSettings {
         if (delay != null && !delay.equals("auto")) {
             throw inLocal(root, place, "delay").refuse("= " + delay + " needs a number for local.steps, and a method");
         }
+        boolean splits = splits(root, place);
         Config file = root.toConfig().withoutPath("method");
         long workers = WorkerRange.number(root, ExperimentKeys.WORKERS, 1);
         if (workers == 1) { // A count of 1 may also mean an invalid key; parsing reports that later.
@@ -59,12 +68,31 @@ final class AutomaticSettings {
         boolean earlier = value(root, "problem", "layers") != null && value(root, "fragments") == null;
         int least = (int) WorkerRange.number(root, ExperimentKeys.WORKERS_MIN, workers);
         boolean wide = "float64".equals(value(root, "precision", "wire"));
+        ServerRule rule = splits ? ServerRule.SPLIT : earlier ? new ServerRule(false, 1) : ServerRule.mean(least);
         String chosen = (earlier ? "" : "fragments = auto\n" + (wide ? "" : "precision.model = float32\n"))
-                + new AutomaticChoice(1, 1, 1).method(earlier ? 1 : AutomaticChoice.outerRate(least));
+                + new AutomaticChoice(1, 1, 1).method(rule);
         boolean sliced = value(root, "slices") != null || value(root, "slice-shares") != null;
         return (sliced ? file : parsed("slices = " + workers).withFallback(file))
                 .withFallback(parsed(KEYS + chosen))
                 .root();
+    }
+
+    /** A run with known layers but without the key has begun with the mean, perhaps in an earlier release. */
+    private static boolean splits(ConfigObject root, Place place) {
+        if (value(root, "method", AGGREGATION) == null) {
+            return value(root, "problem", "layers") == null;
+        }
+        ConfigValue given = ((ConfigObject) root.get("method")).get(AGGREGATION);
+        Place at = place.inside("method", given.origin()).inside(AGGREGATION, given.origin());
+        return AggregationConfig.KEY.kind().parse(given, at) != AggregationConfig.Rule.MEAN;
+    }
+
+    /** What an experiment's text must say of its automatic method: the rule, unless {@link #splits} finds it without the key. */
+    static String methodText(Experiment experiment) {
+        boolean splits = AggregationConfig.splits(experiment);
+        return splits == experiment.needsScript()
+                ? ""
+                : "method." + AGGREGATION + (splits ? " = split\n" : " = mean\n");
     }
 
     private static Place inLocal(ConfigObject root, Place place, String key) {

@@ -26,6 +26,7 @@ import static laconic.experiment.MethodMaker.entry;
 import java.util.List;
 import laconic.compress.Compressor;
 import laconic.compress.Identity;
+import laconic.method.Aggregation;
 import laconic.method.Artemis;
 import laconic.method.Dore;
 import laconic.method.DoubleSqueeze;
@@ -76,7 +77,8 @@ final class BidirectionalMethods {
                             DOWN,
                             MOMENTUM.defaulting(null),
                             NESTEROV.defaulting(null),
-                            LocalConfig.RESIDUAL_IN_MODEL),
+                            LocalConfig.RESIDUAL_IN_MODEL,
+                            AggregationConfig.KEY),
                     "step = 0.05, " + TOP_K_BOTH,
                     BidirectionalMethods::doubleSqueeze),
             entry(
@@ -181,7 +183,9 @@ final class BidirectionalMethods {
                         new Optimiser.Sgd(r.givenSteps(), r.momentum(), r.nesterov()),
                         r.inFragments(UP, Stream.Way.UP),
                         r.inFragments(DOWN, Stream.Way.DOWN))
-                .with(r.residual());
+                .with(r.residual())
+                .with(r.aggregation(
+                        r.isAutomatic() ? Aggregation.meanBySpeeds(r.givenSteps()) : Aggregation.PLAIN_MEAN));
         return r.roundsModel() ? method.inFloat32() : method;
     }
 

@@ -105,6 +105,7 @@ public final class Experiment {
 
     private void checkParts() {
         LocalConfig.check(settings);
+        AggregationConfig.check(settings);
         Settings evaluate = settings.get(ExperimentKeys.EVALUATE);
         if (!hasScript() && evaluate.get(ExperimentKeys.SEND_MODEL) != null) {
             throw evaluate.place(ExperimentKeys.SEND_MODEL)
@@ -193,7 +194,8 @@ public final class Experiment {
         written = isAutomatic() ? written.without(ExperimentKeys.METHOD) : written;
         // Earlier releases refuse the section beside slices.
         boolean left = slices() > 0 && !settings.given(ExperimentKeys.PARTICIPATION);
-        return (left ? written.without(ExperimentKeys.PARTICIPATION) : written).text();
+        return (left ? written.without(ExperimentKeys.PARTICIPATION) : written).text()
+                + (isAutomatic() ? AutomaticSettings.methodText(this) : "");
     }
 
     public String name() {

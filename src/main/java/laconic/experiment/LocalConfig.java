@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import laconic.method.Method;
 import laconic.process.LocalStepPlan;
+import laconic.process.calibration.ServerRule;
 
 /** The experiment's section {@code local}: the local optimizer steps that replace each gradient, and their delay. */
 public final class LocalConfig {
@@ -70,7 +71,7 @@ public final class LocalConfig {
                 hasResidualInModel(experiment.settings()),
                 experiment.fragments(),
                 experiment.sliceLayout(),
-                experiment.workersMin());
+                AggregationConfig.splits(experiment) ? ServerRule.SPLIT : ServerRule.mean(experiment.workersMin()));
     }
 
     /** Refuses settings that need a script with a training loop. */

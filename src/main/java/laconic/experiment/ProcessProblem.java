@@ -154,7 +154,10 @@ public final class ProcessProblem {
             }
             String digest = digest(model, model.start());
             String configured = s.get(SampleKeys.DATA_DIGEST);
-            checkLayers(s, model.layers().stream().map(ProcessProblem::text).toList());
+            // Releases up to f44fc60b have stored each matrix of a stack as one row.
+            List<Layer> layers =
+                    !loop || texts(model.layers()).equals(s.get(LAYERS)) ? model.layers() : model.unstacked();
+            checkLayers(s, texts(layers));
             if (loop && configured != null && !configured.equals(digest)) {
                 Predicate<StoredVector> isRunsStart =
                         start -> digest(model, start).equals(configured);
@@ -168,10 +171,7 @@ public final class ProcessProblem {
             Settings found = s.with(SCRIPT, name, null)
                     .with(LOOP, loop ? true : null, null)
                     .with(FLOAT64, float64 ? true : null, null)
-                    .with(
-                            LAYERS,
-                            model.layers().stream().map(ProcessProblem::text).toList(),
-                            null)
+                    .with(LAYERS, texts(layers), null)
                     .with(SampleKeys.DATA_DIGEST, digest, about(model));
             check(SampleKeys.DATA_DIGEST, s, found);
             if (group > 1 && !(model.loop() && Files.isRegularFile(script.file()))) {
@@ -184,7 +184,7 @@ public final class ProcessProblem {
                                 "is for models that are served; a training loop does not say how many rows it goes through");
             }
             int[] rows = model.rows().stream().mapToInt(Integer::intValue).toArray();
-            Problem problem = SampleProblems.weighed(s, problem(model.layers(), given), rows);
+            Problem problem = SampleProblems.weighed(s, problem(layers, given), rows);
             return new Problems.Made(problem, found, model(processes, given, s), null);
         } catch (CompletionException e) {
             processes.close();
@@ -226,8 +226,10 @@ public final class ProcessProblem {
                 : e.getMessage() + "\n  the script's last output:\n    " + String.join("\n    ", output);
     }
 
-    private static String text(Layer layer) {
-        return layer.name() + " " + layer.rows() + "x" + layer.cols();
+    private static List<String> texts(List<Layer> layers) {
+        return layers.stream()
+                .map(layer -> layer.name() + " " + layer.rows() + "x" + layer.cols())
+                .toList();
     }
 
     private static List<Layer> layers(List<String> texts) {

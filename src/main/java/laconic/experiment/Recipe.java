@@ -9,13 +9,16 @@ import java.util.OptionalDouble;
 import java.util.function.DoubleSupplier;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import laconic.compress.BlockSigns;
 import laconic.compress.Compressor;
 import laconic.compress.Fragments;
 import laconic.compress.Wire;
 import laconic.math.Span;
+import laconic.method.Aggregation;
 import laconic.method.DoubleSqueeze;
 import laconic.method.Optimiser;
 import laconic.method.StepSize;
+import laconic.method.split.SplitRule;
 import laconic.objective.Layer;
 import laconic.objective.Problem;
 import laconic.replica.Stream;
@@ -43,6 +46,8 @@ public final class Recipe {
     private boolean roundsModel;
     /** The problem's first coordinate in the whole model. */
     private int offset;
+    /** The layers of the whole model. */
+    private List<Layer> layers;
     /** Zero vectors by their length, which the parts of a model share. */
     private Map<Integer, double[]> zeros = new HashMap<>();
 
@@ -69,13 +74,16 @@ public final class Recipe {
         this.settings = settings;
         this.problem = problem;
         this.mixing = mixing;
+        layers = problem.layers();
     }
 
-    /** This configuration with all computed values, for the part of the problem that begins at a coordinate. */
-    public Recipe of(Problem part, int from) {
-        Recipe recipe = new Recipe(method, settings, part, mixing, fraction, asynchronous, local, script);
+    /** This configuration with all computed values, for the coordinates {@code from} … {@code to} − 1 of a problem. */
+    public Recipe of(Problem whole, int from, int to) {
+        Recipe recipe =
+                new Recipe(method, settings, whole.part(from, to), mixing, fraction, asynchronous, local, script);
         recipe.sendIn(fragments, roundsModel);
         recipe.offset = from;
+        recipe.layers = whole.layers();
         recipe.zeros = zeros;
         return recipe;
     }
@@ -154,20 +162,45 @@ public final class Recipe {
         return script.loop() ? DoubleSqueeze.Residual.IN_LOOP : DoubleSqueeze.Residual.IN_MODEL;
     }
 
+    /** The split rule if the experiment asks for it, and else the method's mean. */
+    Aggregation aggregation(Aggregation mean) {
+        return splits() ? Aggregation.split(new SplitRule(layers, range())) : mean;
+    }
+
+    private boolean splits() {
+        return AggregationConfig.of(settings) == AggregationConfig.Rule.SPLIT;
+    }
+
+    /** Whether the run chooses its settings. */
+    boolean isAutomatic() {
+        return localSteps() == LocalConfig.AUTO;
+    }
+
+    private Span range() {
+        return Span.all(problem.dimension()).shifted(offset);
+    }
+
     boolean roundsModel() {
         return roundsModel;
     }
 
     /** The contractive compressor under a key, or the automatically chosen one, for each round's fragment in this direction. */
     Compressor inFragments(Key<Part<Function<Settings, Compressor>>> key, Stream.Way way) {
-        Compressor given = contractive(key);
+        Compressor given = forAggregation(contractive(key));
         if (fragments == null) {
             return given;
         }
         Fragments sent = way == Stream.Way.UP ? fragments : fragments.ofAnswers();
         return sent.compressor(
-                Span.all(problem.dimension()).shifted(offset),
-                script.automatic() == null ? round -> given : script.automatic()::compressor);
+                range(),
+                round -> script.automatic() == null
+                        ? given
+                        : forAggregation(script.automatic().compressor(round)));
+    }
+
+    /** The split rule does not overshoot where workers agree, so a few large entries would stay in their residuals. */
+    private Compressor forAggregation(Compressor compressor) {
+        return splits() && compressor instanceof BlockSigns signs ? new BlockSigns(signs.bits(), true) : compressor;
     }
 
     double localStep() {

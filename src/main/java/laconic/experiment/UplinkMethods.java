@@ -21,6 +21,7 @@ import java.util.List;
 import laconic.compress.Compressor;
 import laconic.compress.Identity;
 import laconic.method.Agd;
+import laconic.method.Aggregation;
 import laconic.method.Core;
 import laconic.method.Diana;
 import laconic.method.Ef21;
@@ -52,7 +53,7 @@ final class UplinkMethods {
                     "sgd",
                     "gradient descent with mini-batches, uncompressed",
                     "step 1/L",
-                    optimising(STEP),
+                    optimising(STEP, AggregationConfig.KEY),
                     "",
                     UplinkMethods::gradientDescent),
             entry(
@@ -163,7 +164,8 @@ final class UplinkMethods {
     private UplinkMethods() {}
 
     private static Method gradientDescent(Recipe r) {
-        return new Gd(r.n(), r.x0(), r.optimiser("1/L", () -> 1 / r.l()), new Identity(), r.copies());
+        return new Gd(r.n(), r.x0(), r.optimiser("1/L", () -> 1 / r.l()), new Identity(), r.copies())
+                .with(r.aggregation(Aggregation.UNBIASED_MEAN));
     }
 
     private static Method dcgd(Recipe r) {

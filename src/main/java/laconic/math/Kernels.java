@@ -15,6 +15,15 @@ public interface Kernels {
 
     long NOT_FINITE = 1L << 32;
 
+    /** The rows of the matrix of {@link #project}. With more, the compiler of JDK 17 allocates objects for the sums. */
+    int PROJECTED = 4;
+
+    /** The rows of the matrix of {@link #combine}. */
+    int RANK = 8;
+
+    /** The partial sums of each of {@link #project}'s results. */
+    int LANES = 4;
+
     /** The portable kernels, which need no option of the JVM. */
     Kernels PLAIN = new PlainKernels();
 
@@ -77,6 +86,22 @@ public interface Kernels {
      * The lowest bit of word 0 belongs to {@code x[from]}.
      */
     void signs(double[] x, int from, int first, int count, int[] below, int[] zero, double[] sums);
+
+    /**
+     * Adds the inner products of {@code count} entries of x with each row of a matrix, and then with themselves, to the sums from {@code to}
+     * on. Row k begins at {@code at + k · stride}. Each product has {@link #LANES} sums, which the entries take in turn.
+     */
+    void project(double[] matrix, int at, int stride, double[] x, int from, int count, double[] sums, int to);
+
+    /** Adds the rows of such a matrix to {@code count} entries of v. Row k has the factor {@code weights[first + k · gap]}. */
+    void combine(
+            double[] matrix, int at, int stride, double[] weights, int first, int gap, int count, double[] v, int to);
+
+    /** Adds {@code count} entries of x to the same entries of v, and then sets them to zero in x. Returns the sum of their squares. v may be x. */
+    double drainSquares(double[] x, int from, int count, double[] v);
+
+    /** {@code v[to + j]} += rate · {@code x[from + j]} + {@code y[from + j]} for j &lt; count, except where x is zero. */
+    void addUnlessZero(double rate, double[] x, double[] y, int from, int count, double[] v, int to);
 
     /** The part of {@link Vectors#digest(double[])} that the entries {@code start} … {@code end} − 1 add. */
     long digest(double[] x, int start, int end);

@@ -275,4 +275,76 @@ final class PlainKernels implements Kernels {
     private static long append(long word, long a, long b, long c, long d) {
         return (((word * 2 + (a >>> 63)) * 2 + (b >>> 63)) * 2 + (c >>> 63)) * 2 + (d >>> 63);
     }
+
+    @Override
+    public void project(double[] matrix, int at, int stride, double[] x, int from, int count, double[] sums, int to) {
+        for (int k = 0; k < PROJECTED; k++) {
+            addProducts(matrix, at + k * stride, x, from, count, sums, to + k * LANES);
+        }
+        addProducts(x, from, x, from, count, sums, to + PROJECTED * LANES);
+    }
+
+    private static void addProducts(double[] a, int at, double[] x, int from, int count, double[] sums, int to) {
+        int whole = count - count % LANES;
+        double s0 = sums[to];
+        double s1 = sums[to + 1];
+        double s2 = sums[to + 2];
+        double s3 = sums[to + 3];
+        for (int j = 0; j < whole; j += LANES) {
+            s0 += a[at + j] * x[from + j];
+            s1 += a[at + j + 1] * x[from + j + 1];
+            s2 += a[at + j + 2] * x[from + j + 2];
+            s3 += a[at + j + 3] * x[from + j + 3];
+        }
+        sums[to] = s0;
+        sums[to + 1] = s1;
+        sums[to + 2] = s2;
+        sums[to + 3] = s3;
+        for (int j = whole; j < count; j++) {
+            sums[to + j - whole] += a[at + j] * x[from + j];
+        }
+    }
+
+    @Override
+    public void combine(
+            double[] matrix, int at, int stride, double[] weights, int first, int gap, int count, double[] v, int to) {
+        for (int k = 0; k < RANK; k += 4) {
+            double w0 = weights[first + k * gap];
+            double w1 = weights[first + (k + 1) * gap];
+            double w2 = weights[first + (k + 2) * gap];
+            double w3 = weights[first + (k + 3) * gap];
+            int row = at + k * stride;
+            for (int j = 0; j < count; j++) {
+                v[to + j] += w0 * matrix[row + j]
+                        + w1 * matrix[row + stride + j]
+                        + w2 * matrix[row + 2 * stride + j]
+                        + w3 * matrix[row + 3 * stride + j];
+            }
+        }
+    }
+
+    @Override
+    public void addUnlessZero(double rate, double[] x, double[] y, int from, int count, double[] v, int to) {
+        for (int j = 0; j < count; j++) {
+            if (x[from + j] != 0) {
+                v[to + j] += rate * x[from + j] + y[from + j];
+            }
+        }
+    }
+
+    @Override
+    public double drainSquares(double[] x, int from, int count, double[] v) {
+        int whole = count - count % LANES;
+        double[] sums = new double[LANES];
+        addProducts(x, from, x, from, whole, sums, 0);
+        double rest = 0;
+        for (int j = from + whole; j < from + count; j++) {
+            rest += x[j] * x[j];
+        }
+        for (int j = from; j < from + count; j++) {
+            v[j] += x[j];
+            x[j] = 0;
+        }
+        return sums[0] + sums[1] + sums[2] + sums[3] + rest;
+    }
 }

@@ -47,10 +47,10 @@ final class WideKernels implements Kernels {
     private static final LongVector COUNTER =
             LongVector.zero(LONGS).addIndex(1).add(1).mul(GAMMA);
 
-    private static final LongVector LANES = LongVector.zero(LONGS).addIndex(1);
+    private static final LongVector INDICES = LongVector.zero(LONGS).addIndex(1);
 
     /** How far each lane is from the last. */
-    private static final LongVector TO_LAST = LongVector.broadcast(LONGS, N - 1).sub(LANES);
+    private static final LongVector TO_LAST = LongVector.broadcast(LONGS, N - 1).sub(INDICES);
 
     /** Four factors for each four bits of zeros and four of signs: 1, −1, or −0, which changes no sum. */
     private static final double[] FACTORS = IntStream.range(0, 4 * 256)
@@ -358,7 +358,7 @@ final class WideKernels implements Kernels {
 
     /** Without zeros, each bit is shifted into the sign of the step. That takes half the time of a look-up. */
     private static void addSigns(int signs, long step, double[] v, int to) {
-        LongVector bits = LongVector.broadcast(LONGS, signs).lanewise(VectorOperators.LSHR, LANES);
+        LongVector bits = LongVector.broadcast(LONGS, signs).lanewise(VectorOperators.LSHR, INDICES);
         for (int b = 0; b < Integer.SIZE; b += 4) {
             bits.lanewise(VectorOperators.LSHL, Long.SIZE - 1)
                     .lanewise(VectorOperators.XOR, step)
@@ -399,5 +399,88 @@ final class WideKernels implements Kernels {
             zero[w] = (int) (both ^ both >>> Integer.SIZE);
         }
         sum.intoArray(sums, 0);
+    }
+
+    @Override
+    public void project(double[] matrix, int at, int stride, double[] x, int from, int count, double[] sums, int to) {
+        int whole = count - count % N;
+        DoubleVector s0 = DoubleVector.fromArray(DOUBLES, sums, to);
+        DoubleVector s1 = DoubleVector.fromArray(DOUBLES, sums, to + N);
+        DoubleVector s2 = DoubleVector.fromArray(DOUBLES, sums, to + 2 * N);
+        DoubleVector s3 = DoubleVector.fromArray(DOUBLES, sums, to + 3 * N);
+        DoubleVector s4 = DoubleVector.fromArray(DOUBLES, sums, to + 4 * N);
+        for (int j = 0; j < whole; j += N) {
+            DoubleVector value = DoubleVector.fromArray(DOUBLES, x, from + j);
+            s0 = s0.add(value.mul(DoubleVector.fromArray(DOUBLES, matrix, at + j)));
+            s1 = s1.add(value.mul(DoubleVector.fromArray(DOUBLES, matrix, at + stride + j)));
+            s2 = s2.add(value.mul(DoubleVector.fromArray(DOUBLES, matrix, at + 2 * stride + j)));
+            s3 = s3.add(value.mul(DoubleVector.fromArray(DOUBLES, matrix, at + 3 * stride + j)));
+            s4 = s4.add(value.mul(value));
+        }
+        s0.intoArray(sums, to);
+        s1.intoArray(sums, to + N);
+        s2.intoArray(sums, to + 2 * N);
+        s3.intoArray(sums, to + 3 * N);
+        s4.intoArray(sums, to + 4 * N);
+        if (whole < count) {
+            PLAIN.project(matrix, at + whole, stride, x, from + whole, count - whole, sums, to);
+        }
+    }
+
+    @Override
+    public void combine(
+            double[] matrix, int at, int stride, double[] weights, int first, int gap, int count, double[] v, int to) {
+        int whole = count - count % N;
+        DoubleVector w0 = DoubleVector.broadcast(DOUBLES, weights[first]);
+        DoubleVector w1 = DoubleVector.broadcast(DOUBLES, weights[first + gap]);
+        DoubleVector w2 = DoubleVector.broadcast(DOUBLES, weights[first + 2 * gap]);
+        DoubleVector w3 = DoubleVector.broadcast(DOUBLES, weights[first + 3 * gap]);
+        DoubleVector w4 = DoubleVector.broadcast(DOUBLES, weights[first + 4 * gap]);
+        DoubleVector w5 = DoubleVector.broadcast(DOUBLES, weights[first + 5 * gap]);
+        DoubleVector w6 = DoubleVector.broadcast(DOUBLES, weights[first + 6 * gap]);
+        DoubleVector w7 = DoubleVector.broadcast(DOUBLES, weights[first + 7 * gap]);
+        for (int j = 0; j < whole; j += N) {
+            DoubleVector low = w0.mul(DoubleVector.fromArray(DOUBLES, matrix, at + j))
+                    .add(w1.mul(DoubleVector.fromArray(DOUBLES, matrix, at + stride + j)))
+                    .add(w2.mul(DoubleVector.fromArray(DOUBLES, matrix, at + 2 * stride + j)))
+                    .add(w3.mul(DoubleVector.fromArray(DOUBLES, matrix, at + 3 * stride + j)));
+            DoubleVector high = w4.mul(DoubleVector.fromArray(DOUBLES, matrix, at + 4 * stride + j))
+                    .add(w5.mul(DoubleVector.fromArray(DOUBLES, matrix, at + 5 * stride + j)))
+                    .add(w6.mul(DoubleVector.fromArray(DOUBLES, matrix, at + 6 * stride + j)))
+                    .add(w7.mul(DoubleVector.fromArray(DOUBLES, matrix, at + 7 * stride + j)));
+            DoubleVector.fromArray(DOUBLES, v, to + j).add(low).add(high).intoArray(v, to + j);
+        }
+        if (whole < count) {
+            PLAIN.combine(matrix, at + whole, stride, weights, first, gap, count - whole, v, to + whole);
+        }
+    }
+
+    @Override
+    public void addUnlessZero(double rate, double[] x, double[] y, int from, int count, double[] v, int to) {
+        int whole = count - count % N;
+        for (int j = 0; j < whole; j += N) {
+            DoubleVector value = DoubleVector.fromArray(DOUBLES, x, from + j);
+            DoubleVector before = DoubleVector.fromArray(DOUBLES, v, to + j);
+            before.add(value.mul(rate).add(DoubleVector.fromArray(DOUBLES, y, from + j)))
+                    .blend(before, value.eq(0))
+                    .intoArray(v, to + j);
+        }
+        PLAIN.addUnlessZero(rate, x, y, from + whole, count - whole, v, to + whole);
+    }
+
+    @Override
+    public double drainSquares(double[] x, int from, int count, double[] v) {
+        int whole = count - count % LANES;
+        double[] sums = new double[LANES];
+        DoubleVector zero = DoubleVector.fromArray(DOUBLES, sums, 0);
+        DoubleVector sum = zero;
+        for (int j = from; j < from + whole; j += N) {
+            DoubleVector value = DoubleVector.fromArray(DOUBLES, x, j);
+            sum = sum.add(value.mul(value));
+            DoubleVector.fromArray(DOUBLES, v, j).add(value).intoArray(v, j);
+            zero.intoArray(x, j);
+        }
+        sum.intoArray(sums, 0);
+        return sums[0] + sums[1] + sums[2] + sums[3] + PLAIN.drainSquares(x, from + whole, count - whole, v);
     }
 }

@@ -21,11 +21,11 @@ import laconic.replica.Writer;
  *
  * <p>With the residual in the model, as in CocktailSGD (Wang et al. 2023), worker i takes its local steps from x − e_i.
  *
- * <p>If training loops run at their own pace, {@link Responders#rateOfSum} times Σ_i m_i takes the place of γ mean_i m_i.
+ * <p>Another {@link Aggregation} can take the place of mean_i m_i.
  *
  * <p>Symbols (paper → here): x → {@code x}, a replica; δ, e → {@code residual}; γ → {@code optimiser}.
  */
-public record DoubleSqueeze(Optimiser.Sgd optimiser, Stream x, Stream c, Residual residual)
+public record DoubleSqueeze(Optimiser.Sgd optimiser, Stream x, Stream c, Residual residual, Aggregation aggregation)
         implements ServerMethod.Coordinatewise {
 
     /** Where a worker stores its residual, the part that it has not sent. */
@@ -52,17 +52,22 @@ public record DoubleSqueeze(Optimiser.Sgd optimiser, Stream x, Stream c, Residua
                 optimiser,
                 Stream.broadcast("x", x0, Fold.add(t -> -optimiser.gamma().at(t)), down),
                 Stream.messages("c", n, x0.length, up),
-                Residual.BESIDE_MODEL);
+                Residual.BESIDE_MODEL,
+                Aggregation.PLAIN_MEAN);
     }
 
     /** A copy with the workers' residuals in another place. */
     public DoubleSqueeze with(Residual place) {
-        return new DoubleSqueeze(optimiser, x, c, place);
+        return new DoubleSqueeze(optimiser, x, c, place, aggregation);
+    }
+
+    public DoubleSqueeze with(Aggregation rule) {
+        return new DoubleSqueeze(optimiser, x, c, residual, rule);
     }
 
     /** A copy whose model is rounded to float32 after each increment. */
     public DoubleSqueeze inFloat32() {
-        return new DoubleSqueeze(optimiser, x.inFloat32(), c, residual);
+        return new DoubleSqueeze(optimiser, x.inFloat32(), c, residual, aggregation);
     }
 
     @Override
@@ -106,10 +111,9 @@ public record DoubleSqueeze(Optimiser.Sgd optimiser, Stream x, Stream c, Residua
         // A step of −1 adds the direction to the residual.
         Descent add =
                 new Descent(ends, residual, new Optimiser.Sgd(t -> -1, optimiser.momentum(), optimiser.nesterov()));
-        Messages messages = new Messages(ends, c);
+        Aggregation.Combiner combined = aggregation.at(ends, c);
         return ServerHalf.of(x::now, (t, responders) -> {
-            double factor = responders.rateOfSum() / optimiser.gamma().at(t);
-            add.step(t, Double.isNaN(factor) ? messages.plainMean(responders) : messages.sum(responders, factor));
+            add.step(t, combined.of(t, responders));
             x.write(t, residual).addTo(residual, -1);
         });
     }

@@ -14,7 +14,8 @@ import laconic.replica.Stream;
  *
  * <p>Symbols (paper → here): x → {@code x}; γ, η → {@code optimiser}; C_i → {@code up}.
  */
-public record Gd(Optimiser optimiser, Stream x, Stream g) implements ServerMethod.Coordinatewise {
+public record Gd(Optimiser optimiser, Stream x, Stream g, Aggregation aggregation)
+        implements ServerMethod.Coordinatewise {
 
     /**
      * @param n workers
@@ -24,7 +25,12 @@ public record Gd(Optimiser optimiser, Stream x, Stream g) implements ServerMetho
      * @param copies the number of copies of x̂: 1 if every round asks all workers, else n
      */
     public Gd(int n, double[] x0, Optimiser optimiser, Compressor up, int copies) {
-        this(optimiser, Model.dense(x0, copies), Stream.messages("g", n, x0.length, up));
+        this(optimiser, Model.dense(x0, copies), Stream.messages("g", n, x0.length, up), Aggregation.UNBIASED_MEAN);
+    }
+
+    /** A copy with another rule in place of the mean. */
+    public Gd with(Aggregation rule) {
+        return new Gd(optimiser, x, g, rule);
     }
 
     @Override
@@ -46,7 +52,7 @@ public record Gd(Optimiser optimiser, Stream x, Stream g) implements ServerMetho
     public ServerHalf server(ServerEnds ends) {
         Model model = new Model(ends, x);
         Descent descent = new Descent(ends, model.x(), optimiser);
-        Messages messages = new Messages(ends, g);
-        return ServerHalf.sending(model, (t, responders) -> descent.step(t, messages.mean(responders)));
+        Aggregation.Combiner combined = aggregation.at(ends, g);
+        return ServerHalf.sending(model, (t, responders) -> descent.step(t, combined.of(t, responders)));
     }
 }

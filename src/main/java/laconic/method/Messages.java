@@ -66,10 +66,15 @@ public final class Messages {
         return mean(responders, weights);
     }
 
-    private Estimate mean(Responders responders, double[] weights) {
-        List<Payload> messages = Arrays.stream(responders.workers())
+    /** The responders' messages of this round. */
+    List<Payload> of(Responders responders) {
+        return Arrays.stream(responders.workers())
                 .mapToObj(i -> ends.up(up, i).newest())
                 .toList();
+    }
+
+    private Estimate mean(Responders responders, double[] weights) {
+        List<Payload> messages = of(responders);
         int n = responders.members().length;
         return up.width() >= ParallelPasses.LENGTH && messages.stream().allMatch(Payload::hasParts)
                 ? (v, rate) -> addParts(messages, weights, n, rate, v)

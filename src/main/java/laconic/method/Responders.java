@@ -8,17 +8,17 @@ package laconic.method;
  *     with the sampling probability p_i and the tracked response rate r_i
  * @param inverseProbabilities for methods without memory: 1/(p_i r_i) in every case
  * @param members the workers over which the server averages, ascending
- * @param rateOfSum for workers that train at their own pace: the factor on their sum, in place of the step size on their mean; else NaN
+ * @param effectiveWorkers for workers that train at their own pace: all their steps in a second, divided by those of the fastest; else NaN
  */
 public record Responders(
-        int[] workers, double[] weights, double[] inverseProbabilities, int[] members, double rateOfSum) {
+        int[] workers, double[] weights, double[] inverseProbabilities, int[] members, double effectiveWorkers) {
 
     public Responders(int[] workers, double[] weights, double[] inverseProbabilities, int[] members) {
         this(workers, weights, inverseProbabilities, members, Double.NaN);
     }
 
-    public Responders withRateOfSum(double rate) {
-        return new Responders(workers, weights, inverseProbabilities, members, rate);
+    public Responders withEffectiveWorkers(double count) {
+        return new Responders(workers, weights, inverseProbabilities, members, count);
     }
 
     /** How many uplinks count. */

@@ -79,8 +79,8 @@ public interface Gradients extends NodeFuture {
         return true;
     }
 
-    /** The factor on the sum of the workers' displacements, if they train at their own pace; else NaN. A slice on this node uses it. */
-    default double rateOfSum() {
+    /** As {@link laconic.method.Responders#effectiveWorkers}. A slice on this node uses it. */
+    default double effectiveWorkers() {
         return Double.NaN;
     }
 

@@ -185,9 +185,12 @@ public sealed interface Report {
         /** Replaces {@link #RUN_RETURNS} after an orderly stop that has cost no round. */
         public static final String RUN_CONTINUES = " stopped. The run continues from ";
 
-        /** Whether the text says that a late worker takes part from now on, or at which step a stopped run goes on. */
-        public boolean namesArrival() {
-            return kind == Kind.UNDERSTOOD && (text.startsWith("Worker ") || text.startsWith("The run goes on "));
+        /** Whether the text says that a late worker takes part from now on, at which step a stopped run goes on, or a new learning rate. */
+        public boolean namesChange() {
+            return kind == Kind.UNDERSTOOD
+                    && (text.startsWith("Worker ")
+                            || text.startsWith("The run goes on ")
+                            || text.startsWith("scale_lr "));
         }
 
         /** Begins the {@link Kind#UNDERSTOOD} text that names the worker for which the others wait. */

@@ -57,8 +57,8 @@ public interface WatchedGradients extends Gradients {
     }
 
     @Override
-    default double rateOfSum() {
-        return source().rateOfSum();
+    default double effectiveWorkers() {
+        return source().effectiveWorkers();
     }
 
     @Override

@@ -6,6 +6,7 @@ import laconic.process.calibration.Calibration;
 import laconic.process.calibration.ChangingSettings;
 import laconic.process.calibration.EarlierChoice;
 import laconic.process.calibration.RoundSettings;
+import laconic.process.calibration.ServerRule;
 
 /**
  * How many local steps a worker takes in a round, which coordinates it sends, and how it merges the server's answer into its model.
@@ -15,10 +16,10 @@ import laconic.process.calibration.RoundSettings;
  * @param residualInModel whether what a training loop has not sent stays in its model
  * @param fragments the rounds of a turn, {@link #AUTO} or {@link #CHANGING}; 0 if the experiment has no fragments
  * @param slices one slice for one server, or none
- * @param workersMin the workers that suffice to train; the automatic outer rate is theirs
+ * @param rule of the automatic settings, which name it to the user
  */
 public record LocalStepPlan(
-        int steps, int delay, boolean residualInModel, int fragments, SliceLayout slices, int workersMin) {
+        int steps, int delay, boolean residualInModel, int fragments, SliceLayout slices, ServerRule rule) {
 
     /** Marks a number that the run chooses itself. */
     public static final int AUTO = -1;
@@ -38,7 +39,7 @@ public record LocalStepPlan(
         }
         return fragments == 0
                 ? new EarlierChoice(workers)
-                : new Calibration(workers, workersMin, slices, dimension, System::nanoTime);
+                : new Calibration(workers, rule, slices, dimension, System::nanoTime);
     }
 
     /** The settings of a built-in problem; null unless they change. */

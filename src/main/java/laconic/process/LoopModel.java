@@ -54,6 +54,7 @@ final class LoopModel extends WorkerModel<LoopModel.Result> {
         }
         Map<String, Object> fields = new HashMap<>(vector.prepare(round, x, z));
         fields.put("delay", plan.delay());
+        fields.put("effective", processes.loop(worker).workersForRate());
         if (checkpointed) {
             checkpointed = false;
             fields.put("keep", true);
@@ -119,8 +120,8 @@ final class LoopModel extends WorkerModel<LoopModel.Result> {
     }
 
     @Override
-    public double rateOfSum() {
-        return processes.loop(worker).rateOfSum();
+    public double effectiveWorkers() {
+        return processes.loop(worker).effectiveWorkers();
     }
 
     @Override

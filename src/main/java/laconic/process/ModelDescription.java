@@ -11,6 +11,7 @@ import laconic.process.vector.StoredVector;
  * The layers, data sizes and initial parameters of a script's model, as its process reports them at the start.
  *
  * @param layers the parts of x in their order, without gaps
+ * @param unstacked the same parts, where a stack of matrices has the rows of these matrices, as a layer of experts needs it
  * @param rows each worker's number of training rows, in worker order
  * @param test rows of the test set; 0 if there is none
  * @param state how many numbers besides x a worker carries from one step to the next
@@ -20,6 +21,7 @@ import laconic.process.vector.StoredVector;
  * @param loop whether the script has its own training loop. Its replies then depend on its state, and it evaluates the model itself
  * @param ends whether that loop ends by itself, as after some epochs
  * @param countsBatches whether that loop's rounds count batches, not optimizer steps. It gets automatic settings only if it asks for them
+ * @param ownPace whether that loop has {@code pace="own"}, and other workers beside it
  * @param memory the process's memory use in bytes; 0 if not reported
  * @param hasFloat64 whether a training loop has a float64 parameter
  * @param precision in which the process exchanges its parameters
@@ -27,6 +29,7 @@ import laconic.process.vector.StoredVector;
  */
 public record ModelDescription(
         List<Layer> layers,
+        List<Layer> unstacked,
         List<Integer> rows,
         int test,
         int state,
@@ -36,6 +39,7 @@ public record ModelDescription(
         boolean loop,
         boolean ends,
         boolean countsBatches,
+        boolean ownPace,
         long memory,
         boolean hasFloat64,
         Precision precision,
@@ -43,6 +47,9 @@ public record ModelDescription(
 
     /** Limited by the length of a Java array. */
     static final int DIMENSION_MAX = Integer.MAX_VALUE - VectorTransfer.BLOCK * 2;
+
+    /** A tensor of three dimensions is taken for a convolution if its last one is no longer than this. */
+    private static final int KERNEL_MAX = 31;
 
     /** Whether a process with the other model may replace this one's process. */
     boolean isCompatibleWith(ModelDescription other) {
@@ -78,6 +85,7 @@ public record ModelDescription(
     /** Parses the reply to {@code begin}. */
     static ModelDescription of(JsonNode begun, Precision precision, StoredVector start) {
         List<Layer> layers = new ArrayList<>();
+        List<Layer> unstacked = new ArrayList<>();
         int offset = 0;
         for (JsonNode layer : begun.get("layers")) {
             JsonNode shape = layer.get("shape");
@@ -87,12 +95,16 @@ public record ModelDescription(
             }
             int rows = shape.size() > 1 ? shape.get(0).intValue() : 1;
             layers.add(new Layer(layer.get("name").textValue(), offset, rows, size / rows));
+            boolean isStack = shape.size() == 3 && shape.get(2).intValue() > KERNEL_MAX;
+            int allRows = isStack ? rows * shape.get(1).intValue() : rows;
+            unstacked.add(new Layer(layer.get("name").textValue(), offset, allRows, size / allRows));
             offset += size;
         }
         List<Integer> rows = new ArrayList<>();
         begun.get("rows").forEach(each -> rows.add(each.intValue()));
         return new ModelDescription(
                 List.copyOf(layers),
+                List.copyOf(unstacked),
                 List.copyOf(rows),
                 begun.get("test").intValue(),
                 begun.get("state").intValue(),
@@ -102,6 +114,7 @@ public record ModelDescription(
                 begun.path("loop").asBoolean(),
                 begun.path("ends").asBoolean(),
                 begun.path("batches").asBoolean(),
+                begun.path("deals").asBoolean(),
                 begun.path("memory").asLong(),
                 begun.path("float64").asBoolean(),
                 precision,

@@ -19,7 +19,6 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import laconic.node.Report;
-import laconic.process.calibration.AutomaticChoice;
 import laconic.process.calibration.RoundSettings;
 import laconic.process.channel.JsonChannel;
 import laconic.process.channel.OutputTail;
@@ -87,7 +86,8 @@ public final class TrainingLoop implements RoundSettings.Worker {
     private final AtomicReference<TimeSpent> unreported = new AtomicReference<>(TimeSpent.NONE);
     private final CompletableFuture<Void> left = new CompletableFuture<>();
     private volatile boolean leaving;
-    private volatile double effectiveWorkers;
+    private volatile double effectiveWorkers = Double.NaN;
+    private volatile int reachable;
     private volatile RemoteCalls calls;
     private volatile LoopSettings settings;
     private volatile Newest newest;
@@ -118,6 +118,7 @@ public final class TrainingLoop implements RoundSettings.Worker {
         this.automatic = automatic;
         this.worker = worker;
         workers = setup.workers();
+        reachable = workers;
         range = setup.range();
         this.process = process;
         dimension = model.dimension();
@@ -341,9 +342,19 @@ public final class TrainingLoop implements RoundSettings.Worker {
         effectiveWorkers = effective > 0 ? effective : effectiveWorkers;
     }
 
-    /** As {@link laconic.node.Gradients#rateOfSum}. */
-    double rateOfSum() {
-        return automatic == null || effectiveWorkers == 0 ? Double.NaN : AutomaticChoice.rateOfSum(effectiveWorkers);
+    /** As {@link laconic.node.Gradients#effectiveWorkers}. */
+    double effectiveWorkers() {
+        return effectiveWorkers;
+    }
+
+    public void onReachable(int count) {
+        reachable = count;
+    }
+
+    /** The effective workers for {@code scale_lr}. Workers that take equally many steps all count fully. */
+    double workersForRate() {
+        double dealt = effectiveWorkers;
+        return Double.isNaN(dealt) ? reachable : dealt;
     }
 
     /** The time spent since the last call. */

@@ -62,8 +62,8 @@
  *
  * <p>A loop reports through its {@link laconic.process.LoopVector}, which it confirms by {@code spans}. {@code steps} names that file as
  * {@code vector}. If {@code merge} is set, the loop first adds the spans {@code changed} to its model, and else it loads x. After the steps
- * it writes the spans {@code report}. Further fields are the {@code delay}, the number of {@code fragments}, and whether the
- * {@code residual} stays in the model. On a cluster {@code steps} names the {@code folder} for the loop's
+ * it writes the spans {@code report}. Further fields are the {@code delay}, the number of {@code fragments}, the {@code effective}
+ * workers, and whether the {@code residual} stays in the model. On a cluster {@code steps} names the {@code folder} for the loop's
  * states, and sets {@code keep} if the worker has written a checkpoint of this round.
  *
  * <p>The reply to {@code ask} is a line without {@code do}. {@code state} requests may precede it.

@@ -214,7 +214,7 @@ public final class Recorder implements Consumer<Report> {
                 script.take(printed);
                 if (printed.kind() == Report.Script.Kind.CHOICE) {
                     log("round " + printed.round() + ": " + Report.Script.choiceIn(printed.text()));
-                } else if (printed.namesDevices() || printed.namesPace() || printed.namesArrival()) {
+                } else if (printed.namesDevices() || printed.namesPace() || printed.namesChange()) {
                     log("round " + printed.round() + ": " + printed.text());
                 }
             } else if (report instanceof Report.Finished end) {

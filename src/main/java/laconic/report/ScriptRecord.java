@@ -66,7 +66,7 @@ final class ScriptRecord {
             case UNDERSTOOD -> {
                 if (report.namesPace()) {
                     pace = report.text();
-                } else if (understood == null && !report.namesDevices() && !report.namesArrival()) {
+                } else if (understood == null && !report.namesDevices() && !report.namesChange()) {
                     understood = report.text();
                 }
             }

@@ -82,7 +82,10 @@ record MemoryPlan(int dimension, double slices, int n, boolean ranged, Need serv
         sample.server(ofServer);
         WorkerStreams ofWorker = new WorkerStreams(plan, sample.streams(), 0);
         sample.worker(0, ofWorker);
-        double server = STATE * (ofServer.vectors().size() + copies(sample));
+        long vectors = ofServer.vectors().stream()
+                .filter(each -> each.length == Math.min(d, SAMPLE))
+                .count();
+        double server = STATE * (vectors + copies(sample));
         int gradient = experiment.hasFloat64Loop() ? Double.BYTES : Float.BYTES;
         double worker = STATE * ofWorker.locals().size() + gradient;
         double replicas = 0;

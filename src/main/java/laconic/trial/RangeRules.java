@@ -105,7 +105,6 @@ final class RangeRules {
 
     /** The method for these coordinates as a single range. */
     static ServerMethod whole(Experiment experiment, Recipe recipe, Problem problem, int from, int to) {
-        return (ServerMethod)
-                experiment.method().entry().builder().maker().apply(recipe.of(problem.part(from, to), from));
+        return (ServerMethod) experiment.method().entry().builder().maker().apply(recipe.of(problem, from, to));
     }
 }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
+import laconic.experiment.AggregationConfig;
 import laconic.experiment.Experiment;
 import laconic.experiment.ExperimentKeys;
 import laconic.experiment.FaultsConfig;
@@ -99,6 +100,9 @@ final class TrialAssembler {
                         made.script().with(LocalConfig.rounds(experiment)),
                         made.rows());
             }
+            experiment = AggregationConfig.resolved(
+                    experiment,
+                    made.script() != null && made.script().description().ownPace());
             Trial trial =
                     of(RangeRules.withDefaultRange(experiment, made.problem().dimension()), cache, made, randomness);
             if (made.script() != null && made.script().isAlone()) {

@@ -316,7 +316,8 @@ class OverlapRunTest {
         assertThat(run.resolve("summary.json")).content().containsPattern("\"answer\" ?: 42");
         Experiment chosen = Experiment.read(run.resolve("experiment.conf"), List.of());
         assertThat(chosen.isAutomatic()).isFalse();
-        assertThat(chosen.text()).contains("delay = auto", "residual-in-model = true", "slices = 2", "step = 1.25");
+        assertThat(chosen.text())
+                .contains("delay = auto", "residual-in-model = true", "slices = 2", "aggregation = split");
         assertThat(chosen.fragments()).isPositive();
     }
 

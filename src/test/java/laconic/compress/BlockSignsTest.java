@@ -87,4 +87,17 @@ class BlockSignsTest {
         }
         assertThat(inParts).containsExactly(expected);
     }
+
+    @Test
+    void aBlockWithAnOutlierSendsOnlyItsLargestEntries() throws DecodeException {
+        double[] x = normal(600);
+        double[] expected = values(sent(new BlockSigns(1), x, 0));
+        x[300] = 40;
+        x[400] = -24;
+        Arrays.fill(expected, 256, 512, 0);
+        expected[300] = 32;
+        expected[400] = -32;
+
+        assertThat(values(sent(new BlockSigns(1, true), x, 0))).containsExactly(expected);
+    }
 }

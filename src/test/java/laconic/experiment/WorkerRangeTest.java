@@ -28,7 +28,7 @@ class WorkerRangeTest {
     @Test
     void theOuterRateIsThatOfTheFewestWorkers() {
         String text = "workers = 8, workers-min = 2, problem { type = process, script = train.py }";
-        assertThat(Experiment.parse(text, "test", Path.of(""), List.of())
+        assertThat(Experiment.parse(text, "test", Path.of(""), List.of("method.aggregation=mean"))
                         .method()
                         .settings()
                         .text())

@@ -7,7 +7,9 @@ import java.lang.module.ModuleFinder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the SIMD and scalar kernels give identical bits. It starts a JVM, with the launcher's option for the vector module. */
@@ -149,9 +151,30 @@ class WideKernelsTest {
                 }
             }
             convertAndDrain(x, y, from);
+            multiply(random, count, from);
             compared++;
         }
         System.out.print("compared " + compared + "\n");
+    }
+
+    private static void multiply(SplittableRandom random, int count, int from) {
+        int stride = count + from;
+        double[] matrix = vector(random, 1 + Kernels.RANK * stride, false);
+        double[] x = vector(random, stride, false);
+        x[random.nextInt(stride)] = 0;
+        double[] start = vector(random, 40 + count, false);
+        List<double[]> results = Stream.of(Kernels.PLAIN, Kernels.WIDE)
+                .map(kernels -> {
+                    double[] v = start.clone();
+                    kernels.project(matrix, 1, stride, x, from, count, v, 2);
+                    kernels.combine(matrix, 1, stride, start, 3, 2, count, v, 1);
+                    kernels.addUnlessZero(0.3, x, matrix, from, count, v, 3);
+                    double[] drained = x.clone();
+                    v[v.length - 1] = kernels.drainSquares(drained, from, count, v) + Vectors.squaredNorm(drained);
+                    return v;
+                })
+                .toList();
+        assertThat(results.get(1)).isEqualTo(results.get(0));
     }
 
     private static void convertAndDrain(double[] x, double[] y, int from) {

@@ -32,6 +32,7 @@ import laconic.node.slice.SliceLayout;
 import laconic.node.slice.SliceSetup;
 import laconic.node.slice.SlicedNode;
 import laconic.node.slice.Slices;
+import laconic.process.calibration.ServerRule;
 import laconic.process.vector.Parameters;
 import laconic.process.vector.Precision;
 import laconic.process.vector.SharedMemory;
@@ -164,7 +165,8 @@ class LoopVectorTest {
 
     private void run(int seed) {
         int slices = 1 + seed % 3;
-        LocalStepPlan plan = new LocalStepPlan(1, 1, true, 1 + seed % 4, SliceLayout.equal(slices, WORKERS), WORKERS);
+        LocalStepPlan plan =
+                new LocalStepPlan(1, 1, true, 1 + seed % 4, SliceLayout.equal(slices, WORKERS), ServerRule.SPLIT);
         String text = """
                 seed = %d, workers = %d, range = %d, fragments = %d, %s
                 problem { type = quadratic, dimension = %d, strong-convexity = 0.1 }, optimum = none

@@ -249,9 +249,9 @@ class ComingAndGoingTest {
     /** The violations in a seed's scenario with the automatic settings. Each worker that crashes is told to leave up to half a second before. */
     List<String> violationsWithDepartures(long seed) {
         List<String> overrides = new ArrayList<>(laconic.check.Swarm.AUTOMATIC);
-        overrides.addAll(
-                new laconic.check.Swarm(seed, new laconic.check.Swarm.Abilities(false, true, false, true, true, true))
-                        .overrides());
+        overrides.addAll(new laconic.check.Swarm(
+                        seed, new laconic.check.Swarm.Abilities(false, true, false, true, true, true, false))
+                .overrides());
         overrides.addAll(List.of("seed=" + seed, "participation.fraction=1"));
         Experiment experiment = Experiment.parse(TEXT, "test", Path.of(""), overrides);
         lateGradients = LateGradients.drawn(seed);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import java.util.List;
 import java.util.stream.LongStream;
-import laconic.process.calibration.AutomaticChoice;
+import laconic.method.split.SplitRule;
 import laconic.process.deal.Dealer;
 import laconic.process.deal.Hand;
 import org.junit.jupiter.api.Test;
@@ -46,9 +46,9 @@ class DealerTest {
 
     @Test
     void oneEffectiveWorkerIsNotDilutedAndManyGetOneAndAHalfTimesTheirMean() {
-        assertThat(AutomaticChoice.rateOfSum(1)).isEqualTo(1);
-        assertThat(2 * AutomaticChoice.rateOfSum(2)).isCloseTo(1.1667, within(1e-4));
-        assertThat(8 * AutomaticChoice.rateOfSum(8)).isEqualTo(1.5);
+        assertThat(SplitRule.outerRate(1)).isEqualTo(1);
+        assertThat(SplitRule.outerRate(2)).isCloseTo(1.1667, within(1e-4));
+        assertThat(SplitRule.outerRate(8)).isEqualTo(1.5);
     }
 
     /** Both scripts would stop at 400, but worker 0 finds that the stream has only two numbers. */

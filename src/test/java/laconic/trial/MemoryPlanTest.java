@@ -9,6 +9,7 @@ import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import laconic.node.slice.SliceLayout;
 import laconic.process.calibration.AutomaticChoice;
+import laconic.process.calibration.ServerRule;
 import org.junit.jupiter.api.Test;
 
 /** Tests the estimate of the memory that a script's model needs, computed from its layers alone. */
@@ -40,7 +41,7 @@ class MemoryPlanTest {
     @Test
     void aRunWithOneSliceNamesTheNeedOfBothKindsOfMachine() {
         String keys = "range = 1000000, fragments = 8, slice-shares = [1, 0], problem.loop = true\n"
-                + new AutomaticChoice(1, 8, 1).method(1.25);
+                + new AutomaticChoice(1, 8, 1).method(ServerRule.SPLIT);
 
         assertThat(trial("1000x100000", keys).notes())
                 .contains(

@@ -6,6 +6,7 @@ import java.util.TreeMap;
 import laconic.compress.BlockSigns;
 import laconic.process.calibration.AutomaticChoice;
 import laconic.process.calibration.RoundCosts;
+import laconic.process.calibration.ServerRule;
 import laconic.trial.Trial;
 
 /**
@@ -22,7 +23,7 @@ public record LoopAdvice(AutomaticChoice choice, int workers, double step, doubl
     /** The overrides for probing an experiment that has automatic settings. */
     public static final List<String> PROBED = List.of(
             "local={ steps = 4 }",
-            new AutomaticChoice(1, 1, 1).method(1).replaceFirst(" ", "="),
+            new AutomaticChoice(1, 1, 1).method(ServerRule.SPLIT).replaceFirst(" ", "="),
             "fragments=1",
             "slices=null",
             "slice-shares=null",
@@ -46,11 +47,12 @@ public record LoopAdvice(AutomaticChoice choice, int workers, double step, doubl
     }
 
     public String text() {
-        return "the automatic settings here: " + choice.explained(workers, step, exchange) + "\n" + keys();
+        return "the automatic settings here: " + choice.explained(ServerRule.SPLIT, false, step, exchange) + "\n"
+                + keys();
     }
 
     private String keys() {
-        return "workers = " + workers + "\n" + choice.keys(workers);
+        return "workers = " + workers + "\n" + choice.keys(ServerRule.SPLIT);
     }
 
     public Map<String, Object> fields() {

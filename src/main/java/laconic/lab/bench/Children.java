@@ -2,12 +2,15 @@ package laconic.lab.bench;
 
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import laconic.experiment.BadInputException;
 
 /** Starts the child processes of benchmarks, and limits the wait for them. */
 final class Children {
@@ -30,6 +33,25 @@ final class Children {
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
         command.addAll(List.of(arguments));
         return new ProcessBuilder(command);
+    }
+
+    /** Runs a Python with PyTorch for a benchmark, and returns the numbers of its last line. */
+    static double[] numbersOfPython(String benchmark, Object... arguments) throws IOException, InterruptedException {
+        String python = System.getenv().getOrDefault("LACONIC_PYTHON", "python3");
+        List<String> command = new ArrayList<>(List.of(python));
+        Arrays.stream(arguments).map(String::valueOf).forEach(command::add);
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        String output = await(process, "PyTorch", PATIENCE, () -> {
+            byte[] printed = process.getInputStream().readAllBytes();
+            process.waitFor();
+            return new String(printed, StandardCharsets.UTF_8).strip();
+        });
+        String last = output.substring(output.lastIndexOf('\n') + 1);
+        if (process.exitValue() != 0) {
+            throw new BadInputException("bench " + benchmark + " needs a " + python
+                    + " with PyTorch, or LACONIC_PYTHON names one: " + last);
+        }
+        return Arrays.stream(last.split(" ")).mapToDouble(Double::parseDouble).toArray();
     }
 
     /** At the limit, kills the child and its descendants. That ends the wait, and this method throws. */

@@ -3,7 +3,6 @@ package laconic.lab.bench;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -11,7 +10,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import laconic.cluster.protocol.ClusterException;
-import laconic.experiment.BadInputException;
 
 /**
  * The benchmark {@code bench peers}: compares Laconic's rounds of two workers with PyTorch's all-reduce over gloo. Laconic has three
@@ -131,29 +129,10 @@ public final class PeersBench {
     }
 
     private static Gloo gloo(Path script, Case each, int d) throws IOException, InterruptedException {
-        String python = System.getenv().getOrDefault("LACONIC_PYTHON", "python3");
         Path store = script.resolveSibling("store");
         Files.deleteIfExists(store);
-        Process process = new ProcessBuilder(
-                        python,
-                        script.toString(),
-                        Integer.toString(LargeBench.WORKERS),
-                        each.name,
-                        Integer.toString(d),
-                        Integer.toString(each.rounds),
-                        store.toString())
-                .redirectErrorStream(true)
-                .start();
-        String output = Children.await(process, "gloo", Children.PATIENCE, () -> {
-            byte[] printed = process.getInputStream().readAllBytes();
-            process.waitFor();
-            return new String(printed, StandardCharsets.UTF_8).strip();
-        });
-        if (process.exitValue() != 0) {
-            throw new BadInputException("bench peers needs a " + python + " with PyTorch, or LACONIC_PYTHON names one: "
-                    + output.substring(output.lastIndexOf('\n') + 1));
-        }
-        String[] times = output.substring(output.lastIndexOf('\n') + 1).split(" ");
-        return new Gloo(Double.parseDouble(times[0]), Double.parseDouble(times[1]));
+        double[] times =
+                Children.numbersOfPython("peers", script, LargeBench.WORKERS, each.name, d, each.rounds, store);
+        return new Gloo(times[0], times[1]);
     }
 }

@@ -63,6 +63,6 @@ record SliceBarrier(Barrier barrier, SliceServer server) implements RoundPolicy 
 
     @Override
     public Responders weigh(int[] workers, int[] members, IntToDoubleFunction responseRate) {
-        return barrier.weigh(workers, members, responseRate).withRateOfSum(server.rateOfSum());
+        return barrier.weigh(workers, members, responseRate).withEffectiveWorkers(server.effectiveWorkers());
     }
 }

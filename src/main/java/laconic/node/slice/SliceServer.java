@@ -87,8 +87,8 @@ final class SliceServer extends ForwardingOutbox {
         return halted;
     }
 
-    double rateOfSum() {
-        return owner.rateOfSum();
+    double effectiveWorkers() {
+        return owner.effectiveWorkers();
     }
 
     boolean isOvertaken() {

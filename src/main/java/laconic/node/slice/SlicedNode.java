@@ -534,7 +534,7 @@ public final class SlicedNode implements Node {
         return observer;
     }
 
-    double rateOfSum() {
-        return data.rateOfSum();
+    double effectiveWorkers() {
+        return data.effectiveWorkers();
     }
 }

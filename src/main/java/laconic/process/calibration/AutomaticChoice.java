@@ -28,8 +28,6 @@ public record AutomaticChoice(int steps, int fragments, int bits) {
     /** The entries of each slice in the smallest messages, whose transfer time is negligible even on the slowest link. */
     private static final int SMALLEST_ENTRIES = 1024;
 
-    private static final double OUTER_RATE_MAX = 1.5;
-
     static final int BYTES = 3 * Integer.BYTES;
 
     static AutomaticChoice read(ByteBuffer in) {
@@ -85,53 +83,25 @@ public record AutomaticChoice(int steps, int fragments, int bits) {
         return bits == DENSE ? new Identity() : new BlockSigns(bits);
     }
 
-    /**
-     * The factor on the workers' mean displacement. Adam divides by the size of a worker's own gradient, which is larger than the mean
-     * gradient, so averaging shortens its steps. The members of a run compare this number, so the rule cannot change while runs go on.
-     */
-    public static double outerRate(int workers) {
-        return Math.min(OUTER_RATE_MAX, 1 + workers / 8.0);
-    }
-
-    /**
-     * The factor on the sum of the workers' displacements, if each trains at its own pace. With a mean, a slow worker's short displacement
-     * would dilute the others'.
-     *
-     * @param workers all workers' steps in a second, divided by those of the fastest
-     */
-    public static double rateOfSum(double workers) {
-        return Math.min(OUTER_RATE_MAX, 1 + (workers - 1) / 6) / workers;
-    }
-
     /** The section {@code method} of an experiment with this compression. */
-    public String method(double outerRate) {
+    public String method(ServerRule rule) {
         String compressor = bits == DENSE ? "{ type = identity }" : "{ type = block-signs, bits = " + bits + " }";
-        return "method { type = double-squeeze, residual-in-model = true, step = " + outerRate + "\n         up "
+        return "method { type = double-squeeze, residual-in-model = true, " + rule.keys() + "\n         up "
                 + compressor + "\n         down " + compressor + " }\n";
     }
 
     /** The keys of an experiment with these settings. */
-    public String keys(int workers) {
-        return "local { steps = " + steps + ", delay = auto }\nfragments = " + fragments + "\n"
-                + method(outerRate(workers));
+    public String keys(ServerRule rule) {
+        return "local { steps = " + steps + ", delay = auto }\nfragments = " + fragments + "\n" + method(rule);
     }
 
-    /** The settings in words, with the seconds of a step and of an exchange. */
-    public String explained(int workers, double step, double exchange) {
-        return explained("of " + outerRate(workers), step, exchange);
-    }
-
-    /** As {@link #explained(int, double, double)}, for workers that train at their own pace. */
-    String explainedForOwnPace(double slowestStep, double exchange) {
-        return explained("that follows the workers' speeds", slowestStep, exchange);
-    }
-
-    private String explained(String outerRate, double step, double exchange) {
+    /** The settings in words, with the seconds of the slowest step and of an exchange. */
+    public String explained(ServerRule rule, boolean ownPace, double step, double exchange) {
         return String.format(
                 Locale.ROOT,
-                "%s, with an outer rate %s; a step takes %.3g s, and an exchange %.3g s",
+                "%s, with %s; a step takes %.3g s, and an exchange %.3g s",
                 this,
-                outerRate,
+                rule.explained(ownPace),
                 step,
                 exchange);
     }

@@ -48,9 +48,7 @@ public final class Calibration implements RoundSettings {
     private static final int CALL_BYTES = 2 * Long.BYTES + 2 * Integer.BYTES + AutomaticChoice.BYTES;
 
     private final int workers;
-    /** The number of workers for which the outer rate is computed. */
-    private final int workersMin;
-
+    private final ServerRule rule;
     private final int sliceLength;
     private final int parts;
     /** The worker that serves the whole model; −1 if several share that work. */
@@ -83,8 +81,8 @@ public final class Calibration implements RoundSettings {
     private int silentRounds;
 
     /** @param clock in nanoseconds */
-    public Calibration(int workers, int workersMin, SliceLayout slices, int dimension, LongSupplier clock) {
-        this.workersMin = workersMin;
+    public Calibration(int workers, ServerRule rule, SliceLayout slices, int dimension, LongSupplier clock) {
+        this.rule = rule;
         this.workers = workers;
         this.clock = clock;
         parts = slices.parts();
@@ -233,11 +231,9 @@ public final class Calibration implements RoundSettings {
         }
         Measurement news = chooser.takeNews();
         if (news != null) {
-            String explained = worker.hasOwnPace()
-                    ? news.choice().explainedForOwnPace(news.step(), news.exchange())
-                    : news.choice().explained(workersMin, news.step(), news.exchange());
+            String explained = news.choice().explained(rule, worker.hasOwnPace(), news.step(), news.exchange());
             worker.announce(
-                    Report.Script.CHOSEN + explained + "\n" + news.choice().keys(workersMin));
+                    Report.Script.CHOSEN + explained + "\n" + news.choice().keys(rule));
         }
     }
 

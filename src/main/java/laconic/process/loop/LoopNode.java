@@ -3,6 +3,7 @@ package laconic.process.loop;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -172,6 +173,14 @@ public final class LoopNode extends NodeWrapper {
             if (!calls.onTimer(timer, out)) {
                 node.onTimer(timer, this);
             }
+        });
+    }
+
+    @Override
+    public void onPeers(BitSet reachable, Outbox out) {
+        on(out, () -> {
+            loop.onReachable(Math.max(1, reachable.get(0, plan.n()).cardinality()));
+            node.onPeers(reachable, this);
         });
     }
 

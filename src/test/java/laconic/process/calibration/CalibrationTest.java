@@ -48,7 +48,8 @@ class CalibrationTest {
     private final List<Calibration> machines = new ArrayList<>(List.of(machine(), machine()));
 
     private Calibration machine() {
-        return new Calibration(2, 2, SliceLayout.equal(2, 2), PARAMETERS, () -> (long) (seconds * 1e9));
+        return new Calibration(
+                2, ServerRule.mean(2), SliceLayout.equal(2, 2), PARAMETERS, () -> (long) (seconds * 1e9));
     }
 
     private final class Worker implements RoundSettings.Worker {

@@ -1,0 +1,51 @@
+package laconic.experiment;
+
+/** The key {@code method.aggregation}: how the server combines the workers' updates after local steps. */
+public final class AggregationConfig {
+
+    /** The values of the key. */
+    enum Rule {
+        MEAN,
+        SPLIT,
+        /** Stands only until the problem is known. */
+        AUTO
+    }
+
+    /** It has no default, so that members of earlier releases can read a run that omits it. */
+    static final Key<Rule> KEY = Key.optional(
+            "aggregation",
+            Kind.choice(Rule.class),
+            "of the updates after local steps; split: their mean in steep directions, else their sum; auto: split for a script with"
+                    + " pace=\"own\"; default mean");
+
+    private AggregationConfig() {}
+
+    /** @param method the section {@code method} */
+    static Rule of(Settings method) {
+        return method.has(KEY) && method.get(KEY) != null ? method.get(KEY) : Rule.MEAN;
+    }
+
+    public static boolean splits(Experiment experiment) {
+        return of(experiment.method().settings()) == Rule.SPLIT;
+    }
+
+    /** Replaces {@code auto}. */
+    public static Experiment resolved(Experiment experiment, boolean ownPace) {
+        Part<MethodMaker> method = experiment.method();
+        if (of(method.settings()) != Rule.AUTO) {
+            return experiment;
+        }
+        Settings chosen = ownPace
+                ? method.settings().with(KEY, Rule.SPLIT, "the script has pace=\"own\"")
+                : method.settings().with(KEY, null, null);
+        return experiment.with(experiment.settings().with(ExperimentKeys.METHOD, method.with(chosen), null));
+    }
+
+    static void check(Settings experiment) {
+        Settings method = experiment.get(ExperimentKeys.METHOD).settings();
+        if (of(method) == Rule.SPLIT && experiment.get(ExperimentKeys.LOCAL) == null) {
+            throw method.place(KEY)
+                    .refuse("= split needs local steps, such as local.steps = 8: it adds up steps, not gradients");
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package laconic.method.split;
+
+/** The factors on the sum of the updates, for a tile or for entries that are not split. docs/worth.md has them as formulas. */
+final class Factors {
+
+    /**
+     * From this cosine on, the flat parts get no more than unsplit entries. Workers that undo each other's compression errors agree about this
+     * much, and a larger factor would make those errors grow.
+     */
+    private static final double COSINE_MAX = 0.25;
+
+    private final Agreement whole;
+    private final double workers;
+    private final double outerRate;
+
+    /** The factor of a mean. A slow worker that goes as far as a fast one has reached the bottom, too, and counts fully. */
+    private final double mean;
+
+    /** Below 1 if some workers have made a large change by hand, and the others' will come in a later turn. */
+    private final double presence;
+
+    /**
+     * @param whole the agreement on all these entries
+     * @param workers the effective workers among the senders
+     * @param allWorkers those of the whole round
+     */
+    Factors(Agreement whole, double workers, double allWorkers) {
+        this.whole = whole;
+        this.workers = workers;
+        outerRate = SplitRule.outerRate(workers);
+        mean = 1 / Math.max(workers, whole.workersByLength());
+        presence = Math.min(1, whole.movers() / allWorkers);
+    }
+
+    double unsplit() {
+        return guarded(outerRate * mean, whole);
+    }
+
+    double steep(Agreement row) {
+        return guarded(mean, row);
+    }
+
+    /** The most that any row's flat part gets, from the agreement on the tile's flat parts. */
+    double flatMax(Agreement flat) {
+        double unrelated = Math.min(1, Math.max(0, 1 - flat.cosine() / (COSINE_MAX * workers * mean)));
+        return outerRate * (mean + (1 - mean) * unrelated * unrelated);
+    }
+
+    /** Lowers a factor until a change that all workers have made arrives once. */
+    double guarded(double factor, Agreement agreement) {
+        return Math.min(factor, presence * agreement.limit());
+    }
+}

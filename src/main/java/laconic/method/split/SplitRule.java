@@ -1,0 +1,108 @@
+package laconic.method.split;
+
+import java.util.ArrayList;
+import java.util.List;
+import laconic.compress.Payload;
+import laconic.math.Kernels;
+import laconic.math.Span;
+import laconic.objective.Layer;
+
+/**
+ * Combines the workers' updates of one range of a model.
+ *
+ * <p>Suppose four workers take eight steps each. In a <b>flat</b> direction of the loss their steps should add up, as 32 steps of one machine
+ * do. In a <b>steep</b> direction each worker has reached the bottom, so a sum overshoots. A matrix has few steep directions, and they stand
+ * out in its updates. {@link Directions} finds them, a {@link Tile} is split along them, and {@link Factors} weighs the two parts.
+ *
+ * <p>Vectors, narrow matrices, and rows that a range or a fragment cuts are not split.
+ */
+public final class SplitRule {
+
+    /** A matrix with so few columns, or so few whole rows in the range, has hardly any flat direction. */
+    private static final int NARROW = 16;
+
+    /**
+     * The part of a layer that lies in the range.
+     *
+     * @param rows the whole rows; empty if the layer is not split
+     * @param rank the rows of its sketch
+     * @param sketch the index at which its sketch begins
+     */
+    private record Piece(Span span, Span rows, int columns, int rank, int sketch) {}
+
+    private final List<Piece> pieces = new ArrayList<>();
+    private final int sketchLength;
+
+    /** @param layers of the whole model, whose coordinates {@code range} counts */
+    public SplitRule(List<Layer> layers, Span range) {
+        int length = 0;
+        for (Layer layer : layers) {
+            Span span = Span.all(layer.size()).shifted(layer.offset()).and(range);
+            if (!span.isEmpty()) {
+                Span rows = wholeRows(span, layer.offset(), layer.cols());
+                int side = Math.min(layer.cols(), rows.length() / layer.cols());
+                int rank = side <= NARROW ? 0 : side < 4 * Directions.MOST ? Kernels.RANK : Directions.MOST;
+                pieces.add(new Piece(
+                        span.shifted(-range.from()),
+                        rank > 0 ? rows.shifted(-range.from()) : Span.EMPTY,
+                        layer.cols(),
+                        rank,
+                        length));
+                length += rank * layer.cols();
+            }
+        }
+        sketchLength = length;
+    }
+
+    /** The rows that lie within a span. A row begins at {@code origin}. */
+    private static Span wholeRows(Span span, int origin, int columns) {
+        long from = (long) span.from() + Math.floorMod(origin - span.from(), columns);
+        int to = span.to() - Math.floorMod(span.to() - origin, columns);
+        return from < to ? new Span((int) from, to) : Span.EMPTY;
+    }
+
+    /** The factor by which so many effective workers may go beyond their mean: 1 for one worker, and 1.5 from four on. */
+    public static double outerRate(double workers) {
+        return Math.min(1.5, 1 + (workers - 1) / 6);
+    }
+
+    /** The length of the rule's state. That state starts at zero, and returns within a few turns if it is lost. */
+    public int sketchLength() {
+        return sketchLength;
+    }
+
+    /**
+     * Adds {@code rate} times the combined updates to v, and updates the sketches.
+     *
+     * @param effectiveWorkers all workers' steps in a second, divided by those of the fastest; NaN if all take equally many steps
+     */
+    public void addTo(List<Payload> messages, double effectiveWorkers, double[] sketches, double[] v, double rate) {
+        Updates all = new Updates(messages, effectiveWorkers, Kernels.of(v.length));
+        Span sent = all.span();
+        for (Piece piece : pieces) {
+            Span span = piece.span.and(sent);
+            Span rows = wholeRows(piece.rows.and(span), piece.rows.from(), piece.columns);
+            int senders = all.of(rows).count();
+            if (rows.isEmpty() || senders <= 1) {
+                addUnsplit(all, span, v, rate);
+                continue;
+            }
+            addUnsplit(all, new Span(span.from(), rows.from()), v, rate);
+            // The sum of two updates overshoots in fewer directions.
+            int rank = senders == 2 ? Kernels.RANK : piece.rank;
+            Directions directions = new Directions(sketches, piece.sketch, rank, piece.columns, all.kernels());
+            new Tile(all.of(rows), rows, directions).addTo(v, rate);
+            addUnsplit(all, new Span(rows.to(), span.to()), v, rate);
+        }
+    }
+
+    private static void addUnsplit(Updates all, Span span, double[] v, double rate) {
+        if (!span.isEmpty()) {
+            Updates updates = all.of(span);
+            double factor = updates.count() <= 1
+                    ? 1
+                    : updates.factors(updates.agreement(span)).unsplit();
+            updates.addSum(span, v, span.from(), rate * factor);
+        }
+    }
+}

@@ -1,0 +1,171 @@
+package laconic.method.split;
+
+import static laconic.math.Kernels.RANK;
+import static laconic.method.split.Directions.ENERGY;
+import static laconic.method.split.Directions.PROJECTION;
+
+import java.util.Arrays;
+import laconic.math.ParallelPasses;
+import laconic.math.Span;
+import laconic.math.Vectors;
+
+/**
+ * Splits one round's updates of some whole rows of a matrix. Three passes learn the directions, measure the agreement, and add the result. Each
+ * pass decodes the updates anew, a <b>block</b> of rows at a time. Of a large tile the first two passes take only a sample of the blocks.
+ */
+final class Tile {
+
+    /** The entries from which on a tile is large. */
+    private static final int LARGE = 200_000;
+
+    /** The fewest entries from which a large tile learns. It measures half as many. */
+    private static final int SAMPLE = 1 << 16;
+
+    /** The fewest rows from which a large tile learns, for each direction. */
+    private static final int SAMPLE_ROWS = 4;
+
+    /** Each thread's blocks. New ones for each tile would pass through the whole cache. */
+    private static final ThreadLocal<double[][]> BLOCKS = ThreadLocal.withInitial(() -> new double[2][0]);
+
+    private final Updates updates;
+    private final Span span;
+    private final Directions directions;
+    private final int columns;
+    private final int rows;
+    private final int blockRows;
+
+    Tile(Updates updates, Span span, Directions directions) {
+        this.updates = updates;
+        this.span = span;
+        this.directions = directions;
+        columns = directions.columns();
+        rows = span.length() / columns;
+        blockRows = Math.max(2, Updates.BLOCK / columns);
+    }
+
+    void addTo(double[] v, double rate) {
+        learn();
+        Agreement whole = new Agreement(updates.count());
+        Agreement flat = new Agreement(updates.count());
+        measure(whole, flat);
+        Factors factors = updates.factors(whole);
+        double flatMax = factors.flatMax(flat);
+        ParallelPasses.each(rows, Math.max(blockRows, ParallelPasses.LENGTH / columns), (from, to) -> {
+            for (int first = from; first < to; first += blockRows) {
+                add(entries(first, Math.min(blockRows, to - first)), factors, flatMax, v, rate);
+            }
+        });
+    }
+
+    private void learn() {
+        int some = RANK * Math.max(1, blockRows / RANK);
+        int gap = some * blocksPerSample(Math.max(SAMPLE, SAMPLE_ROWS * directions.rank() * columns));
+        double[] product = new double[directions.rank() * columns];
+        double[] projected = new double[some * PROJECTION];
+        double energy = 0;
+        for (int first = 0; first < rows; first += gap) {
+            int count = Math.min(some, rows - first);
+            double[] sum = zeros(0, some);
+            updates.addSum(entries(first, count), sum, 0, 1);
+            directions.project(sum, count, projected);
+            directions.addProduct(projected, sum, count, product);
+            for (int row = 0; row < count; row++) {
+                energy += projected[row * PROJECTION + ENERGY];
+            }
+        }
+        if (energy > 0) {
+            directions.learn(product, energy);
+        }
+    }
+
+    /** Adds the energies of the rows, and of their flat parts. */
+    private void measure(Agreement whole, Agreement flat) {
+        int gap = blockRows * blocksPerSample(SAMPLE / 2);
+        double[] projected = new double[blockRows * PROJECTION];
+        double[] one = zeros(1, blockRows);
+        for (int first = 0; first < rows; first += gap) {
+            int count = Math.min(blockRows, rows - first);
+            double[] sum = zeros(0, count);
+            double[] projectedSum = new double[projected.length];
+            for (int update = 0; update < updates.count(); update++) {
+                updates.add(update, entries(first, count), one);
+                directions.project(one, count, projected);
+                Vectors.add(projected, projectedSum);
+                double energy = updates.kernels().drainSquares(one, 0, count * columns, sum);
+                whole.addToUpdate(update, energy);
+                flat.addToUpdate(update, Math.max(0, energy - steepEnergy(projected, 0, count)));
+            }
+            double energy = updates.kernels().drainSquares(sum, 0, count * columns, sum);
+            whole.addToSum(energy);
+            flat.addToSum(Math.max(0, energy - steepEnergy(projectedSum, 0, count)));
+        }
+    }
+
+    /** Adds a · steep + b · flat of a block, as b · sum + (a − b) · steep. An entry whose sum is zero stays as it is. */
+    private void add(Span block, Factors factors, double flatMax, double[] v, double rate) {
+        int count = block.length() / columns;
+        double[] sum = zeros(0, count);
+        double[] steep = zeros(1, count);
+        Agreement[] agreements = sumUp(block, steep, sum);
+        double[] projected = new double[count * PROJECTION];
+        directions.project(sum, count, projected);
+        double[] b = new double[count];
+        for (int row = 0; row < count; row++) {
+            Agreement whole = agreements[row];
+            whole.addToSum(projected[row * PROJECTION + ENERGY]);
+            double a = factors.steep(whole);
+            b[row] = Math.max(a, factors.guarded(flatMax, whole.without(steepEnergy(projected, row, row + 1))));
+            for (int k = 0; k < directions.rank(); k++) {
+                projected[row * PROJECTION + k] *= rate * (a - b[row]);
+            }
+        }
+        directions.expand(projected, count, steep);
+        for (int row = 0; row < count; row++) {
+            int at = row * columns;
+            updates.kernels().addUnlessZero(rate * b[row], sum, steep, at, columns, v, block.from() + at);
+        }
+    }
+
+    /** Adds a block's updates to {@code sum}, and returns their energies by row. {@code scratch} is zero before and after. */
+    private Agreement[] sumUp(Span block, double[] scratch, double[] sum) {
+        Agreement[] agreements = new Agreement[block.length() / columns];
+        Arrays.setAll(agreements, row -> new Agreement(updates.count()));
+        for (int update = 0; update < updates.count(); update++) {
+            updates.add(update, block, scratch);
+            for (int row = 0; row < agreements.length; row++) {
+                agreements[row].addToUpdate(
+                        update, updates.kernels().drainSquares(scratch, row * columns, columns, sum));
+            }
+        }
+        return agreements;
+    }
+
+    private double steepEnergy(double[] projected, int fromRow, int toRow) {
+        double energy = 0;
+        for (int at = fromRow * PROJECTION; at < toRow * PROJECTION; at += PROJECTION) {
+            for (int k = at; k < at + directions.rank(); k++) {
+                energy += projected[k] * projected[k];
+            }
+        }
+        return energy;
+    }
+
+    /** A sample of this many entries takes one in so many blocks. */
+    private int blocksPerSample(int entries) {
+        return span.length() < LARGE ? 1 : Math.max(1, span.length() / entries);
+    }
+
+    /** One of this thread's two blocks, with zeros in so many rows. */
+    private double[] zeros(int which, int count) {
+        double[][] blocks = BLOCKS.get();
+        if (blocks[which].length < count * columns) {
+            blocks[which] = new double[count * columns];
+        }
+        Arrays.fill(blocks[which], 0, count * columns, 0);
+        return blocks[which];
+    }
+
+    private Span entries(int firstRow, int count) {
+        return Span.all(count * columns).shifted(span.from() + firstRow * columns);
+    }
+}

@@ -1,0 +1,2 @@
+/** Combines the workers' updates by their mean in a layer's steep directions, and their sum in all others. Read {@link SplitRule} first. */
+package laconic.method.split;
