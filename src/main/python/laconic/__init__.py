@@ -25,6 +25,7 @@ if TYPE_CHECKING:
     from torch.utils.data import DataLoader
 
     from laconic._serve.function import Arrays
+    from laconic._trainers.trainer_loop import TrainerLoop
 
 __all__ = ["Run", "Runs", "log", "prepare", "read", "run", "serve", "steps", "sync"]
 
@@ -38,6 +39,7 @@ def sync(
     state: Mapping[str, Any] | None = None,
     evaluate: Callable[[], Mapping[str, Any]] | None = None,
     pace: Literal["common", "own"] = "common",
+    scale_lr: bool = False,
 ) -> Block:
     """The block in which a training loop takes part in a run::
 
@@ -60,7 +62,10 @@ def sync(
     pace: with "own", write the script as for one GPU. Laconic deals its steps and batches to the workers, as fast as each can
         take them. `run.steps`, `run.step` and schedules then count the steps of all workers. With "common", all workers take
         equally many steps, so the slowest sets the pace.
+    scale_lr: multiplies the learning rate by the square root of the effective workers, and by at most 2. LoRA needs that to gain
+        from more machines. Schedules and saved states keep the script's own rate.
     """
+    _check_scale(scale_lr)
     own_pace = _is_own(pace)
     if _is_worker():
         from laconic._loop import loop
@@ -68,7 +73,7 @@ def sync(
 
         if loop.current and loop.current.channel.is_child:  # A notebook may attach to one run after the other.
             raise UsageError("a script has one block of laconic.sync, and no laconic.steps: put all of its training into that block")
-        connected = loop.connect(model, state, evaluate, "laconic.sync", own_pace)
+        connected = loop.connect(model, state, evaluate, "laconic.sync", own_pace, scale_lr)
         if connected:
             block = WorkerBlock(connected, optimizer)
             if not own_pace:
@@ -119,7 +124,12 @@ def _is_own(pace: object) -> bool:
     return pace == "own"
 
 
-def prepare(trainer: T, *, pace: Literal["common", "own"] = "common") -> T:
+def _check_scale(scale_lr: object) -> None:
+    if not isinstance(scale_lr, bool):
+        raise UsageError(f"scale_lr is {scale_lr!r}: it must be True or False")
+
+
+def prepare(trainer: T, *, pace: Literal["common", "own"] = "common", scale_lr: bool = False) -> T:
     """Makes a `Trainer` of Hugging Face or Lightning, or an `Accelerator`, take part in a run::
 
         trainer = laconic.prepare(trainer)             # before trainer.train() or trainer.fit(…)
@@ -131,7 +141,9 @@ def prepare(trainer: T, *, pace: Literal["common", "own"] = "common") -> T:
 
     pace: as for `sync`. With "own", `max_steps`, `eval_steps` and `global_step` count the steps of all workers. Only Hugging
         Face's trainers have it.
+    scale_lr: as for `sync`.
     """
+    _check_scale(scale_lr)
     kinds = {each.__module__ for each in type(trainer).__mro__ if each.__name__ in ("Trainer", "Accelerator")}
     lightning = kinds & {"lightning.pytorch.trainer.trainer", "pytorch_lightning.trainer.trainer"}
     if not kinds & {"transformers.trainer", "accelerate.accelerator"} and not lightning:
@@ -152,12 +164,14 @@ def prepare(trainer: T, *, pace: Literal["common", "own"] = "common") -> T:
         from laconic._trainers.lightning_loop import LightningLoop
 
         versions.require(min(lightning or kinds & {"transformers.trainer", "accelerate.accelerator"}))
+        adapter: TrainerLoop
         if lightning:
-            LightningLoop(trainer, lightning.pop().removesuffix(".trainer.trainer"))
+            adapter = LightningLoop(trainer, lightning.pop().removesuffix(".trainer.trainer"))
         elif "transformers.trainer" in kinds:
-            (OwnPaceLoop if pace == "own" and os.environ.get("LACONIC_WORKERS") != "1" else HuggingFaceLoop)(trainer)
+            adapter = (OwnPaceLoop if pace == "own" and os.environ.get("LACONIC_WORKERS") != "1" else HuggingFaceLoop)(trainer)
         else:
-            AccelerateLoop(trainer)
+            adapter = AccelerateLoop(trainer)
+        adapter.scales_rate = scale_lr
     return trainer
 
 

@@ -271,3 +271,10 @@ def test_lightning_refuses_its_own_pace():
 
     with pytest.raises(UsageError, match='pace="own" cannot move the step counter of Lightning'):
         laconic.prepare(lightning.Trainer(accelerator="cpu"), pace="own")
+
+
+def test_scale_lr_trains_as_a_trainer_with_that_multiple_of_the_rate(new_run):
+    scaled = HUGGING_FACE.replace("list(range(4))))", "list(range(4))), scale_lr=True)")
+    doubled = HUGGING_FACE.replace("learning_rate=0.05", "learning_rate=0.1")
+    finals = [new_run(each).start().train(effective=4).finish().values("final") for each in (scaled, doubled)]
+    assert finals[0] == finals[1] != [[], []]

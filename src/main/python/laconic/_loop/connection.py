@@ -40,6 +40,7 @@ class Connection:
         self.joined = False  # whether this process has the state of the open round
         self.missed = False  # whether the others have gone on without this worker
         self.sampled = False  # whether only some workers take part in each round
+        self.effective_workers = 1.0  # all workers' steps in a second, divided by those of the fastest
         self.stopping = False  # whether a worker has asked all to stop early
         self.departing = False  # whether this machine is about to go: the script takes no more steps
         self._request: Request | None = None  # the request for steps, until the loop has replied
@@ -68,6 +69,7 @@ class Connection:
                 self.missed |= self.joined and not self.sampled and request["round"] > self.round
                 self.sharing = self.sharing._replace(worker=request["worker"])
                 self.round, self.first_round, self._request = request["round"], request.get("first", 0), request
+                self.effective_workers = request.get("effective", self.sharing.workers)
                 self.stopping |= request.get("stop", False)
         return None if self.ended else self._request
 

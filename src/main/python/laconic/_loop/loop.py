@@ -37,6 +37,7 @@ from laconic._loop.merge_check import MergeCheck
 from laconic._loop.multiples import Multiples
 from laconic._loop.own_pace import OwnPace
 from laconic._loop.peers import Peers
+from laconic._loop.rate_scale import RateScale
 from laconic._loop.recovery import Recovery
 from laconic._loop.rounds import Events, Numbers, Rounds
 from laconic._loop.saved_objects import SavedObjects
@@ -51,13 +52,16 @@ from laconic.errors import UsageError
 current: Loop | None = None
 
 
-def connect(model: Any, objects: Mapping[str, Any] | None, evaluate: Evaluate | None, interface: str, own_pace: bool = False) -> Loop | None:
+def connect(
+    model: Any, objects: Mapping[str, Any] | None, evaluate: Evaluate | None, interface: str, own_pace: bool = False, scale_lr: bool = False
+) -> Loop | None:
     """Connects to the JVM, and makes a new loop the `current` one. None if there is no run."""
     global current
     channel = SilentChannel() if group.current.process else open_channel()
     if channel is None:
         return None
     current = Loop(channel, model, objects, evaluate, interface)
+    current.scales_rate = scale_lr
     if own_pace:
         current.take_own_pace()
     if "laconic.launch" not in sys.modules:  # as in a notebook
@@ -95,6 +99,7 @@ class Loop:
         self._final_weights: Weights | None = None
         self._is_returning = False
         self.pace: OwnPace | None = None  # None unless steps are dealt to this worker, from `start` on
+        self.scales_rate = False  # set it before `start`
         self.multiples = Multiples()
         with self.reporting_errors():
             check(connection.begin["protocol"])
@@ -195,6 +200,7 @@ class Loop:
         self._start = StartComparison(connection, peers, buffers)
         self._checks = ScriptChecks(connection, self.objects, buffers, self.interface)
         self._merge_check, self.step_check = MergeCheck(self.trained), StepCheck(self.trained)
+        self._rate_scale = RateScale(connection, [*self.trained.parameters, *exchange.copies.masters.values()])
         self._hooks = optimizers.hook_steps(self._before_optimizer, self._after_optimizer)
         connection.handlers = {
             "widen": lambda _: self._ranges.widen(),
@@ -282,6 +288,7 @@ class Loop:
         connection.interrupted()
 
     def _before_optimizer(self, optimizer: Optimizer, *_: Any) -> None:
+        self._rate_scale.restore(optimizer)
         if self.ended:
             return
         self.step_check.reset()
@@ -293,8 +300,16 @@ class Loop:
         self.exchange.copies.before_step(optimizer)
         with self.reporting_errors():
             self._merge_check.before_step(optimizer)
+        if self.interface != "laconic.sync":  # That block may still move the schedules.
+            self.scale_rate(optimizer)
+
+    def scale_rate(self, optimizer: Optimizer) -> None:
+        """Call it last before an optimizer's step."""
+        if self.scales_rate:
+            self._rate_scale.apply(optimizer, self.position.step)
 
     def _after_optimizer(self, optimizer: Optimizer, *_: Any) -> None:
+        self._rate_scale.restore(optimizer)
         if not self.ended:
             self.exchange.copies.after_step(optimizer)
             self._merge_check.after_step(optimizer)

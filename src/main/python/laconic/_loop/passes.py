@@ -238,6 +238,7 @@ class Passes:
             _batches(shard) if shard else "each draws its own batches",
             "" if not loop.pace else "steps are dealt by speed" if loop.rounds.delay == AUTO else "steps are dealt in turn, as the settings are fixed",
             f"{exchanged} of {total} tensors are exchanged, {loop.rounds.describe(steps)}",
+            "the learning rate follows the workers" if loop.scales_rate else "",
             "buffers are shared if they change" if buffers else "",
             f"averaged as an EMA if it changes: {', '.join(loop.mirrors)}" if loop.mirrors else "",
             f"saved for a restart: {', '.join(loop.objects.all)}" if loop.objects.all else "",

@@ -163,6 +163,7 @@ class WorkerBlock(Block):
         if self._loop.pace and optimizer is self._counted_optimizer:
             self._mark = 0
             self._loop.pace.before_step()
+        self._loop.scale_rate(optimizer)
         super()._pre_hook(optimizer)
 
     def _on_step(self) -> None:

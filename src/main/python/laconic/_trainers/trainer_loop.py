@@ -37,7 +37,7 @@ class TrainerLoop:
     resumes = True
     """Whether a new process of the script can go on from a saved position."""
 
-    has_own_pace = False
+    has_own_pace = scales_rate = False
 
     def __init__(self, trainer: Any) -> None:
         if "LACONIC_RANK" not in os.environ:
@@ -94,7 +94,7 @@ class TrainerLoop:
         if not self._loop:
             if loops.current:
                 raise UsageError(f"a script trains once: with one trainer of {INTERFACE}, or in one block of laconic.sync")
-            self._loop = loops.connect(self.model(), {"trainer": self}, None, INTERFACE, self.has_own_pace)
+            self._loop = loops.connect(self.model(), {"trainer": self}, None, INTERFACE, self.has_own_pace, self.scales_rate)
             assert self._loop
             self.passes = Passes(self._loop)
         return self._loop

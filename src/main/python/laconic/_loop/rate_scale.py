@@ -1,0 +1,54 @@
+"""Implements `scale_lr=True`: multiplies the learning rate during each optimizer step, so that schedules and saved states never see it."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterable
+from typing import Any
+
+import torch
+from torch.optim import Optimizer
+
+from laconic._loop.connection import Connection
+from laconic.errors import UsageError
+
+FACTOR_MAX = 2
+
+NEWS, NEWS_STEPS = 0.15, 20
+"""The run prints another factor once it has differed by so much from the printed one, for so many steps in a row."""
+
+
+class RateScale:
+    def __init__(self, connection: Connection, trained: Iterable[torch.Tensor]) -> None:
+        """trained: only the optimizers of these tensors are scaled."""
+        self._connection, self._trained = connection, set(map(id, trained))
+        self._stepping: Optimizer | None = None
+        self._rates: list[tuple[dict[str, Any], Any, Any]] = []  # each group of that optimizer, its own rate, and the scaled one
+        self._printed, self._unlike_steps = 0.0, 0
+
+    def apply(self, optimizer: Optimizer, step: int) -> None:
+        """Call it last before a step. An optimizer that steps inside another one has its rate from that one."""
+        groups = optimizer.param_groups
+        if self._stepping or not any(id(p) in self._trained for each in groups for p in each["params"]):
+            return
+        if any(each.get("lr") is None for each in groups):
+            self._connection.fail(UsageError(f"scale_lr=True needs a learning rate, and {type(optimizer).__name__} has none: leave it out"))
+        factor = min(FACTOR_MAX, math.sqrt(self._connection.effective_workers))
+        self._stepping, self._rates = optimizer, [(each, each["lr"], each["lr"] * factor) for each in groups]
+        for each, _, scaled in self._rates:
+            each["lr"] = scaled
+        self._tell(factor, step)
+
+    def restore(self, optimizer: Optimizer) -> None:
+        """Call it first after a step. Call it first before a step, too, because the last step may have raised an error."""
+        if optimizer is self._stepping:
+            for each, own, scaled in self._rates:
+                each["lr"] = own if each["lr"] is scaled else each["lr"]
+            self._stepping = None
+
+    def _tell(self, factor: float, step: int) -> None:
+        self._unlike_steps = self._unlike_steps + 1 if abs(factor - self._printed) >= NEWS else 0
+        if self._connection.sharing.worker == 0 and (not self._printed or self._unlike_steps >= NEWS_STEPS):
+            self._printed, workers = factor, self._connection.effective_workers
+            reason = f"the run has {workers:.2g} effective worker{'s' * (workers >= 1.05)}"
+            self._connection.tell({"understood": f"scale_lr multiplies the learning rate by {factor:.3g} at step {step}: {reason}."})
