@@ -37,7 +37,7 @@ class Gpt(nn.Module):
 class Trainer:
     """AdamW on nine tenths of the text, with a warm-up and a cosine that ends with the budget of steps."""
 
-    def __init__(self, text: Path, seed: int, budget: int, rank: int) -> None:
+    def __init__(self, text: Path, seed: int, budget: int, rank: int, batch: int = BATCH, rate_factor: float = 1) -> None:
         torch.set_num_threads(1)
         letters = torch.frombuffer(bytearray(text.read_bytes()), dtype=torch.uint8)
         alphabet, tokens = letters.unique(return_inverse=True)
@@ -45,10 +45,10 @@ class Trainer:
         self._batch_seed = 100 * seed + rank
         self._batches = torch.Generator().manual_seed(self._batch_seed)
         torch.manual_seed(seed)
-        self.budget = budget
+        self.budget, self._batch = budget, batch
         self.model = Gpt(len(alphabet))
         self.forward: nn.Module = self.model  # DistributedDataParallel puts its wrapper here
-        self.optimizer = torch.optim.AdamW(self.model.parameters(), 3e-3, (0.9, 0.95), weight_decay=0.1, fused=True)
+        self.optimizer = torch.optim.AdamW(self.model.parameters(), 3e-3 * rate_factor, (0.9, 0.95), weight_decay=0.1, fused=True)
         self._schedule = torch.optim.lr_scheduler.LambdaLR(self.optimizer, self._rate)
 
     def _rate(self, step: int) -> float:
@@ -60,7 +60,7 @@ class Trainer:
 
     def loss(self) -> torch.Tensor:
         """The forward pass of the next batch."""
-        starts = torch.randint(len(self._train) - CONTEXT - 1, (BATCH, 1), generator=self._batches)
+        starts = torch.randint(len(self._train) - CONTEXT - 1, (self._batch, 1), generator=self._batches)
         loss: torch.Tensor = self.forward(self._train[starts + torch.arange(CONTEXT + 1)])
         return loss
 
