@@ -40,7 +40,7 @@ class Trainer:
     def __init__(self, text: Path, seed: int, budget: int, rank: int, batch: int = BATCH, rate_factor: float = 1) -> None:
         torch.set_num_threads(1)
         letters = torch.frombuffer(bytearray(text.read_bytes()), dtype=torch.uint8)
-        alphabet, tokens = letters.unique(return_inverse=True)
+        alphabet, tokens = torch.unique(letters, return_inverse=True)
         self._train, self._test = tokens.tensor_split([len(tokens) * 9 // 10])
         self._batch_seed = 100 * seed + rank
         self._batches = torch.Generator().manual_seed(self._batch_seed)
