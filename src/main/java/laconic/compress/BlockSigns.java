@@ -107,7 +107,7 @@ public record BlockSigns(int bits, boolean sendsOutliers) implements Compressor.
         /** Writes one plane and returns its scale. x has a whole block at {@code from}, zero beyond {@code count} entries. */
         private double writeSigns(double[] x, int from, int count) {
             double mean = findSigns(x, from);
-            if (sendsOutliers && exceeds(x, from, OUTLIER * mean)) {
+            if (sendsOutliers && kernels.exceeds(x, from, BLOCK, OUTLIER * mean)) {
                 keepLargest(x, from);
                 mean = findSigns(largest, 0);
             }
@@ -126,15 +126,6 @@ public record BlockSigns(int bits, boolean sendsOutliers) implements Compressor.
                 nonZeros -= Integer.bitCount(word);
             }
             return out.finite((float) ((sums[0] + sums[1] + sums[2] + sums[3]) / Math.max(1, nonZeros)));
-        }
-
-        private static boolean exceeds(double[] x, int from, double bound) {
-            for (int j = from; j < from + BLOCK; j++) {
-                if (Math.abs(x[j]) > bound) {
-                    return true;
-                }
-            }
-            return false;
         }
 
         /** Keeps the entries with at least half of the largest magnitude. */

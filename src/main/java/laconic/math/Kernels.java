@@ -103,6 +103,9 @@ public interface Kernels {
     /** {@code v[to + j]} += rate · {@code x[from + j]} + {@code y[from + j]} for j &lt; count, except where x is zero. */
     void addUnlessZero(double rate, double[] x, double[] y, int from, int count, double[] v, int to);
 
+    /** Whether one of {@code count} finite entries has a magnitude above the bound. {@code count} is a multiple of {@link #LANES}. */
+    boolean exceeds(double[] x, int from, int count, double bound);
+
     /** The part of {@link Vectors#digest(double[])} that the entries {@code start} … {@code end} − 1 add. */
     long digest(double[] x, int start, int end);
 

@@ -347,4 +347,14 @@ final class PlainKernels implements Kernels {
         }
         return sums[0] + sums[1] + sums[2] + sums[3] + rest;
     }
+
+    @Override
+    public boolean exceeds(double[] x, int from, int count, double bound) {
+        for (int j = from; j < from + count; j++) {
+            if (Math.abs(x[j]) > bound) {
+                return true;
+            }
+        }
+        return false;
+    }
 }

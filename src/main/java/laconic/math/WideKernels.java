@@ -47,6 +47,14 @@ final class WideKernels implements Kernels {
     private static final LongVector COUNTER =
             LongVector.zero(LONGS).addIndex(1).add(1).mul(GAMMA);
 
+    /**
+     * Adding a vector to this one changes no bit. JDK 17 may not know the class of a sum that a loop carries. A call on such a sum then makes
+     * it allocate the sum in every iteration, so the sum is only an argument.
+     */
+    private static final DoubleVector NOTHING = DoubleVector.broadcast(DOUBLES, -0.0);
+
+    private static final LongVector NO_BITS = LongVector.zero(LONGS);
+
     private static final LongVector INDICES = LongVector.zero(LONGS).addIndex(1);
 
     /** How far each lane is from the last. */
@@ -411,17 +419,20 @@ final class WideKernels implements Kernels {
         DoubleVector s4 = DoubleVector.fromArray(DOUBLES, sums, to + 4 * N);
         for (int j = 0; j < whole; j += N) {
             DoubleVector value = DoubleVector.fromArray(DOUBLES, x, from + j);
-            s0 = s0.add(value.mul(DoubleVector.fromArray(DOUBLES, matrix, at + j)));
-            s1 = s1.add(value.mul(DoubleVector.fromArray(DOUBLES, matrix, at + stride + j)));
-            s2 = s2.add(value.mul(DoubleVector.fromArray(DOUBLES, matrix, at + 2 * stride + j)));
-            s3 = s3.add(value.mul(DoubleVector.fromArray(DOUBLES, matrix, at + 3 * stride + j)));
-            s4 = s4.add(value.mul(value));
+            s0 = value.mul(DoubleVector.fromArray(DOUBLES, matrix, at + j)).add(s0);
+            s1 = value.mul(DoubleVector.fromArray(DOUBLES, matrix, at + stride + j))
+                    .add(s1);
+            s2 = value.mul(DoubleVector.fromArray(DOUBLES, matrix, at + 2 * stride + j))
+                    .add(s2);
+            s3 = value.mul(DoubleVector.fromArray(DOUBLES, matrix, at + 3 * stride + j))
+                    .add(s3);
+            s4 = value.mul(value).add(s4);
         }
-        s0.intoArray(sums, to);
-        s1.intoArray(sums, to + N);
-        s2.intoArray(sums, to + 2 * N);
-        s3.intoArray(sums, to + 3 * N);
-        s4.intoArray(sums, to + 4 * N);
+        NOTHING.add(s0).intoArray(sums, to);
+        NOTHING.add(s1).intoArray(sums, to + N);
+        NOTHING.add(s2).intoArray(sums, to + 2 * N);
+        NOTHING.add(s3).intoArray(sums, to + 3 * N);
+        NOTHING.add(s4).intoArray(sums, to + 4 * N);
         if (whole < count) {
             PLAIN.project(matrix, at + whole, stride, x, from + whole, count - whole, sums, to);
         }
@@ -476,11 +487,23 @@ final class WideKernels implements Kernels {
         DoubleVector sum = zero;
         for (int j = from; j < from + whole; j += N) {
             DoubleVector value = DoubleVector.fromArray(DOUBLES, x, j);
-            sum = sum.add(value.mul(value));
+            sum = value.mul(value).add(sum);
             DoubleVector.fromArray(DOUBLES, v, j).add(value).intoArray(v, j);
             zero.intoArray(x, j);
         }
-        sum.intoArray(sums, 0);
+        NOTHING.add(sum).intoArray(sums, 0);
         return sums[0] + sums[1] + sums[2] + sums[3] + PLAIN.drainSquares(x, from + whole, count - whole, v);
+    }
+
+    @Override
+    public boolean exceeds(double[] x, int from, int count, double bound) {
+        DoubleVector bounds = DoubleVector.broadcast(DOUBLES, bound);
+        LongVector signs = bounds.abs().reinterpretAsLongs();
+        for (int j = from; j < from + count; j += N) {
+            signs = bounds.sub(DoubleVector.fromArray(DOUBLES, x, j).abs())
+                    .reinterpretAsLongs()
+                    .or(signs);
+        }
+        return NO_BITS.or(signs).reduceLanes(VectorOperators.OR) < 0;
     }
 }

@@ -84,7 +84,11 @@ public record Simulation(NetworkConfig network, FaultsConfig faults) {
         double receivers = 1;
         double ticks = SAFETY;
         if (trial.method() instanceof ServerMethod method) {
-            message += 2.0 * Double.SIZE * method.streams().stream().mapToLong(each -> each.isRange() ? each.width() : trial.dimension()).sum();
+            message += 2.0
+                    * Double.SIZE
+                    * method.streams().stream()
+                            .mapToLong(each -> each.isRange() ? each.width() : trial.dimension())
+                            .sum();
             receivers = trial.slices() == null ? 1 : trial.n();
         } else {
             message += 2.0 * Double.SIZE * trial.dimension();

@@ -169,6 +169,13 @@ class WideKernelsTest {
                     kernels.project(matrix, 1, stride, x, from, count, v, 2);
                     kernels.combine(matrix, 1, stride, start, 3, 2, count, v, 1);
                     kernels.addUnlessZero(0.3, x, matrix, from, count, v, 3);
+                    int whole = count - count % Kernels.LANES;
+                    double most = Arrays.stream(x, from, from + whole)
+                            .map(Math::abs)
+                            .max()
+                            .orElse(0);
+                    assertThat(kernels.exceeds(x, from, whole, most)).isFalse();
+                    assertThat(kernels.exceeds(x, from, whole, most / 2)).isEqualTo(most > 0);
                     double[] drained = x.clone();
                     v[v.length - 1] = kernels.drainSquares(drained, from, count, v) + Vectors.squaredNorm(drained);
                     return v;
