@@ -21,4 +21,6 @@ export LACONIC_STATE=$PWD/laconic-state
 # This script runs on the first node, which is the server, too. Jobs that share a node have ports of their own.
 srun --cpus-per-task="$SLURM_CPUS_PER_TASK" --no-kill --kill-on-bad-exit=0 --wait=0 \
     laconic join --server "$SLURMD_NODENAME:$((10000 + SLURM_JOB_ID % 10000))" --members "$SLURM_JOB_NUM_NODES" --plaintext train.py &
-wait $!
+# The signal interrupts a wait. This script must stay until the machines have written their checkpoints.
+while wait $!; code=$?; kill -0 $! 2>/dev/null; do :; done
+exit "$code"

@@ -55,12 +55,24 @@ spec:
         runAsGroup: 10001
         fsGroup: 10001
         seccompProfile: {type: RuntimeDefault}
+      # A script runs in its own folder, and may write there. The image is read-only, so each pod gets a copy on the volume.
+      initContainers:
+        - name: copy
+          image: train
+          command: [cp, -r, /srv/., /work]
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL]}
+          volumeMounts:
+            - {name: run, mountPath: /work, subPathExpr: "pod-$(JOB_COMPLETION_INDEX)"}
       containers:
         - name: train
           image: train
           # The first pod finds its full name in its own /etc/hosts, and need not wait for DNS to learn its new address.
           command: [laconic, join, --server, "train-0.train.$(NAMESPACE).svc.cluster.local:2551", --members, "3", --plaintext,
                     --out, /run/train/run, train.py]
+          workingDir: /work
           env:
             - {name: NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
             - {name: LACONIC_STATE, value: /run/train/state}
@@ -73,6 +85,8 @@ spec:
             - {name: USER, value: train}
           ports:
             - {name: metrics, containerPort: 9551}
+            # The first pod's worker listens there, beside the server.
+            - {name: metrics-worker, containerPort: 9552}
           resources:
             requests: {cpu: "8", memory: 32Gi}
             limits: {memory: 32Gi, nvidia.com/gpu: "1"}
@@ -82,6 +96,7 @@ spec:
             capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: run, mountPath: /run/train}
+            - {name: run, mountPath: /work, subPathExpr: "pod-$(JOB_COMPLETION_INDEX)"}
             - {name: home, mountPath: /home/train}
             - {name: shm, mountPath: /dev/shm}
             - {name: tmp, mountPath: /tmp}

@@ -87,13 +87,17 @@ def check_libraries(used: frozenset[str]) -> Iterator[Check]:
         yield Check(library, OK if refusal is None else FAILED if needed else NOTE, refusal or version)
 
 
+WSL_DRIVER = "/usr/lib/wsl/lib/libcuda.so"
+"""WSL has no device file for each GPU."""
+
+
 def check_devices(folder: str) -> Iterator[Check]:
     import torch
 
     from laconic import _device
 
     gpus = _device.accelerators()
-    if not gpus and glob.glob("/dev/nvidia[0-9]*") and os.environ.get("CUDA_VISIBLE_DEVICES") not in ("", "-1"):
+    if not gpus and (glob.glob("/dev/nvidia[0-9]*") or os.path.exists(WSL_DRIVER)) and os.environ.get("CUDA_VISIBLE_DEVICES") not in ("", "-1"):
         remedy = "check the driver with nvidia-smi, and LD_LIBRARY_PATH" if torch.version.cuda else "install a build of PyTorch for CUDA"
         yield Check("GPU", FAILED, f"this machine has one, but PyTorch finds none: {remedy}; an empty CUDA_VISIBLE_DEVICES takes the CPU")
     for device in ["cpu", *gpus]:

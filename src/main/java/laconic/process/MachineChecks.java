@@ -31,6 +31,7 @@ public final class MachineChecks {
         String found = Runtime.version() + ", " + Runtime.getRuntime().availableProcessors()
                 + " processors, a heap of up to " + size(Runtime.getRuntime().maxMemory());
         return ModuleFinder.ofSystem().find("jdk.incubator.vector").isPresent()
+                        || !System.getProperty("os.arch").equals("amd64")
                 ? new Check("Java", Verdict.OK, found)
                 : new Check("Java", Verdict.NOTE, found + ", but no Vector API: a full JDK compresses faster");
     }

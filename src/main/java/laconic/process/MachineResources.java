@@ -3,16 +3,21 @@ package laconic.process;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.VMOption;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Reports the total memory of this machine or container, and tunes the garbage collector to leave memory for the scripts. */
 public final class MachineResources {
 
     /** Total memory in bytes. Using the free memory would make runs differ. */
-    public static final long MEMORY =
-            ((OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean()).getTotalMemorySize();
+    public static final long MEMORY = Math.min(
+            ((OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean()).getTotalMemorySize(),
+            groupLimit(Path.of("/proc/self/cgroup"), Path.of("/sys/fs/cgroup")));
 
     private static final long FREE_PERCENT_MIN = 2;
 
@@ -23,6 +28,29 @@ public final class MachineResources {
     private static volatile long freePercentMax;
 
     private MachineResources() {}
+
+    /** The lowest limit of this process's control group and its parents. Some releases of Java miss it (JDK-8322420, JDK-8349988). */
+    static long groupLimit(Path membership, Path root) {
+        return lines(membership)
+                .filter(line -> line.startsWith("0::/"))
+                .flatMap(line -> Stream.iterate(
+                        root.resolve(line.substring("0::/".length())),
+                        group -> group.startsWith(root),
+                        Path::getParent))
+                .flatMap(group -> lines(group.resolve("memory.max")))
+                .filter(limit -> limit.matches("\\d{1,18}"))
+                .mapToLong(Long::parseLong)
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    private static Stream<String> lines(Path file) {
+        try {
+            return Files.readAllLines(file).stream();
+        } catch (IOException e) {
+            return Stream.empty();
+        }
+    }
 
     /**
      * Makes the garbage collector shrink the heap to near what is in use. By default 40 to 70 % stay free and fill with garbage. For a

@@ -1,9 +1,15 @@
 package laconic.process;
 
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -19,6 +25,7 @@ record ProcessRank(int number, int processes, int group) {
         this(number, processes, 1);
     }
 
+    private static final long LISTING_SECONDS = 20;
     private static final String CUDA = "CUDA_VISIBLE_DEVICES";
     private static final String HIP = "HIP_VISIBLE_DEVICES";
     private static final String ROCR = "ROCR_VISIBLE_DEVICES";
@@ -105,6 +112,23 @@ record ProcessRank(int number, int processes, int group) {
 
     private static int nvidiaDevices(Path devices) {
         String[] files = devices.toFile().list((directory, name) -> name.matches("nvidia[0-9]+"));
-        return files == null ? 0 : files.length;
+        return files != null && files.length > 0
+                ? files.length
+                : Files.exists(devices.resolve("dxg")) ? listedGpus("nvidia-smi") : 0;
+    }
+
+    /** WSL has one device file for all GPUs, so the driver's program has to count them. */
+    static int listedGpus(String program) {
+        try {
+            Process listing =
+                    new ProcessBuilder(program, "-L").redirectErrorStream(true).start();
+            CompletableFuture.delayedExecutor(LISTING_SECONDS, TimeUnit.SECONDS).execute(listing::destroyForcibly);
+            try (BufferedReader lines = listing.inputReader()) {
+                return (int)
+                        lines.lines().filter(line -> line.startsWith("GPU ")).count();
+            }
+        } catch (IOException | UncheckedIOException e) {
+            return 0;
+        }
     }
 }

@@ -71,10 +71,15 @@ final class Connection implements AutoCloseable {
 
     /** Takes over the socket, and runs the TLS handshake. */
     Connection(Socket plain, SSLContext context, boolean dials) throws IOException {
+        this(plain, context, dials, plain.getInetAddress().getHostAddress());
+    }
+
+    /** @param host as it was dialled. TLS sends a name along, by which a gateway may admit the connection */
+    private Connection(Socket plain, SSLContext context, boolean dials, String host) throws IOException {
         this.plain = plain;
         plain.setTcpNoDelay(true);
         plain.setSoTimeout(HANDSHAKE_MILLIS);
-        secured = (SSLSocket) context.getSocketFactory().createSocket(plain, host(), plain.getPort(), true);
+        secured = (SSLSocket) context.getSocketFactory().createSocket(plain, host, plain.getPort(), true);
         SSLParameters parameters = TlsEngines.parameters();
         parameters.setProtocols(new String[] {"TLSv1.3"});
         secured.setUseClientMode(dials);
@@ -92,7 +97,7 @@ final class Connection implements AutoCloseable {
     static Connection dial(HostPort address, Proxy proxy, SSLContext context) throws IOException {
         Socket socket = proxy == null ? address.connect() : proxy.connect(address);
         try {
-            return new Connection(socket, context, true);
+            return new Connection(socket, context, true, address.host());
         } catch (IOException e) {
             close(socket);
             throw e.getCause() instanceof Identity.Unexpected

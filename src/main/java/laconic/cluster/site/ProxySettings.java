@@ -21,7 +21,10 @@ final class ProxySettings {
      * @throws Proxy.Denied if the address needs the proxy, and the variable names no HTTP proxy
      */
     Proxy proxyFor(HostPort to) throws Proxy.Denied {
-        String variable = spelling("https_proxy");
+        // ALL_PROXY often names a SOCKS proxy for other programs. Such a machine still dials directly.
+        boolean takesAll = value(spelling("https_proxy")).isEmpty()
+                && value(spelling("all_proxy")).matches("(?i)http://.*|[^/]+/?");
+        String variable = spelling(takesAll ? "all_proxy" : "https_proxy");
         String host = normalized(to.host());
         InetAddress address = HostPort.literal(host);
         boolean isDirect = value(variable).isEmpty()

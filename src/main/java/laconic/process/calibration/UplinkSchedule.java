@@ -13,7 +13,10 @@ final class UplinkSchedule {
     /** An uplink that takes at most this share of a round holds up nobody. */
     private static final double HARMLESS_SHARE = 0.5;
 
-    /** The same as a share of the slowest downlink's time. Answers wait for their uplinks, and a full uplink delays the downlink's TCP. */
+    /** With more bits than signs an uplink may take so many rounds. The chooser then sees that a link has no room for these bits. */
+    private static final double TOO_SLOW_SHARE = 3;
+
+    /** A harmless uplink as a share of the slowest downlink's time. Answers wait for their uplinks, and a full uplink delays the downlink's TCP. */
     private static final double DOWNLINK_SHARE = 0.7;
 
     /** In a meeting an uplink may take this many times as long, because the workers then wait for the whole model. */
@@ -73,13 +76,13 @@ final class UplinkSchedule {
         }
     }
 
-    /** A run takes more bits than signs only if all links have room for them. */
     private int needed(AutomaticChoice choice, int senders) {
-        if (!links.hasSlowUplink() || choice.bits() > 1) {
+        if (!links.hasSlowUplink() || choice.bits() > 1 && Double.isNaN(step)) {
             return 1;
         }
         double bits = choice.load() * dimension;
-        double harmless = Double.isNaN(step) ? 0 : HARMLESS_SHARE * choice.steps() * step;
+        double harmless =
+                Double.isNaN(step) ? 0 : (choice.bits() > 1 ? TOO_SLOW_SHARE : HARMLESS_SHARE) * choice.steps() * step;
         double allowed = Math.max(harmless, DOWNLINK_SHARE * bits / links.downlink())
                 * (steplessRounds >= ROUNDS_OF_MEETING ? IN_MEETING : 1);
         return (int) Math.min(TURNS_MAX, Math.ceil(senders * bits / links.uplink() / allowed));
